@@ -60,7 +60,7 @@ fn a_log_is_verified_in_bounded_memory() {
     let peak = peak_kib();
 
     assert_eq!(verified.size.get(), leaves);
-    assert_eq!(verified.reported, UNITS.min(leaves.saturating_sub(1)));
+    assert_eq!(verified.reported_units, UNITS.min(leaves.saturating_sub(1)));
     // Each report has one signature, and the manifest has two.
     println!(
         "{leaves} leaves, {} signatures: {:.2} s, {} \u{b5}s a leaf, at most {} MiB (made in {:.1} s)",

@@ -105,11 +105,11 @@ pub(crate) enum CallError {
     /// The caller may not read these figures yet.
     Embargoed(Box<EmbargoNotice>),
     /// The state cannot be read, so it is unknown whether there is an embargo.
-    Unreadable,
+    StateUnreadable,
     /// No leader has confirmed this node's state lately.
     MayBeBehind,
     /// The parameter `local` is neither true nor false.
-    InvalidLocal,
+    BadLocalParameter,
 }
 
 /// The identity that a call claims, before any signature is checked.
@@ -245,7 +245,7 @@ impl Admission {
             Class::Submission(_) | Class::Desk => Lane::Stranger,
             Class::Page
             | Class::ChairRead
-            | Class::Read
+            | Class::PublicRead
             | Class::ResultsStream
             | Class::Photograph
             | Class::Manifest
@@ -297,7 +297,7 @@ impl Admission {
             }
             Class::Page => self.pages.take(source),
             Class::ChairRead => self.chair_reads.take(source),
-            Class::Read => self.reads.take(source),
+            Class::PublicRead => self.reads.take(source),
             Class::ResultsStream => self.streams.take(source),
             Class::Photograph => self.photographs.take(source),
             Class::Manifest => self.manifests.take(source),

@@ -154,7 +154,7 @@ pub(crate) struct Core {
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     has_own_origin: AtomicBool,
     /// Which nodes need not be sent the newest checkpoint at once.
-    pub(crate) completions: CompletionTracker,
+    pub(crate) peer_completions: CompletionTracker,
 }
 
 /// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READER_THREADS` in `main.rs`), and at
@@ -238,7 +238,7 @@ impl Core {
             gossip: Mutex::new(gossip),
             observations: Mutex::default(),
             has_own_origin: AtomicBool::new(false),
-            completions: CompletionTracker::default(),
+            peer_completions: CompletionTracker::default(),
             whoami,
         }
     }
@@ -324,7 +324,7 @@ impl Core {
     ) -> Result<T, Fault> {
         let state = self.replica.state();
         let read = state.read_snapshot(|tables| work(self, tables));
-        read.inspect_err(|fault| self.fatal.set(NodeError::Unreadable(fault.clone())))
+        read.inspect_err(|fault| self.fatal.set(NodeError::UnreadableState(fault.clone())))
     }
 
     pub(crate) async fn active_manifest(

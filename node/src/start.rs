@@ -418,14 +418,14 @@ fn replica_config(
     observer: Arc<TracingObserver>,
 ) -> Result<ReplicaConfig, NodeError> {
     let mut settings = ReplicaConfig::new(whoami.ordinal, u64::from_le_bytes(random()?));
-    settings.cluster.clone_from(&whoami.election);
+    settings.cluster_name.clone_from(&whoami.election);
     settings.accept_torn_log = config.accept_torn_log;
-    settings.heartbeat = Duration::from_millis(config.raft.heartbeat_ms);
+    settings.heartbeat_period = Duration::from_millis(config.raft.heartbeat_ms);
     settings.election_min = Duration::from_millis(config.raft.election_min_ms);
     settings.election_max = Duration::from_millis(config.raft.election_max_ms);
     // The other settings are derived from these, in the same proportions as the defaults.
     settings.quorum_loss_probe_interval = Some(settings.election_max.saturating_mul(3));
-    settings.append_stall_timeout = settings.heartbeat.saturating_mul(8);
+    settings.append_stall_timeout = settings.heartbeat_period.saturating_mul(8);
     settings.probe_period = settings.probe_period.max(settings.election_min);
     settings.vote_deadline = settings.vote_deadline.max(settings.election_max);
     settings.snapshot_every = config.raft.keep_entries;

@@ -84,7 +84,7 @@ pub(crate) fn submit<'a>(
     Box::pin(async move {
         let metrics = &core.metrics;
         let arrived = Instant::now();
-        let _caller = core.awaited_receipts.count_caller();
+        let _caller = core.awaited_receipts.register_caller();
         let command = Command::note(core.command_time(), note);
         let outcome = record(core, caller, command).await.inspect_err(|error| {
             metrics

@@ -27,12 +27,12 @@ pub const EMBARGOED: &str = "embargoed: ";
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EmbargoNotice {
     /// When the figures are expected, if that is known.
-    pub expected: Option<LocalTime>,
+    pub figures_expected_at: Option<LocalTime>,
     pub election: String,
     /// The hash of its first manifest.
     pub genesis: Hash,
     /// The node's clock. Those of phones are often wrong.
-    pub time: UnixSeconds,
+    pub node_time: UnixSeconds,
     /// The leaf whose receipt was requested.
     pub leaf: Option<LeafIndex>,
 }
@@ -42,10 +42,10 @@ impl EmbargoNotice {
         let [expected, election, genesis, time, leaf] =
             HEADERS.map(|name| headers.get(name)?.to_str().ok());
         Some(Self {
-            expected: LocalTime::parse(expected?),
+            figures_expected_at: LocalTime::parse(expected?),
             election: election?.to_owned(),
             genesis: b64::decode_hash(genesis?)?,
-            time: UnixSeconds::new(parse_decimal(time?)?),
+            node_time: UnixSeconds::new(parse_decimal(time?)?),
             leaf: leaf.and_then(parse_decimal).map(LeafIndex::new),
         })
     }
@@ -53,13 +53,13 @@ impl EmbargoNotice {
     pub fn to_headers(&self) -> HeaderMap {
         let values = [
             Some(
-                self.expected
+                self.figures_expected_at
                     .as_ref()
                     .map_or_else(|| NO_TIME.to_owned(), ToString::to_string),
             ),
             Some(self.election.clone()),
             Some(b64::encode_hash(&self.genesis)),
-            Some(self.time.to_string()),
+            Some(self.node_time.to_string()),
             self.leaf.map(|leaf| leaf.get().to_string()),
         ];
         let pairs = HEADERS.map(HeaderName::from_static).into_iter().zip(values);
@@ -81,7 +81,7 @@ impl fmt::Display for EmbargoNotice {
         if let Some(leaf) = self.leaf {
             write!(f, "the node has this entry, as leaf {}; ", leaf.get())?;
         }
-        match &self.expected {
+        match &self.figures_expected_at {
             Some(time) => write!(f, "the release of the figures is planned for {time}"),
             None => f.write_str("these figures are not published"),
         }

@@ -183,7 +183,7 @@ impl crate::v1::Warning {
     }
 
     /// Whether a client must not sign.
-    pub fn stops(&self) -> bool {
+    pub fn forbids_signing(&self) -> bool {
         Weight::parse(&self.weight) == Weight::Stop
     }
 }

@@ -214,7 +214,7 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
         roster,
         corrections: Vec::new(),
         remarks: Vec::new(),
-        published: BTreeMap::new(),
+        published_units: BTreeMap::new(),
     }
 }
 

@@ -58,9 +58,9 @@ async fn run_with_wrong_clock(
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of(scenario)
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
 }
 

@@ -277,7 +277,7 @@ async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }
-    rig.volume.fail().unwrap();
+    rig.volume.fail_writes().unwrap();
     let took = rig.time_exit_during(3..8).await;
     wait_for_same_tree(&stage.cluster, &[1, 2], 9).await;
     nothing_is_lost(stage, &[1, 2], 8).await;

@@ -199,14 +199,14 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let text = std::fs::read_to_string(config).unwrap();
     let text = text
         .replace(&plan.api.to_string(), &free[0].to_string())
-        .replace(&plan.peers.to_string(), &free[1].to_string());
+        .replace(&plan.peer_address.to_string(), &free[1].to_string());
     std::fs::write(config, text).unwrap();
     stage.cluster.start_node(moved).unwrap();
 
     let mut nodes = addresses(&stage);
     nodes[index] = free[0].to_string();
     let problem_start = format!("n{moved} fails its check \"address\": ");
-    let old = plan.peers.to_string();
+    let old = plan.peer_address.to_string();
     let new = free[1].to_string();
     let words = [problem_start.as_str(), &old, &new];
     expect_problem(&stage, &["status"], &nodes, &words).await;

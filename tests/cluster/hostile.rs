@@ -184,7 +184,7 @@ async fn garbage_at_every_port_changes_nothing() {
         &endless_line,
         &vec![0x16, 3, 1, 255, 255],
     ] {
-        for port in [node.api, node.peers, node.operations] {
+        for port in [node.api, node.peer_address, node.operations_address] {
             let mut stream = connect_from(1, port).await.unwrap();
             // The node may close the connection at any byte.
             let _sent = stream.write_all(bytes).await;
@@ -209,7 +209,7 @@ async fn a_stalled_handshake_is_closed() {
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (port, what) in [
         (node.api, "a handshake"),
-        (node.peers, "a peer's handshake"),
+        (node.peer_address, "a peer's handshake"),
     ] {
         let mut stream = connect_from(3, port).await.unwrap();
         stream.write_all(&[0x16, 3, 1]).await.unwrap();
@@ -237,7 +237,7 @@ async fn a_stalled_header_or_body_is_closed() {
         stream.write_all(head.as_bytes()).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
-    let mut stream = connect_from(5, node.operations).await.unwrap();
+    let mut stream = connect_from(5, node.operations_address).await.unwrap();
     let head = b"GET /metrics HTTP/1.1\r\nHost: ";
     stream.write_all(head).await.unwrap();
     stalled.push(("an operator's headers", Box::new(stream)));

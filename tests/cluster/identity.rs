@@ -68,7 +68,7 @@ async fn a_wrong_key_is_refused() {
     let one = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
     let log_key_name = stage.cluster.keyed_election.nodes[0]
-        .log
+        .log_key
         .verifier()
         .name()
         .clone();
@@ -130,7 +130,7 @@ fn log_file(data: &Path) -> std::path::PathBuf {
 async fn an_occupied_port_is_named() {
     let stage = Stage::prepare(2, 3).unwrap();
     let plan = stage.cluster.keyed_election.plan.nodes[0].clone();
-    for address in [plan.api, plan.peers, plan.operations] {
+    for address in [plan.api, plan.peer_address, plan.operations_address] {
         let _taken = std::net::TcpListener::bind(address).unwrap();
         let output = refuses_to_start(&stage, 73).await;
         assert!(output.contains(&address.to_string()), "{output}");

@@ -61,7 +61,7 @@ async fn kill_again_and_again(
             Ok((gaps, changes))
         })
         .await?;
-    Ok((gaps, changes, measurements.receipts.len()))
+    Ok((gaps, changes, measurements.receipt_times.len()))
 }
 
 /// Kills and restarts `rounds` nodes in total, in several clusters.
@@ -165,7 +165,7 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of("leader_frozen")
         .time("write_gap", gap)
         .print();
@@ -215,10 +215,10 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of("crash_loop")
         .count("killed", killed)
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
 }
 
@@ -274,10 +274,10 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
         leads || new_terms == 0,
         "a starved follower changed the leader"
     );
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of(scenario)
         .count("terms", usize::try_from(new_terms).unwrap())
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
 }
 

@@ -56,7 +56,7 @@ impl Lab {
             })
             .await
             .unwrap();
-        nothing_is_lost(&self.stage, measurements.receipts.len()).await;
+        nothing_is_lost(&self.stage, measurements.receipt_times.len()).await;
         done
     }
 

@@ -109,7 +109,7 @@ async fn the_peers_door_opens_to_nodes_only() {
     let tls = ClientTlsConfig::new()
         .ca_certificate(Certificate::from_pem(read("ca.crt")))
         .domain_name("n1.tally.internal");
-    let endpoint = Endpoint::from_shared(format!("https://{}", plan.peers)).unwrap();
+    let endpoint = Endpoint::from_shared(format!("https://{}", plan.peer_address)).unwrap();
     let gossip = raft::GossipRequest::default();
 
     // A call without a certificate.

@@ -251,7 +251,9 @@ async fn an_old_node_that_comes_back_is_retired() {
     }
     stage.cluster.wait_for_answers().await.unwrap();
     stage.send_report(COPIED + LATER).await.unwrap();
-    for (address, answer) in cluster::retire(&stage.cluster.connections, &new_nodes.bundle).await {
+    for (address, answer) in
+        cluster::retire_old_nodes(&stage.cluster.connections, &new_nodes.bundle).await
+    {
         answer.unwrap_or_else(|trouble| panic!("{address}: {trouble}"));
     }
     let note = stage.note(COPIED + LATER + 1).unwrap();

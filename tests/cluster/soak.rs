@@ -35,7 +35,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         })
         .await
         .unwrap();
-    let full_receipts = at_full.receipts.len();
+    let full_receipts = at_full.receipt_times.len();
     let took = at_full.lasted();
     // At full load a chair's report takes `turn`. A pause of a quarter of it reduces the load to 80 %.
     let chairs = u32::try_from(CHAIRS).unwrap();
@@ -60,13 +60,13 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
     let traced = lines.len();
     trace::check(lines, 3).unwrap_or_else(|broken| panic!("{broken}"));
     TestMeasurements::of("soak")
         .count("seconds", usize::try_from(seconds).unwrap())
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .count("receipts_at_full_load", full_receipts)
         .time("full_load", took)
         .time("longest_gap", gap)

@@ -39,7 +39,7 @@ fn heavy_bundle(stage: &Stage) -> v1::Bundle {
     };
     let mut manifest = first.manifest().clone();
     manifest.header.genesis = Some(*stage.cluster.election.genesis());
-    manifest.previous = Some(*first.hash());
+    manifest.previous_hash = Some(*first.hash());
     manifest.keys.extend((0..PEOPLE).map(person));
     manifest
         .keys

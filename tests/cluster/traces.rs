@@ -68,7 +68,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
     let checked = trace::check(lines.clone(), 3).unwrap_or_else(|broken| panic!("{broken}"));
     let count_of = |event: &str| checked.events.get(event).copied().unwrap_or_default();
@@ -100,6 +100,6 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         )
         .count("starts", usize::try_from(starts).unwrap())
         .count("elections", elections)
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
 }

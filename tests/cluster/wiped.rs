@@ -25,7 +25,7 @@ fn members(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> Vec<v1::Membe
     let member = |plan: &setup::NodePlan| v1::Member {
         ordinal: plan.ordinal,
         name: plan.id.to_string(),
-        peer_address: plan.peers.to_string(),
+        peer_address: plan.peer_address.to_string(),
         api_address: plan.api.to_string(),
         incarnation: incarnations[&plan.ordinal].clone(),
     };

@@ -59,7 +59,7 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
-    let night = Night::generate(7, &NightSize::units(2));
+    let night = Night::generate(7, &NightSize::with_units(2));
     let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
     stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
     let stage = stage.start().await.unwrap();

@@ -78,7 +78,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     let is_search = |command: &&String| *command == "UID SEARCH ALL";
     until(async || server.commands().iter().filter(is_search).count() == 2).await;
     server.recover();
-    until(async || server.messages_in("Tally taken") == Some(3)).await;
+    until(async || server.message_count("Tally taken") == Some(3)).await;
     service.signal(Signal::INT).unwrap();
     assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 
@@ -158,5 +158,5 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
         "{remarks}"
     );
     assert!(remarks.contains("open it in the mailbox"), "{remarks}");
-    assert_eq!(server.messages_in("INBOX"), Some(1));
+    assert_eq!(server.message_count("INBOX"), Some(1));
 }

@@ -28,7 +28,7 @@ impl LyingNode {
             .ca_certificate(Certificate::from_pem(read("ca.crt")))
             .domain_name(format!("n{leader}.tally.internal"))
             .identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-        let address = stage.cluster.keyed_election.plan.nodes[index_of(leader)].peers;
+        let address = stage.cluster.keyed_election.plan.nodes[index_of(leader)].peer_address;
         let endpoint = Endpoint::from_shared(format!("https://{address}")).unwrap();
         let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
         let statuses = stage.cluster.statuses().await;

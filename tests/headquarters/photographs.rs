@@ -37,7 +37,9 @@ fn first_node_client(stage: &Stage) -> PeerClient<Channel> {
         .ca_certificate(Certificate::from_pem(read("ca.crt")))
         .domain_name("n1.tally.internal")
         .identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-    let peers = stage.cluster.keyed_election.plan.nodes[0].peers.to_string();
+    let peers = stage.cluster.keyed_election.plan.nodes[0]
+        .peer_address
+        .to_string();
     let endpoint = Endpoint::from_shared(format!("https://{peers}")).unwrap();
     PeerClient::new(endpoint.tls_config(tls).unwrap().connect_lazy())
 }

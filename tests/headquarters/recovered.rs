@@ -98,7 +98,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     ];
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = stage.folder();
-    let lists = write_file(folder, "cards.lists", &headquarters.lists.join("\n"));
+    let lists = write_file(folder, "cards.lists", &headquarters.card_lists.join("\n"));
     let card = write_file(folder, "card", &headquarters.cards[0].code.to_string());
     let password = write_file(folder, "password", "secret");
 

@@ -93,7 +93,7 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
         .count("desks", DESKS)
         .count("seconds", seconds)
         .count("acts", acts)
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
     // The short run shares the machine with other tests, so it requires only a few acts.
     assert!(

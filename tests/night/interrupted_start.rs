@@ -20,7 +20,7 @@ use crate::recovery::{Folders, laptop, start_new_nodes};
 use crate::safeguards::sign_as;
 
 fn night() -> Night {
-    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::units(6));
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::with_units(6));
     night.rules = night.rules.with_newest_safeguards();
     night
 }

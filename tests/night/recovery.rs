@@ -230,7 +230,7 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_from_a_backup_keeps_the_embargo() {
-    let night = Night::generate(7, &NightSize::units(5));
+    let night = Night::generate(7, &NightSize::with_units(5));
     let stage = Stage::prepare_embargoed(night, Vec::new())
         .unwrap()
         .start()
@@ -309,7 +309,8 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
-    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::units(6));
+    let mut night =
+        Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::with_units(6));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.start().await.unwrap();

@@ -13,7 +13,7 @@ use tests::stage::Stage;
 use crate::laptop::{Laptop, key_files, results_row, write_sheet};
 
 fn night() -> Night {
-    let mut night = Night::generate(7, &NightSize::units(3));
+    let mut night = Night::generate(7, &NightSize::with_units(3));
     night.rules = night.rules.with_safeguards();
     night
 }
@@ -69,7 +69,8 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
-    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::units(3));
+    let mut night =
+        Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::with_units(3));
     let true_sheet = night.reports[0].worksheet.clone();
     let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
     night.reports[0].worksheet = true_sheet.clone().with([(ballots, 1)]);

@@ -168,7 +168,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
-    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::units(3));
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::with_units(3));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.start().await.unwrap();

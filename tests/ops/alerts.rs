@@ -113,18 +113,22 @@ fn every_alert_has_a_first_step_and_a_runbook() {
 fn alerts_have_the_limits_of_the_verdict() {
     let rules = alert_rules();
     for (alert, comparison, limit) in [
-        ("TallyCertificateExpiring", "<", limits::CERTIFICATE_SECONDS),
+        (
+            "TallyCertificateExpiring",
+            "<",
+            limits::MIN_VALIDITY_SECONDS,
+        ),
         (
             "TallyAddressCertificateExpiring",
             "<",
-            limits::CERTIFICATE_SECONDS,
+            limits::MIN_VALIDITY_SECONDS,
         ),
-        ("TallyDiskFilling", "<", limits::FREE_BYTES),
+        ("TallyDiskFilling", "<", limits::MIN_FREE_BYTES),
         ("TallyDiskStalled", ">=", limits::STALL_SECONDS),
         ("TallyReceiptsSlow", ">", limits::SLOW_RECEIPT_SECONDS),
         ("TallyReceiptsPending", ">", limits::PENDING_SECONDS),
         ("TallyCanaryFailing", ">=", limits::FAILED_TESTS),
-        ("TallyReportsRefused", ">=", limits::REFUSALS),
+        ("TallyReportsRefused", ">=", limits::REFUSALS_TO_WARN),
         ("TallyReportsStopped", ">", limits::NO_REPORT_SECONDS),
         ("TallyResultsStale", ">", limits::RESULTS_AGE_SECONDS),
         ("TallyBackupStale", ">", limits::BACKUP_AGE_SECONDS),

@@ -35,7 +35,7 @@ impl CanaryNight {
     /// The election opens so many seconds from now.
     pub(crate) async fn start(units: u64, opens_in: i64) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let generated = testkit::Night::generate(SEED, &NightSize::units(units));
+        let generated = testkit::Night::generate(SEED, &NightSize::with_units(units));
         let spec = Spec {
             log_keys: LogKeys::Shared,
             witnesses: Vec::new(),

@@ -193,7 +193,7 @@ fn sampled_bits_of_a_nights_receipts() {
                 receipt.checkpoint().checkpoint()
             );
             assert_eq!(
-                (accepted.cosigners().len(), verification.ignored.len()),
+                (accepted.cosigners().len(), verification.ignored_lines.len()),
                 (2, 1)
             );
             weakened += 1;

@@ -20,7 +20,7 @@ const READER_KEY: &str = "election/keys/reader/reader-1.key";
 #[derive(Debug)]
 pub(super) struct StoredNight {
     /// The folder of the night in `data`.
-    pub(super) source: PathBuf,
+    pub(super) original_folder: PathBuf,
     copy: TempDir,
 }
 
@@ -33,7 +33,7 @@ impl StoredNight {
             .current_dir(copy.path());
         output_of(&mut tar)?;
         Ok(Self {
-            source: source.to_owned(),
+            original_folder: source.to_owned(),
             copy,
         })
     }
@@ -48,7 +48,7 @@ impl StoredNight {
 
     /// What `tally --json` of the release printed, by the words of the command.
     pub(super) fn answers(&self) -> anyhow::Result<BTreeMap<String, Value>> {
-        read_json(&self.source.join("answers.json"))
+        read_json(&self.original_folder.join("answers.json"))
     }
 
     /// For each contest, the options that select it and the votes that a reader saw.

@@ -37,7 +37,7 @@ fn check_receipts(night: &StoredNight) -> anyhow::Result<()> {
 
 /// The backup must have the log that the release's results came from.
 fn check_backup(night: &StoredNight) -> anyhow::Result<()> {
-    let backup = night.source.join("backup.tar");
+    let backup = night.original_folder.join("backup.tar");
     let answer = json_of(night.tally()?.args(["backup", "verify"]).arg(backup))?;
     let answers = night.answers()?;
     let root = &answers["results"]["root"];

@@ -61,7 +61,7 @@ async fn check_night(release: &Release, source: &Path) -> anyhow::Result<()> {
 /// other cosignatures.
 fn check_answers(cluster: &StoredCluster) -> anyhow::Result<()> {
     let answers: BTreeMap<String, serde_json::Map<String, Value>> =
-        read_json(&cluster.night.source.join("answers.json"))?;
+        read_json(&cluster.night.original_folder.join("answers.json"))?;
     for (words, mut released) in answers {
         released.retain(|field, _| !FIELDS_OF_NODE.contains(&field.as_str()));
         let released = Value::Object(released);
@@ -108,7 +108,7 @@ pub(super) fn check_contains(current: &Value, released: &Value, path: &str) -> a
 
 /// New columns may follow the released ones.
 fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
-    let file = cluster.night.source.join("results.csv.xz");
+    let file = cluster.night.original_folder.join("results.csv.xz");
     let released = output_of(Command::new("xz").arg("-dc").arg(file))?;
     let current = cluster.read("export --format csv")?;
     for (current, released) in current.lines().zip(released.lines()) {
@@ -166,7 +166,7 @@ async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Re
 fn correction_by_card(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<Command> {
     let night = &cluster.night;
     let unit = &cards.chair.unit;
-    let sheet = night.source.join("sheet.toml");
+    let sheet = night.original_folder.join("sheet.toml");
     let typed = night.path("typed.txt");
     fs::write(&typed, &cards.chair.groups)?;
     let mut correct = cluster.tally()?;
@@ -182,7 +182,7 @@ fn check_new_reports(
     unit: &str,
 ) -> anyhow::Result<()> {
     let night = &cluster.night;
-    let sheet = cluster.night.source.join("sheet.toml");
+    let sheet = cluster.night.original_folder.join("sheet.toml");
     let corrected = json_of(&mut correct)?;
     let key = night.path(&format!("election/chairs/{unit}.s.key"));
     let mut attest = cluster.tally()?;

@@ -147,9 +147,9 @@ impl Courier for NodeConnections {
 pub struct Observations {
     pub ops: Vec<Op>,
     /// Number of laptops that lost power during a delivery.
-    pub laptop_cuts: u64,
+    pub laptop_power_cuts: u64,
     /// Number of notes that were sent again, although another client had already sent them.
-    pub repeats: u64,
+    pub resent_notes: u64,
     /// Number of keystrokes at headquarters that were recorded.
     pub keystrokes: u64,
     /// Valid notes that were refused, with the reason.
@@ -157,7 +157,7 @@ pub struct Observations {
     /// Numbers of the notes that got a receipt.
     pub receipted: std::collections::BTreeSet<usize>,
     /// Whether the readers and the headquarters should stop.
-    pub over: bool,
+    pub should_stop: bool,
 }
 
 /// Data that all clients share.
@@ -287,7 +287,7 @@ impl SharedClientState {
         let time_limit = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
         let Ok(delivery) = timeout(time_limit, delivering).await else {
             outbox.disk().lose_power();
-            self.observed.lock().unwrap().laptop_cuts += 1;
+            self.observed.lock().unwrap().laptop_power_cuts += 1;
             self.record_write(client, invoked, number, WriteOutcome::Unknown);
             return true;
         };
@@ -346,7 +346,7 @@ impl SharedClientState {
 
     /// Whether the readers and the headquarters should stop.
     pub fn is_over(&self) -> bool {
-        self.observed.lock().unwrap().over
+        self.observed.lock().unwrap().should_stop
     }
 }
 
@@ -379,7 +379,7 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
         let carried = connections
             .carry(node, &note, Duration::from_millis(400))
             .await;
-        clients.observed.lock().unwrap().repeats += 1;
+        clients.observed.lock().unwrap().resent_notes += 1;
         match carried.map(|answer| (answer.outcome, answer.receipt)) {
             Ok((Outcome::Recorded { leaf, .. }, receipt)) => {
                 let verified = receipt.map(|receipt| clients.verify_receipt(number, &receipt));
@@ -419,7 +419,7 @@ pub async fn reader(
         let to = 1 + generator.below(clients.stage.host_count);
         let invoked = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
-        let Some(head) = answer.ok().and_then(|answer| answer.head) else {
+        let Some(head) = answer.ok().and_then(|answer| answer.tree_head) else {
             continue;
         };
         let op = Op {

@@ -153,7 +153,7 @@ impl Cluster {
     }
 
     /// Two random nodes that are up, one of them the leader if there is one.
-    pub fn pair(&self, generator: &mut Random) -> Option<(u64, u64)> {
+    pub fn random_pair(&self, generator: &mut Random) -> Option<(u64, u64)> {
         let one = self.leader().or_else(|| self.random_node(generator))?;
         let other = pick(self.up().into_iter().filter(|node| *node != one), generator)?;
         Some(if generator.below(2) == 0 {
@@ -233,10 +233,10 @@ impl Cluster {
     }
 
     /// Whether the leader has dropped entries that a running member lacks.
-    pub fn owes_snapshot(&self) -> bool {
+    pub fn leader_owes_snapshot(&self) -> bool {
         let statuses = self.statuses();
         let leader = statuses.iter().find(|status| status.role == Role::Leader);
-        leader.is_some_and(|leader| statuses.iter().any(|it| it.last_log < leader.purged))
+        leader.is_some_and(|leader| statuses.iter().any(|it| it.last_log < leader.purged_index))
     }
 
     /// Whether no replacement is under way, and all members that have their disk run and are whole.

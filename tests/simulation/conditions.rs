@@ -20,7 +20,7 @@ pub enum Condition {
     /// The node's clock is wrong by this many seconds.
     WrongClock(u64, i64),
     /// Large messages to and from the node are lost.
-    LargeLoss(u64),
+    LargeMessageLoss(u64),
     /// The node starts no cosigning round.
     NoRounds(u64),
     /// The node proposes no note.
@@ -61,7 +61,7 @@ pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
             Condition::Delay(one, other) => cluster.sim.hold(host(one), host(other)),
             Condition::SlowDisk(node) => cluster.disk(node).set_slowness(30),
             Condition::WrongClock(node, seconds) => cluster.host(node).skew.store(seconds, Relaxed),
-            Condition::LargeLoss(node) => {
+            Condition::LargeMessageLoss(node) => {
                 cluster.stage.large_loss_nodes.lock().unwrap().insert(node);
             }
         }

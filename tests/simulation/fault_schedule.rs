@@ -162,7 +162,7 @@ impl FaultSchedule {
     /// way is counted with a later group.
     pub fn count_last_faults(&mut self, cluster: &Cluster) {
         let goes_on = cluster.replacement == Replacement::UnderWay;
-        let is_over = |(kind, _): &mut (FaultKind, u64)| !(goes_on && kind.replaces());
+        let is_over = |(kind, _): &mut (FaultKind, u64)| !(goes_on && kind.replaces_node());
         for (kind, before) in self.last_group.extract_if(.., is_over) {
             let had_effect = nemesis::effect_count(cluster, kind) > before;
             *self.with_effect.entry(kind.name()).or_default() += u64::from(had_effect);
@@ -181,7 +181,7 @@ impl FaultSchedule {
             ));
         }
         let is_write = |op: &Op| matches!(op.kind, OperationKind::Write { .. });
-        if fault.kind == FaultKind::LargeLoss && !served.any(is_write) {
+        if fault.kind == FaultKind::LargeMessageLoss && !served.any(is_write) {
             self.violations.push(format!(
                 "one node lost large messages, and no note was acknowledged for {lasted} ms"
             ));

@@ -10,7 +10,7 @@ use proto::raft::{self};
 use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::host_state::HostState;
-use crate::large_loss::LargeLoss;
+use crate::large_loss::LargeMessageLoss;
 use crate::sim::has_mutant;
 use crate::sim::net::SimPeer;
 
@@ -20,7 +20,7 @@ pub struct FaultyPeer {
     /// The host of the sending node, with the switch for the damage and the counters.
     pub host: HostState,
     /// The loss of large messages on this connection.
-    pub large_loss: LargeLoss,
+    pub large_message_loss: LargeMessageLoss,
 }
 
 impl FaultyPeer {
@@ -57,7 +57,7 @@ impl Peer for FaultyPeer {
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
         let host = self.host.clone();
-        let requests = self.large_loss.stream(requests);
+        let requests = self.large_message_loss.stream(requests);
         let answers = self.count_if_lost(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
             host.failed_calls
@@ -121,7 +121,7 @@ impl Peer for FaultyPeer {
             }
             frame
         });
-        let frames = self.large_loss.stream(frames.boxed());
+        let frames = self.large_message_loss.stream(frames.boxed());
         self.count_if_lost(self.inner.snapshot(frames)).await
     }
 
@@ -136,7 +136,7 @@ impl Peer for FaultyPeer {
         let mut report = if has_mutant("small-probes") {
             report
         } else {
-            self.large_loss.pass(report).await
+            self.large_message_loss.pass(report).await
         };
         report.torn_log &= !has_mutant("tear-not-reported");
         let mut answer = self.inner.probe(report).await?;

@@ -10,7 +10,7 @@ use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
 use crate::faulty_peer::FaultyPeer;
 use crate::host_state::{HostCommand, HostState, Tracer};
-use crate::large_loss::LargeLoss;
+use crate::large_loss::LargeMessageLoss;
 use crate::node_service::NodeService;
 use crate::sim::has_mutant;
 use crate::sim::net::{self, SimTransport, host};
@@ -147,7 +147,7 @@ impl Transport for FaultyTransport {
         FaultyPeer {
             inner: self.inner.peer(ordinal, node, lane),
             host: self.host.clone(),
-            large_loss: LargeLoss {
+            large_message_loss: LargeMessageLoss {
                 host: self.host.clone(),
                 stage: Arc::clone(&self.stage),
                 peer: ordinal,

@@ -86,7 +86,7 @@ pub struct HostState {
     /// Whether the snapshots that it sends are damaged now.
     pub damages_snapshots: Arc<AtomicU64>,
     /// Number of large messages of its calls that were lost.
-    pub large_lost: Arc<AtomicU64>,
+    pub lost_large_messages: Arc<AtomicU64>,
     /// Number of requests to cosign that arrived while its clock was wrong.
     pub skewed_requests: Arc<AtomicU64>,
     /// Number of failed calls to other nodes.
@@ -120,7 +120,7 @@ impl HostState {
             fetched_snapshots: Arc::default(),
             damaged_chunks: Arc::default(),
             damages_snapshots: Arc::default(),
-            large_lost: Arc::default(),
+            lost_large_messages: Arc::default(),
             skewed_requests: Arc::default(),
             failed_calls: Arc::default(),
             disk_checks: Arc::default(),

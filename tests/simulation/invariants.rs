@@ -45,7 +45,7 @@ pub struct RunResults<'a> {
     /// The verified receipts.
     pub promises: &'a Promises,
     /// The trace of all nodes.
-    pub lines: &'a [TracedEvent],
+    pub trace: &'a [TracedEvent],
     /// Whether all nodes agreed at the end. If not, their states may differ.
     pub has_converged: bool,
 }

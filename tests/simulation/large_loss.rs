@@ -15,7 +15,7 @@ const LARGEST: usize = 400;
 
 /// The loss on one node's calls to a peer.
 #[derive(Clone)]
-pub struct LargeLoss {
+pub struct LargeMessageLoss {
     /// The host of the calling node.
     pub host: HostState,
     /// Knows which nodes lose large messages.
@@ -24,7 +24,7 @@ pub struct LargeLoss {
     pub peer: u64,
 }
 
-impl LargeLoss {
+impl LargeMessageLoss {
     /// Returns the message at once, or never if it is lost.
     pub async fn pass<M: Message>(&self, message: M) -> M {
         let is_lossy = {
@@ -32,7 +32,7 @@ impl LargeLoss {
             nodes.contains(&self.host.ordinal) || nodes.contains(&self.peer)
         };
         if is_lossy && message.encoded_len() > LARGEST {
-            self.host.large_lost.fetch_add(1, Relaxed);
+            self.host.lost_large_messages.fetch_add(1, Relaxed);
             std::future::pending::<()>().await;
         }
         message

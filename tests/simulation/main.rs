@@ -37,25 +37,23 @@
 
 mod chairs;
 mod cluster;
-mod fault_schedule;
-// A connection that damages snapshots.
-mod disaster;
-mod faulty_peer;
-mod node_service;
-// The conditions that last during a fault.
 mod conditions;
+mod disaster;
+mod fault_schedule;
+mod faulty_peer;
 mod host;
+mod host_state;
 mod invariants;
 mod large_loss;
 mod mutants;
 // The kinds of faults, and how each is caused.
-mod host_state;
 mod nemesis;
+mod node_service;
+// The simulated headquarters.
+mod operator;
 mod panics;
 mod promises;
 mod replacement;
-// The simulated headquarters.
-mod operator;
 mod run;
 mod seeds;
 #[path = "../../crates/replica/tests/sim/lib.rs"]
@@ -99,14 +97,17 @@ fn a_seed_repeats_its_run_bit_for_bit() {
     let mut histories = Vec::new();
     seeds::run([11, 11].into_iter(), None, |result| {
         let report = result.report.as_ref().unwrap();
-        histories.push((report.history.clone(), report.clone()));
+        histories.push((report.history_hash.clone(), report.clone()));
         false
     });
     assert_eq!(histories.len(), 2);
     assert_eq!(histories[0], histories[1]);
     let mut other = None;
     seeds::run(std::iter::once(12), None, |result| {
-        other = result.report.as_ref().map(|report| report.history.clone());
+        other = result
+            .report
+            .as_ref()
+            .map(|report| report.history_hash.clone());
         false
     });
     assert_ne!(

@@ -101,7 +101,7 @@ fn needed_fault(mutant: &str) -> Option<FaultKind> {
         "no-pre-vote" => Some(FaultKind::IsolateFollower),
         "no-probe" => Some(FaultKind::Bridge),
         "tear-not-reported" => Some(FaultKind::TornLog),
-        "small-probes" => Some(FaultKind::LargeLoss),
+        "small-probes" => Some(FaultKind::LargeMessageLoss),
         "leader-not-judged" => Some(FaultKind::NoRounds),
         "wait-not-told" => Some(FaultKind::NoProposals),
         _ => None,

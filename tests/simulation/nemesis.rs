@@ -60,7 +60,7 @@ pub enum FaultKind {
     /// The spare replaces a node that runs until the end of the replacement.
     ReplaceLive,
     /// Large messages to and from one node are lost. It is the leader at least half of the time.
-    LargeLoss,
+    LargeMessageLoss,
     /// The leader passes its probes, and starts no cosigning round.
     NoRounds,
     /// The leader passes its probes, and proposes no note.
@@ -91,25 +91,28 @@ impl FaultKind {
         Self::TornLog,
         Self::ReplaceDead,
         Self::ReplaceLive,
-        Self::LargeLoss,
+        Self::LargeMessageLoss,
         Self::NoRounds,
         Self::NoProposals,
     ];
 
     /// Whether it begins the replacement of a node.
-    pub const fn replaces(self) -> bool {
+    pub const fn replaces_node(self) -> bool {
         matches!(self, Self::ReplaceDead | Self::ReplaceLive)
     }
 
     /// Whether it can occur more than once in a run.
-    pub const fn repeats(self) -> bool {
-        !self.replaces() && !matches!(self, Self::Wipe)
+    pub const fn can_repeat(self) -> bool {
+        !self.replaces_node() && !matches!(self, Self::Wipe)
     }
 
     /// Whether the cluster's service is checked during it, if it is the only fault (`fault_schedule.rs`).
     pub const fn is_judged_alone(self) -> bool {
         self.stalls_leader()
-            || matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
+            || matches!(
+                self,
+                Self::IsolateFollower | Self::Bridge | Self::LargeMessageLoss
+            )
     }
 
     /// Whether only the missing checkpoints show it.
@@ -141,7 +144,7 @@ impl FaultKind {
             Self::TornLog => "torn_log",
             Self::ReplaceDead => "replace_dead",
             Self::ReplaceLive => "replace_live",
-            Self::LargeLoss => "large_loss",
+            Self::LargeMessageLoss => "large_loss",
             Self::NoRounds => "no_rounds",
             Self::NoProposals => "no_proposals",
         }
@@ -151,7 +154,7 @@ impl FaultKind {
     pub const fn duration_range_ms(self) -> (u64, u64) {
         match self {
             Self::Bounce => (5, 20),
-            Self::Bridge | Self::LargeLoss => (2_500, 3_000),
+            Self::Bridge | Self::LargeMessageLoss => (2_500, 3_000),
             Self::NoRounds | Self::NoProposals => (4_000, 4_500),
             Self::IsolateFollower => (400, 1_400),
             Self::DamagedSnapshot => (1_000, 1_800),
@@ -217,11 +220,11 @@ pub fn inject(
             isolate(cluster, node)
         }
         FaultKind::Partition => {
-            let (one, other) = cluster.pair(generator)?;
+            let (one, other) = cluster.random_pair(generator)?;
             separate(one, &[other])
         }
         FaultKind::OneWay => {
-            let (from, to) = cluster.pair(generator)?;
+            let (from, to) = cluster.random_pair(generator)?;
             vec![Condition::Cut(from, to)]
         }
         FaultKind::Bridge => bridge(cluster, cluster.leader()?, generator),
@@ -231,10 +234,12 @@ pub fn inject(
             few.flat_map(|node| isolate(cluster, node)).collect()
         }
         FaultKind::DelayMessages => {
-            let (one, other) = cluster.pair(generator)?;
+            let (one, other) = cluster.random_pair(generator)?;
             vec![Condition::Delay(one, other)]
         }
-        FaultKind::LargeLoss => vec![Condition::LargeLoss(cluster.pair(generator)?.0)],
+        FaultKind::LargeMessageLoss => vec![Condition::LargeMessageLoss(
+            cluster.random_pair(generator)?.0,
+        )],
         FaultKind::NoRounds => vec![Condition::NoRounds(cluster.leader()?)],
         FaultKind::NoProposals => vec![Condition::NoProposals(cluster.leader()?)],
         FaultKind::SlowDisk => vec![Condition::SlowDisk(cluster.random_node(generator)?)],
@@ -357,7 +362,7 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
         FaultKind::ReplaceDead | FaultKind::ReplaceLive => {
             u64::from(cluster.replacement == Replacement::Complete)
         }
-        FaultKind::LargeLoss => sum(|host| host.large_lost.load(Relaxed)),
+        FaultKind::LargeMessageLoss => sum(|host| host.lost_large_messages.load(Relaxed)),
     }
 }
 

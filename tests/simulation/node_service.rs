@@ -227,7 +227,7 @@ impl NodeService {
             root: view.root().unwrap().as_bytes().to_vec(),
         };
         Response {
-            head: Some(head),
+            tree_head: Some(head),
             ..Response::default()
         }
     }

@@ -36,7 +36,7 @@ const LONGEST_MS: u64 = 90_000;
 pub struct Report {
     pub seed: u64,
     /// A hash of all events with their times.
-    pub history: String,
+    pub history_hash: String,
     /// Its virtual length.
     pub virtual_ms: u64,
     /// Number of recorded notes.
@@ -124,7 +124,7 @@ pub fn run(seed: u64) -> Report {
             break;
         }
     }
-    clients.observed.lock().unwrap().over = true;
+    clients.observed.lock().unwrap().should_stop = true;
     schedule.count_last_faults(&cluster);
     let converged = healing.and_then(|healing| healing.converged_ms);
     conclude(FinishedRun {
@@ -224,7 +224,7 @@ impl HealingPhase {
             return;
         }
         let now = cluster.sim.elapsed().as_millis() as u64;
-        if cluster.owes_snapshot() {
+        if cluster.leader_owes_snapshot() {
             self.deadline = now.min(self.at + SNAPSHOT_PAUSE_MS) + CONVERGENCE_MS;
         }
         if self.target_index.is_none() && served_since(clients, self.at) {
@@ -284,7 +284,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         cluster,
         observed: &observations,
         promises: &promises,
-        lines: &lines,
+        trace: &lines,
         has_converged,
     };
     let mut evaluations = 0;
@@ -319,7 +319,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
     }
     Report {
         seed: plan.seed,
-        history: sha256(text.as_bytes()).to_hex(),
+        history_hash: sha256(text.as_bytes()).to_hex(),
         virtual_ms: cluster.sim.elapsed().as_millis() as u64,
         submissions: observations.receipted.len() as u64,
         receipts: promises.all.len() as u64,
@@ -377,8 +377,8 @@ fn effects(
             "asked_with_wrong_clock",
             sum(|host| host.skewed_requests.load(Relaxed)),
         ),
-        ("laptops_cut", observations.laptop_cuts),
-        ("repeats", observations.repeats),
+        ("laptops_cut", observations.laptop_power_cuts),
+        ("repeats", observations.resent_notes),
         ("keystrokes", observations.keystrokes),
         ("disks_looked_at", promises.disk_checks),
     ]

@@ -163,7 +163,7 @@ impl Successor {
         let mut content = fixture.parsed_manifest.clone();
         content.header = fixture.header("version 2");
         content.version = 2;
-        content.previous = Some(fixture.genesis());
+        content.previous_hash = Some(fixture.genesis());
         let spare = content.nodes.len() as u64 + 1;
         content.nodes.retain(|node| node.ordinal != replaced);
         content.nodes.push(NodeLine {
@@ -172,10 +172,10 @@ impl Successor {
             log_key: fixture.log_key().verifier().clone(),
             cosigner: cosigner(&content.origin, spare).verifier().clone(),
         });
-        let receipt_policy = Policy::receipt_for(&content).to_string().into_bytes();
+        let receipt_policy = Policy::of_receipt_level(&content).to_string().into_bytes();
         let final_policy = Policy::final_file(&content).into_bytes();
-        content.receipt_policy = sha256(&receipt_policy);
-        content.final_policy = sha256(&final_policy);
+        content.receipt_policy_hash = sha256(&receipt_policy);
+        content.final_policy_hash = sha256(&final_policy);
         Self {
             note_number: number,
             content,

@@ -65,7 +65,7 @@ pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
                     replica.side_digest_after(theirs.after_entry)
                 };
                 let digests = known.zip(Hash::from_slice(&theirs.digest));
-                let position = Position::Entry(theirs.after_entry);
+                let position = Position::SideState(theirs.after_entry);
                 equal.extend(digests.map(|(own, theirs)| (position, own == theirs)));
             }
             host.comparisons.fetch_add(equal.len() as u64, Relaxed);

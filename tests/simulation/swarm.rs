@@ -74,7 +74,7 @@ pub fn plan(seed: u64) -> Plan {
         (30, 100, 150),
         (60, 200, 300),
     ][generator.below(4) as usize];
-    config.heartbeat = Duration::from_millis(heartbeat);
+    config.heartbeat_period = Duration::from_millis(heartbeat);
     config.election_min = Duration::from_millis(min);
     config.election_max = Duration::from_millis(max);
     config.quorum_loss_probe_interval = Some(config.election_max * 3);
@@ -102,7 +102,8 @@ pub fn plan(seed: u64) -> Plan {
     let mut kinds = vec![first];
     while kinds.len() < KINDS {
         let kind = FaultKind::ALL[generator.below(FaultKind::ALL.len() as u64) as usize];
-        let needs_second_spare = kind.replaces() && kinds.iter().any(|kind| kind.replaces());
+        let needs_second_spare =
+            kind.replaces_node() && kinds.iter().any(|kind| kind.replaces_node());
         if !kinds.contains(&kind)
             && !needs_second_spare
             && (kind != FaultKind::Bridge || nodes == 5)
@@ -115,7 +116,8 @@ pub fn plan(seed: u64) -> Plan {
         // a snapshot.
         config.snapshot_every = 5;
     }
-    let needs_probes = kinds.contains(&FaultKind::LargeLoss) || kinds.contains(&FaultKind::TornLog);
+    let needs_probes =
+        kinds.contains(&FaultKind::LargeMessageLoss) || kinds.contains(&FaultKind::TornLog);
     if kinds.iter().any(|kind| kind.stalls_leader()) {
         // A leader gets four periods for a checkpoint.
         config.probe_period = Duration::from_millis(200);
@@ -125,7 +127,7 @@ pub fn plan(seed: u64) -> Plan {
     }
     config.keep_entries = config.snapshot_every;
     config.unused_snapshot_lag = config.snapshot_every + [3, 10][generator.below(2) as usize];
-    let replaces = kinds.iter().any(|kind| kind.replaces());
+    let replaces = kinds.iter().any(|kind| kind.replaces_node());
     let replaced = replaces.then(|| 1 + generator.below(nodes));
     let (faults, end_ms) = faults(&kinds, &mut generator);
     let chairs = 3 + generator.below(4);
@@ -156,7 +158,7 @@ pub const fn first_fault_kind(seed: u64) -> FaultKind {
 /// Draws groups of faults, with a pause after each group. A group has a main fault, and up to two more
 /// that start during it. Returns the faults and the end of the last pause.
 fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
-    let repeating: Vec<FaultKind> = kinds.iter().copied().filter(|it| it.repeats()).collect();
+    let repeating: Vec<FaultKind> = kinds.iter().copied().filter(|it| it.can_repeat()).collect();
     let any = |generator: &mut Random| repeating[generator.below(repeating.len() as u64) as usize];
     // Each kind is a main fault once, then any of them.
     let mut mains: Vec<(FaultKind, bool)> =

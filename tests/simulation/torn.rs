@@ -9,7 +9,7 @@ pub struct Tear {
     /// Number of lines in the trace before the power cut.
     pub lines_before: usize,
     /// The last remaining entry.
-    pub last: Option<u64>,
+    pub last_kept_entry: Option<u64>,
     /// The term and the candidate of the remaining vote.
     pub vote: Option<(u64, u64)>,
     pub lost_flushed: bool,
@@ -23,7 +23,7 @@ pub fn tear(cluster: &mut Cluster, node: u64) {
     let tear = Tear {
         node,
         lines_before: host.trace.lock().unwrap().len(),
-        last: host.disk.durable_index(),
+        last_kept_entry: host.disk.durable_index(),
         vote: host.durable_vote(),
         lost_flushed,
     };

@@ -62,7 +62,7 @@ fn node_status(status: &ReplicaStatus) -> NodeStatus {
     let member = |ordinal: &u64| Member {
         ordinal: *ordinal,
         voter: status.members.voters.contains(ordinal),
-        matched_index: status.matched.get(ordinal).copied().flatten(),
+        matched_index: status.matched_indexes.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         ..Member::default()
     };

@@ -81,7 +81,7 @@ pub struct Response {
     pub receipt: Vec<u8>,
     /// The current tree.
     #[prost(message, optional, tag = "3")]
-    pub head: Option<TreeHead>,
+    pub tree_head: Option<TreeHead>,
     #[prost(uint64, optional, tag = "4")]
     pub index: Option<u64>,
     #[prost(string, tag = "5")]

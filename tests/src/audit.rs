@@ -214,13 +214,13 @@ fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) ->
     let form = rules.form();
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
-            Some(_) => form.columns(),
+            Some(_) => form.group_columns(),
             None => form.room(),
         };
         let names = columns.iter().map(|column| column.id.to_string());
         row.numbers = names.zip(computed.numbers.iter().copied()).collect();
     }
-    let result = computed.sum_of(rules, form.result());
+    let result = computed.sum_of(rules, form.result_sum());
     if rules.award().is_some() {
         [row.first_alignment, row.final_alignment] = alignments(rules, computed);
         row.delegates = result;

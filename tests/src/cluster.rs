@@ -262,7 +262,7 @@ impl Cluster {
 
     /// The address where a node serves metrics and health checks.
     pub fn operations_address(&self, ordinal: u64) -> anyhow::Result<SocketAddr> {
-        Ok(self.plan_of(ordinal)?.operations)
+        Ok(self.plan_of(ordinal)?.operations_address)
     }
 
     /// The folder with a node's configuration, keys and data.
@@ -316,7 +316,7 @@ impl Cluster {
     /// Waits for a node that is expected to exit by itself. Also returns its output.
     pub async fn wait_for_exit(&self, ordinal: u64) -> anyhow::Result<(ExitStatus, String)> {
         let log = self.folder(ordinal)?.join("node.log");
-        let ended = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.ended());
+        let ended = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.wait_for_exit());
         let status = ended.await.context("the node still runs")??;
         Ok((status, std::fs::read_to_string(log)?))
     }
@@ -555,8 +555,8 @@ fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
                 ordinal,
                 id: NodeId::parse(&format!("n{ordinal}")).context("name a node")?,
                 api,
-                peers,
-                operations,
+                peer_address: peers,
+                operations_address: operations,
             })
         })
         .collect::<anyhow::Result<_>>()?;

@@ -61,9 +61,9 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         .then(|| recount::start(&cluster, folder.path.join("recount")));
     let checked = check::after_the_night(&cluster, &night, &outbox, &timeline, idle).await?;
     let feed_check = options
-        .feed
+        .replay_folder
         .as_ref()
-        .map(|_| feed::FeedCheck::of(&night, &checked));
+        .map(|_| feed::ReplayCheck::of(&night, &checked));
     let mut summary = Summary::new(options, &night, &timeline, checked, feed_check.transpose()?);
     if !options.json {
         anstream::print!("{}", summary.night_text());
@@ -122,12 +122,12 @@ fn prepare_cluster(
 }
 
 fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
-    if let Some(folder) = &options.feed {
+    if let Some(folder) = &options.replay_folder {
         let read = Night::read(folder);
         return read.with_context(|| format!("read the night in `{}`", folder.display()));
     }
     let scale = if options.quick {
-        NightSize::units(options::QUICK_UNITS)
+        NightSize::with_units(options::QUICK_UNITS)
     } else {
         NightSize::iowa_2020()
     };
@@ -205,7 +205,7 @@ fn keep_running(
         .plan
         .nodes
         .iter()
-        .map(|node| format!("http://{}/metrics", node.operations))
+        .map(|node| format!("http://{}/metrics", node.operations_address))
         .collect();
     let tally = programs::path("tally")?;
     let node = pages.first().context("no node shows pages")?;

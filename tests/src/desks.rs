@@ -31,7 +31,7 @@ pub struct Headquarters {
     /// The cards, in the order of their numbers, which start at 1.
     pub cards: Vec<Card>,
     /// The signed lists that make the cards valid, as `tally headquarters cards` keeps them.
-    pub lists: Vec<String>,
+    pub card_lists: Vec<String>,
     election: Arc<Election>,
     clock: SystemClock,
 }
@@ -67,7 +67,7 @@ impl Headquarters {
         Ok(Self {
             desks,
             cards,
-            lists: lists
+            card_lists: lists
                 .iter()
                 .map(serde_json::to_string)
                 .collect::<Result<_, _>>()?,

@@ -46,14 +46,14 @@ impl Load {
 #[derive(Debug, Default)]
 pub struct LoadReceipts {
     /// When each receipt was verified, by the desk's clock, in order.
-    pub receipts: Vec<Duration>,
+    pub receipt_times: Vec<Duration>,
 }
 
 impl LoadReceipts {
     /// Time from the first receipt to the last.
     pub fn lasted(&self) -> Duration {
-        let first = self.receipts.first();
-        let last = self.receipts.last();
+        let first = self.receipt_times.first();
+        let last = self.receipt_times.last();
         let times = first.zip(last);
         times.map_or(Duration::ZERO, |(first, last)| last.saturating_sub(*first))
     }
@@ -145,7 +145,12 @@ impl Load {
         let done = done?;
         chairs?;
         let receipts = std::mem::take(&mut *progress.receipts());
-        Ok((done, LoadReceipts { receipts }))
+        Ok((
+            done,
+            LoadReceipts {
+                receipt_times: receipts,
+            },
+        ))
     }
 
     /// One chair: sends the first report of a unit, then corrections.

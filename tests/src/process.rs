@@ -77,7 +77,7 @@ impl ChildProcess {
     }
 
     /// Waits for the process to end by itself.
-    pub async fn ended(mut self) -> anyhow::Result<ExitStatus> {
+    pub async fn wait_for_exit(mut self) -> anyhow::Result<ExitStatus> {
         self.child.wait().await.context("wait for the node")
     }
 

@@ -47,8 +47,8 @@ impl RecoveryNodes {
                 ordinal,
                 id: NodeId::parse(&format!("r{ordinal}")).context("name a node")?,
                 api: port()?,
-                peers: port()?,
-                operations: port()?,
+                peer_address: port()?,
+                operations_address: port()?,
             };
             let keys = make_node_keys(&log_key, &plan, &mut random)?;
             nodes.push((plan, keys));
@@ -104,7 +104,7 @@ impl RecoveryNodes {
     /// Number of leaves that the new log starts with.
     pub fn recovered_size(&self) -> u64 {
         self.manifest
-            .recovered
+            .recovered_prefix
             .as_ref()
             .map_or(0, |recovered| recovered.size.get())
     }

@@ -53,7 +53,12 @@ impl Spares {
             ca: &authority,
             witnesses: &cluster.keyed_election.plan.witnesses,
         };
-        let log = &cluster.keyed_election.nodes.first().context("a node")?.log;
+        let log = &cluster
+            .keyed_election
+            .nodes
+            .first()
+            .context("a node")?
+            .log_key;
         let mut nodes = Vec::new();
         for ordinal in ordinals {
             let [api, peers, operations] = cluster.spare_addresses(*ordinal)?;
@@ -61,8 +66,8 @@ impl Spares {
                 ordinal: *ordinal,
                 id: NodeId::parse(&format!("n{ordinal}")).context("name a node")?,
                 api,
-                peers,
-                operations,
+                peer_address: peers,
+                operations_address: operations,
             };
             // A manifest is valid only if all nodes share the log key, or if each has its own.
             let keys = if cluster.keyed_election.parsed_manifest.log_key().is_some() {
@@ -174,16 +179,16 @@ pub fn next_version(
     content.header.genesis = Some(cluster.keyed_election.genesis);
     content.header.id = caucus::SubmissionId::from_bytes(SystemRandom.id());
     content.version = before.version + 1;
-    content.previous = Some(tlog::sha256(before.text().as_bytes()));
+    content.previous_hash = Some(tlog::sha256(before.text().as_bytes()));
     content.takes_effect = VersionStart::WithItsLeaf;
     content.nodes = sorted(nodes);
     content.spares = sorted(spares);
     let policies = [
-        Policy::receipt_for(&content).to_string(),
+        Policy::of_receipt_level(&content).to_string(),
         Policy::final_file(&content),
     ];
-    content.receipt_policy = tlog::sha256(policies[0].as_bytes());
-    content.final_policy = tlog::sha256(policies[1].as_bytes());
+    content.receipt_policy_hash = tlog::sha256(policies[0].as_bytes());
+    content.final_policy_hash = tlog::sha256(policies[1].as_bytes());
     signed(cluster, content, policies)
 }
 

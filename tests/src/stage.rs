@@ -82,7 +82,7 @@ impl Stage {
         units: u64,
         nodes: u64,
     ) -> anyhow::Result<Self> {
-        let mut night = Night::generate(SEED, &NightSize::units(units));
+        let mut night = Night::generate(SEED, &NightSize::with_units(units));
         night.roster = with_canary(&night.roster).map_err(anyhow::Error::msg)?;
         Self::prepare_night(night, nodes, Vec::new(), network, LogKeys::Shared)
     }
@@ -137,7 +137,7 @@ impl Stage {
         network: Option<Arc<Network>>,
         log_keys: LogKeys,
     ) -> anyhow::Result<Self> {
-        let night = Night::generate(SEED, &NightSize::units(units));
+        let night = Night::generate(SEED, &NightSize::with_units(units));
         Self::prepare_night(night, nodes, witnesses, network, log_keys)
     }
 

@@ -13,7 +13,7 @@ const TICKS_PER_SECOND: u32 = 100;
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Usage {
     /// Processor time, including the kernel's work for the process.
-    pub processor: Duration,
+    pub cpu_time: Duration,
     /// Memory in RAM.
     pub resident_kib: u64,
 }
@@ -28,7 +28,7 @@ impl Usage {
         let processor = processor_time(&read("stat")?).context("read the processor time")?;
         let resident_kib = resident(&read("status")?).context("read the memory")?;
         Ok(Self {
-            processor,
+            cpu_time: processor,
             resident_kib,
         })
     }

@@ -92,7 +92,7 @@ impl Volume {
     }
 
     /// Makes all further writes fail, as after a disk error.
-    pub fn fail(&self) -> anyhow::Result<()> {
+    pub fn fail_writes(&self) -> anyhow::Result<()> {
         self.inside(&["mount", "-o", "remount,abort"], &self.folder)
     }
 

@@ -66,7 +66,7 @@ pub struct Notification {
     pub description: String,
     pub first_step: String,
     /// The address of its runbook.
-    pub link: String,
+    pub runbook_url: String,
     /// Whether the alert is active. False if it has ended.
     pub firing: bool,
     /// When it arrived, by [`Monitoring::now`].
@@ -276,7 +276,7 @@ async fn receive_webhook(
         summary: alert.annotations.remove("summary").unwrap_or_default(),
         description: alert.annotations.remove("description").unwrap_or_default(),
         first_step: alert.annotations.remove("first_step").unwrap_or_default(),
-        link: alert.annotations.remove("runbook_url").unwrap_or_default(),
+        runbook_url: alert.annotations.remove("runbook_url").unwrap_or_default(),
         firing: alert.status == "firing",
         at,
     });

@@ -429,7 +429,9 @@ impl ShowElection {
         let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
-            let previous = manifest.previous.and_then(|it| election.version_of(&it));
+            let previous = manifest
+                .previous_hash
+                .and_then(|it| election.version_of(&it));
             manifest_facts(manifest, previous.map(Version::manifest))
                 .with_nonempty("leaf", version.leaf().map(tlog::LeafIndex::get))
         });
@@ -452,7 +454,7 @@ impl ShowElection {
             let lines = latest.roster().units().map(caucus::Unit::to_line);
             facts = facts.with_nonempty("unit_lines", lines.collect::<Vec<_>>());
         }
-        output.facts("tally.election-shown/v1", "", &facts)
+        output.print_facts("tally.election-shown/v1", "", &facts)
     }
 }
 

@@ -116,7 +116,7 @@ impl Generator<'_, '_> {
 
         let unit = self.next_precinct()?;
         let key = KeyReference::from(self.replayer.keys.unit(&unit)?.a.verifier());
-        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
         self.replayer
             .record("a stolen key", &registrars, |header| {
                 Leaf::Revoke(Revoke {
@@ -141,7 +141,7 @@ impl Generator<'_, '_> {
         if let Some(county) = self.county_of(&unit) {
             self.publish_or_hold("a county held back", Scope::County(county), Leaf::Hold)?;
         }
-        let publishers = self.replayer.keys.two(Role::Publisher)?;
+        let publishers = self.replayer.keys.two_signers(Role::Publisher)?;
         self.replayer.record("the close", &publishers, |header| {
             Leaf::Close(Close {
                 header,

@@ -126,7 +126,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, change)?;
         let voucher = self.replayer.keys.unit(unit)?.vouchers.first().cloned();
-        let operators = self.replayer.keys.two(Role::Operator)?;
+        let operators = self.replayer.keys.two_signers(Role::Operator)?;
         self.replayer.record(what, &operators, |header| {
             Leaf::from(Submission {
                 channel: Some(Channel::Phone),
@@ -144,7 +144,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         unit: &UnitId,
     ) -> Result<LeafHash, Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let operators = self.replayer.keys.two(Role::Operator)?;
+        let operators = self.replayer.keys.two_signers(Role::Operator)?;
         let outcome = self.replayer.record(what, &operators, |header| {
             let mut report = first_report(header, unit, sheet);
             report.channel = Some(Channel::Paper);
@@ -205,7 +205,7 @@ impl<'d, 'k> Generator<'d, 'k> {
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let (report_hash, _) = self.current_report(unit)?;
-        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
         self.replayer.record(what, &registrars, |header| {
             Leaf::Void(Void {
                 header,
@@ -260,7 +260,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let reviewers = self.replayer.keys.two(Role::Reviewer)?;
+        let reviewers = self.replayer.keys.two_signers(Role::Reviewer)?;
         self.replayer.record(what, &reviewers, |header| {
             make_leaf(Box::new(NewCount {
                 header,
@@ -274,7 +274,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn enrol(&mut self, unit: &UnitId, key: &SignerKey) -> Result<(), Error> {
-        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
         self.replayer
             .record("a key enrolled", &registrars, |header| {
                 Leaf::Enrol(Enrol {
@@ -297,7 +297,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         scope: Scope,
         make_leaf: impl Fn(Gate) -> Leaf,
     ) -> Result<(), Error> {
-        let publishers = self.replayer.keys.two(Role::Publisher)?;
+        let publishers = self.replayer.keys.two_signers(Role::Publisher)?;
         self.replayer.record(what, &publishers, |header| {
             make_leaf(Gate {
                 header,

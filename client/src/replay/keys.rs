@@ -55,7 +55,7 @@ impl Keys {
     }
 
     /// The first two keys of a role, for acts that two people sign.
-    pub fn two(&self, role: Role) -> Result<[&SignerKey; 2], Error> {
+    pub fn two_signers(&self, role: Role) -> Result<[&SignerKey; 2], Error> {
         match self.people.get(&role).map(Vec::as_slice) {
             Some([first, second, ..]) => Ok([first, second]),
             Some(_) | None => Err(Error::TooFewKeys(role)),

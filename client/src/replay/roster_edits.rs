@@ -90,7 +90,7 @@ fn edit_roster(
     what: &'static str,
     roster_edit: RosterEdit,
 ) -> Result<(), Error> {
-    let registrars = generator.replayer.keys.two(Role::Registrar)?;
+    let registrars = generator.replayer.keys.two_signers(Role::Registrar)?;
     generator.replayer.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {
             header,

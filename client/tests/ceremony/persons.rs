@@ -268,7 +268,7 @@ impl Night {
         let view = View::new(self);
         let size = view.tree_size().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
-        manifest.previous = Some(sha256(manifest.text().as_bytes()));
+        manifest.previous_hash = Some(sha256(manifest.text().as_bytes()));
         manifest.version += 1;
         manifest.header = self
             .leaf("close", "reason test\n")
@@ -277,7 +277,7 @@ impl Night {
             .clone();
         let new_origin =
             Origin::parse_election(&format!("tally.example/poll/r{}", manifest.version)).unwrap();
-        manifest.recovered = Some(RecoveredPrefix {
+        manifest.recovered_prefix = Some(RecoveredPrefix {
             origin: std::mem::replace(&mut manifest.origin, new_origin),
             size,
             root: view.root().unwrap(),
@@ -296,10 +296,10 @@ impl Night {
             node.log_key = log.verifier().clone();
         }
         let policies = [
-            Policy::receipt_for(&manifest).to_string(),
+            Policy::of_receipt_level(&manifest).to_string(),
             Policy::final_file(&manifest),
         ];
-        [manifest.receipt_policy, manifest.final_policy] =
+        [manifest.receipt_policy_hash, manifest.final_policy_hash] =
             policies.each_ref().map(|text| sha256(text.as_bytes()));
         let authority = keys
             .iter()

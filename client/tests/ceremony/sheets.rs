@@ -139,7 +139,7 @@ fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
         ));
     }
     for (row, group) in (0..rows).zip(&rules.groups()[first.into()..]) {
-        for (position, column) in (1..).zip(rules.form().columns().iter().rev()) {
+        for (position, column) in (1..).zip(rules.form().group_columns().iter().rev()) {
             cells.push((
                 Cell::of(column.id, &group.id),
                 edges(520 - position * width, top + row * pitch, width, pitch),
@@ -167,7 +167,7 @@ fn check_sheet(
         unit: roster.units().next(),
         county: roster.counties().next(),
         figures: Some(&figures),
-        blot: None,
+        blotted_cell: None,
         site_url: None,
     };
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
@@ -258,7 +258,7 @@ fn contest_rows(rules: &ElectionRules) -> Vec<(String, Vec<Cell>)> {
         rows.push((contest.name.clone(), Vec::new()));
         for group in part.groups() {
             let id = part.whole_group(&group.id);
-            let cells = form.columns().iter().map(|it| Cell::of(it.id, &id));
+            let cells = form.group_columns().iter().map(|it| Cell::of(it.id, &id));
             rows.push((group.name.clone(), cells.collect()));
         }
         if !form.checks().is_empty() {

@@ -54,8 +54,8 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
             None,
             "file {seed}"
         );
-        assert_eq!(comparison.units, 1765);
-        assert!(planted.len() * 25 > comparison.cells);
+        assert_eq!(comparison.unit_count, 1765);
+        assert!(planted.len() * 25 > comparison.cell_count);
     }
 }
 

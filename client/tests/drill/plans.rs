@@ -13,7 +13,7 @@ use super::{generated_sheets, plan_of};
 use crate::tally;
 
 fn roster(night_kind: NightKind, units: u64) -> Roster {
-    Night::generate_of_kind(night_kind, 1, &NightSize::units(units)).roster
+    Night::generate_of_kind(night_kind, 1, &NightSize::with_units(units)).roster
 }
 
 fn rules_with_form(lines: &str) -> ElectionRules {

@@ -25,7 +25,7 @@ impl PlayedDrill {
         Self::of_night(Night::generate_of_kind(
             night_kind,
             1,
-            &NightSize::units(90),
+            &NightSize::with_units(90),
         ))
     }
 
@@ -227,7 +227,7 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
             .records
             .units
             .values_mut()
-            .find(|unit| unit.is_published && unit.current().is_some());
+            .find(|unit| unit.is_published && unit.current_figures().is_some());
         shown.unwrap().is_published = false;
         assert!(!differences(&played.records, &export).is_empty());
     }
@@ -255,7 +255,7 @@ fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
     let row = format!("levy.{}", loser.to_lowercase()).parse().unwrap();
     let cell = caucus::Cell::of(caucus::ColumnId::parse("votes").unwrap(), &row);
     let mut units = played.records.units.values_mut();
-    let unit = units.find(|it| it.is_published && it.current().is_some());
+    let unit = units.find(|it| it.is_published && it.current_figures().is_some());
     let figures = &mut unit.unwrap().versions.last_mut().unwrap().figures;
     *figures = figures.take().map(|sheet| sheet.with([(cell, 900_000)]));
     let after = played.score().contests;

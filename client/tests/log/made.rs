@@ -17,7 +17,7 @@ pub(crate) const COSIGNERS: [u64; 2] = [1, 2];
 
 /// Creates an election with this many units.
 pub(crate) fn fixture(units: u64) -> Fixture {
-    Fixture::new(Night::generate(7, &NightSize::units(units)), 3, 7)
+    Fixture::new(Night::generate(7, &NightSize::with_units(units)), 3, 7)
 }
 
 pub(crate) fn election(fixture: &Fixture) -> Election {

@@ -26,7 +26,7 @@ struct ReplacedNodeLog {
 
 impl ReplacedNodeLog {
     fn new() -> Self {
-        let fixture = Fixture::new(Night::generate(7, &NightSize::units(8)), 4, 7);
+        let fixture = Fixture::new(Night::generate(7, &NightSize::with_units(8)), 4, 7);
         let mut bundle = fixture.bundle();
         let mut second = next_version(&fixture, &fixture.parsed_manifest);
         second.spares = second.nodes.split_off(3);
@@ -79,7 +79,7 @@ fn next_version(fixture: &Fixture, before: &Manifest) -> Manifest {
     let mut next = before.clone();
     next.header = fixture.header(&format!("manifest {}", before.version + 1));
     next.version = before.version + 1;
-    next.previous = Some(sha256(before.text().as_bytes()));
+    next.previous_hash = Some(sha256(before.text().as_bytes()));
     next
 }
 
@@ -90,10 +90,11 @@ fn sign_version(
     bundle: &mut Bundle,
 ) -> (Manifest, SignedNote) {
     let policies = [
-        Policy::receipt_for(&next).to_string(),
+        Policy::of_receipt_level(&next).to_string(),
         Policy::final_file(&next),
     ];
-    [next.receipt_policy, next.final_policy] = policies.each_ref().map(|it| sha256(it.as_bytes()));
+    [next.receipt_policy_hash, next.final_policy_hash] =
+        policies.each_ref().map(|it| sha256(it.as_bytes()));
     for policy in policies {
         let hash = sha256(policy.as_bytes());
         bundle.files.insert(hash, policy.into_bytes());
@@ -205,7 +206,7 @@ fn a_successor_that_nobody_activated_refutes_the_log() {
     let (bundle, election) =
         folder_bundle::open(&log, Some(replaced.fixture.fingerprint())).unwrap();
     let error = verify(&log, &bundle, &election).unwrap_err();
-    let VerifyError::Rules { source, .. } = &error else {
+    let VerifyError::RulesBroken { source, .. } = &error else {
         panic!("{error:?}")
     };
     let message = source.to_string();

@@ -48,10 +48,10 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> FolderServer {
 
 fn notice() -> EmbargoNotice {
     EmbargoNotice {
-        expected: caucus::LocalTime::parse("2028-01-31T21:00-06:00"),
+        figures_expected_at: caucus::LocalTime::parse("2028-01-31T21:00-06:00"),
         election: "caucus".to_owned(),
         genesis: tlog::sha256(b""),
-        time: tlog::UnixSeconds::new(0),
+        node_time: tlog::UnixSeconds::new(0),
         leaf: None,
     }
 }

@@ -82,8 +82,11 @@ fn a_night_in_files_is_the_night_in_memory() {
     let verified = verify_folder(folder.path(), &fixture).unwrap();
     let view = View::new(&memory);
     assert_eq!(verified.root, view.root().unwrap());
-    assert_eq!(verified.reported, view.unit_counts().unwrap().reported);
-    assert_eq!(verified.held, view.unit_counts().unwrap().held);
+    assert_eq!(
+        verified.reported_units,
+        view.unit_counts().unwrap().reported
+    );
+    assert_eq!(verified.held_units, view.unit_counts().unwrap().held);
     let results = view.results(caucus::Basis::Reported).unwrap().unwrap();
     assert_eq!(verified.statewide, results.statewide);
     assert!(!verified.statewide.is_empty());
@@ -103,7 +106,10 @@ fn totals_that_do_not_follow_are_refused() {
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
     let error = verify_folder(folder.path(), &fixture).unwrap_err();
-    assert!(matches!(error, VerifyError::Rules { .. }), "{error:?}");
+    assert!(
+        matches!(error, VerifyError::RulesBroken { .. }),
+        "{error:?}"
+    );
 }
 
 /// A fault before the new leaf is still found, so the leaf cannot hide it.
@@ -145,7 +151,10 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
     let error = verify_folder(folder.path(), &fixture).unwrap_err();
-    assert!(matches!(error, VerifyError::Rules { .. }), "{error:?}");
+    assert!(
+        matches!(error, VerifyError::RulesBroken { .. }),
+        "{error:?}"
+    );
 }
 
 /// Adds one to a digit of the first suitable number in a report's votes.
@@ -175,7 +184,7 @@ fn a_leaf_that_nobody_signed_is_refused_although_it_was_cosigned() {
         let folder = tempfile::tempdir().unwrap();
         write(&fixture, &all, folder.path());
         let error = verify_folder(folder.path(), &fixture).unwrap_err();
-        let VerifyError::Rules { file, source } = &error else {
+        let VerifyError::RulesBroken { file, source } = &error else {
             panic!("{error:?}")
         };
         assert_eq!(file, "tile/entries/001.p/44");

@@ -138,7 +138,9 @@ impl LedgerNight {
     ) -> SignedCheckpoint {
         let origin = self.setup.plan.origin.clone();
         let checkpoint = Checkpoint { origin, size, root };
-        let log = self.setup.nodes[cosigners[0]].log.sign(&checkpoint.text());
+        let log = self.setup.nodes[cosigners[0]]
+            .log_key
+            .sign(&checkpoint.text());
         let mut signed = SignedCheckpoint::new(checkpoint.clone(), log);
         for node in cosigners {
             let time = UnixSeconds::new(OPENS + 61);

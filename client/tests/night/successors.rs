@@ -35,7 +35,7 @@ impl NightWithSpares {
         let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.setup.nodes);
         let mut random = SeededRandom::new(11);
         for plan in &NodePlan::on_loopback(5, 7_100).unwrap()[3..] {
-            let spare = make_node_keys(&nodes[0].log, plan, &mut random).unwrap();
+            let spare = make_node_keys(&nodes[0].log_key, plan, &mut random).unwrap();
             nodes.push(spare);
         }
         let mut bundle = night.setup.bundle.clone();
@@ -69,7 +69,9 @@ impl NightWithSpares {
             size: tree.size(),
             root: tree.root_at(tree.size()).unwrap(),
         };
-        let log = self.nodes[cosigners[0] - 1].log.sign(&checkpoint.text());
+        let log = self.nodes[cosigners[0] - 1]
+            .log_key
+            .sign(&checkpoint.text());
         let at = UnixSeconds::new(OPENS);
         let signed = SignedCheckpoint::new(checkpoint.clone(), log);
         let signed = cosigners.iter().fold(signed, |signed, node| {
@@ -101,19 +103,19 @@ fn successor(
     next.header.genesis = Some(night.setup.genesis);
     next.header.id = SubmissionId::from_bytes([u8::try_from(before.version).unwrap(); 16]);
     next.version = before.version + 1;
-    next.previous = Some(sha256(before.text().as_bytes()));
+    next.previous_hash = Some(sha256(before.text().as_bytes()));
     next.takes_effect = VersionStart::OnceActivated;
     next.nodes = nodes;
     for (policy, final_one) in [
-        (Policy::receipt_for(&next).to_string(), false),
+        (Policy::of_receipt_level(&next).to_string(), false),
         (Policy::final_file(&next), true),
     ] {
         let hash = sha256(policy.as_bytes());
         bundle.files.insert(hash, policy.into_bytes());
         if final_one {
-            next.final_policy = hash;
+            next.final_policy_hash = hash;
         } else {
-            next.receipt_policy = hash;
+            next.receipt_policy_hash = hash;
         }
     }
     let text = Leaf::from(next.clone()).text();

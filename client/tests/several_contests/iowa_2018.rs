@@ -58,7 +58,7 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
     let states = units.iter().map(|it| UnitInput {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        open: (it.standing == caucus::Standing::UnderReview)
+        open_reason: (it.standing == caucus::Standing::UnderReview)
             .then_some(caucus::OpenReason::UnderReview),
     });
     caucus::outlook(rules.first_contest(), &roster, states, &BTreeMap::new())

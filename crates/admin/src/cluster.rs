@@ -120,7 +120,7 @@ impl ClusterStart<'_> {
             peer_address: &member.peer_address,
             api_address: &member.api_address,
         }));
-        let verb = OrderVerb::Found(founders);
+        let verb = OrderVerb::FoundCluster(founders);
         let order = order::sign(self.election, self.key, clock.unix(), 0, verb)?;
         Ok(v1::InitRequest {
             bundle: Some(bundle::to_wire(self.bundle)),
@@ -174,7 +174,7 @@ fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::Reco
 
 /// Shows the nodes of the old log that a recovered cluster continues it. Every node that answers stops
 /// signing.
-pub async fn retire(
+pub async fn retire_old_nodes(
     connections: &Connections,
     bundle: &Bundle,
 ) -> Vec<(NodeAddress, Result<(), NodeFailure>)> {

@@ -8,7 +8,7 @@ use tlog::{NoteError, SignedNote, SignerKey, UnixSeconds};
 /// How long an order is valid, in seconds. Nodes refuse orders that are valid for more than 300.
 const VALID_SECONDS: u64 = 60;
 
-/// Signs an order to do this, based on the status that was seen (see [`Order::expects`]).
+/// Signs an order to do this, based on the status that was seen (see [`Order::expected_value`]).
 pub(crate) fn sign(
     election: &Election,
     key: &SignerKey,
@@ -19,7 +19,7 @@ pub(crate) fn sign(
     let order = Order {
         header: chair::header(election, &mut SystemRandom, now),
         until: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
-        expects,
+        expected_value: expects,
         verb,
     };
     let text = order.text();

@@ -68,7 +68,7 @@ impl InventedNight {
                     attendees: People::of_sum(sizes.iter().sum()),
                     first: people().collect(),
                     last: people().collect(),
-                    reported: groups().map(|group| (group, Delegates::ZERO)).collect(),
+                    reported_delegates: groups().map(|group| (group, Delegates::ZERO)).collect(),
                     ties: Vec::new(),
                 };
                 let sheet = Worksheet::from(alignments.clone());
@@ -77,7 +77,7 @@ impl InventedNight {
                         let count = by_group.get(&group).copied().unwrap_or_default();
                         (group, count)
                     });
-                    alignments.reported = awarded.collect();
+                    alignments.reported_delegates = awarded.collect();
                 }
                 (unit, alignments.into(), standing)
             })
@@ -165,7 +165,7 @@ fn can_still_change(criterion: &mut Criterion) {
                     let states = night.sheets().map(|(unit, sheet, standing)| UnitInput {
                         unit,
                         worksheet: Some(sheet),
-                        open: (standing == Standing::UnderReview)
+                        open_reason: (standing == Standing::UnderReview)
                             .then_some(OpenReason::UnderReview),
                     });
                     states.collect::<Vec<_>>()

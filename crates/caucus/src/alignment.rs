@@ -26,7 +26,7 @@ pub struct Alignments {
     /// Group sizes after realigning.
     pub last: FinalAlignment,
     /// Delegates as the chair wrote them.
-    pub reported: Reported,
+    pub reported_delegates: Reported,
     /// Games of chance, in the order they were settled, one for each prize (R7a).
     pub ties: Vec<Tie>,
 }
@@ -42,7 +42,12 @@ impl Alignments {
             attendees: rules.attendees(worksheet),
             first: sum_columns(rules, worksheet, &inputs.first, People::of_sum),
             last: sum_columns(rules, worksheet, &inputs.last, People::of_sum),
-            reported: sum_columns(rules, worksheet, rules.form().result(), Delegates::of_sum),
+            reported_delegates: sum_columns(
+                rules,
+                worksheet,
+                rules.form().result_sum(),
+                Delegates::of_sum,
+            ),
             ties: worksheet.ties.clone(),
         }
     }
@@ -85,7 +90,7 @@ impl From<Alignments> for Worksheet {
         let first = first.map(|(group, size)| (Cell::of(ColumnId::FIRST, group), size.get()));
         let last = alignments.last.iter();
         let last = last.map(|(group, size)| (Cell::of(ColumnId::FINAL, group), size.get()));
-        let delegates = alignments.reported.iter();
+        let delegates = alignments.reported_delegates.iter();
         let delegates =
             delegates.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get()));
         // In the order of a sheet's cells.

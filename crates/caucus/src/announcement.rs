@@ -286,7 +286,7 @@ impl Ranking {
             add("withdrawn_winner", &winners.withdrawn, text);
         }
         if winners.write_ins_could_win {
-            let losers = match names(&winners.challenged, "or") {
+            let losers = match names(&winners.write_ins_may_beat, "or") {
                 empty if empty.is_empty() => empty,
                 names => format!(" from {}", names.trim_end_matches('.')),
             };
@@ -296,7 +296,7 @@ impl Ranking {
                 "{subject} have {}, and could take a seat{losers}. The party must count them by name",
                 counted(&votes, "vote")
             );
-            let challenged = self.candidates_among(&winners.challenged);
+            let challenged = self.candidates_among(&winners.write_ins_may_beat);
             causes.push(
                 Sentence::new("write_ins_to_count", challenged, votes, text)
                     .with_template_args(lines),

@@ -103,7 +103,7 @@ impl ContestRules {
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
-        let votes = |group: &_| sheet.sum_of_group(self.form().result(), group);
+        let votes = |group: &_| sheet.sum_of_group(self.form().result_sum(), group);
         self.base_terms(votes, |column| sheet.number(column, None))
     }
 

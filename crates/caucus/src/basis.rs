@@ -58,8 +58,12 @@ impl Basis {
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());
         let numbers_of = |column| (column, worksheet.numbers(column, rules));
-        let mut columns: Vec<_> = form.columns().iter().map(|it| numbers_of(it.id)).collect();
-        let mut result_columns: Vec<_> = form.result().columns().map(numbers_of).collect();
+        let mut columns: Vec<_> = form
+            .group_columns()
+            .iter()
+            .map(|it| numbers_of(it.id))
+            .collect();
+        let mut result_columns: Vec<_> = form.result_sum().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let awarded = recomputed_delegates
                 .as_ref()
@@ -73,7 +77,7 @@ impl Basis {
                 let figure = numbers.next().unwrap_or(0);
                 match awarded {
                     // An award's result is one column.
-                    Some(awarded) if form.result().columns().eq([*column]) => awarded.get(),
+                    Some(awarded) if form.result_sum().columns().eq([*column]) => awarded.get(),
                     Some(_) | None => figure,
                 }
             });

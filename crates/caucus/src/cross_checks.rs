@@ -84,9 +84,9 @@ impl SheetFingerprints {
 
 /// The columns of people or votes. Delegates follow from people, so they add no information.
 fn compared_columns(rules: &SheetRules) -> Vec<ColumnId> {
-    let first_result = rules.form().result().columns().next();
+    let first_result = rules.form().result_sum().columns().next();
     let result = rules.award().and(first_result);
-    let columns = rules.form().columns().iter().map(|column| column.id);
+    let columns = rules.form().group_columns().iter().map(|column| column.id);
     columns.filter(|column| Some(*column) != result).collect()
 }
 
@@ -109,11 +109,11 @@ fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
 fn is_unlikely_by_chance(rules: &ElectionRules, worksheet: &Worksheet) -> bool {
     let sheet = rules.parts().find_map(|part| worksheet.part(part));
-    let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result()));
-    let columns = rules.form().columns().iter();
+    let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result_sum()));
+    let columns = rules.form().group_columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled = cells.filter(|(_, number)| *number > 0).count();
-    let has_several_columns = rules.parts().count() > 1 || rules.form().columns().len() > 1;
+    let has_several_columns = rules.parts().count() > 1 || rules.form().group_columns().len() > 1;
     has_several_columns
         && votes > CHANCE_SHEET_PEOPLE
         && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
@@ -206,7 +206,7 @@ impl Finding {
     ) -> Option<Self> {
         let mut nonzero = Vec::new();
         let mut details = Vec::new();
-        for column in rules.form().columns() {
+        for column in rules.form().group_columns() {
             let number = worksheet.number(column.id, Some(group));
             details.push(match column.id {
                 ColumnId::DELEGATES => alloc::format!("{number} delegates"),
@@ -222,7 +222,7 @@ impl Finding {
 
     /// The sheet has no row for a group that was added to the rules.
     pub fn missing_group(rules: &SheetRules, group: &GroupId) -> Self {
-        let columns = rules.form().columns().iter();
+        let columns = rules.form().group_columns().iter();
         let cells = columns.map(|column| Cell::of(column.id, group)).collect();
         let detail = String::from("not in the report, counted as 0");
         Self::new(FindingCode::MissingGroup, cells, detail)

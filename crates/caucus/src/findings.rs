@@ -85,7 +85,7 @@ fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<F
         threshold,
         first_total: counts.first.total(),
         final_total: counts.last.total(),
-        reported_total: counts.reported.total(),
+        reported_total: counts.reported_delegates.total(),
         computed_award,
     };
     let mut findings = Vec::new();
@@ -139,7 +139,7 @@ fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> Peo
 fn group_rows<'a>(rules: &'a SheetRules, counts: &Alignments) -> Vec<Row<'a>> {
     let mut first = counts.first.iter().peekable();
     let mut last = counts.last.iter().peekable();
-    let mut reported = counts.reported.iter().peekable();
+    let mut reported = counts.reported_delegates.iter().peekable();
     let row = |id| Row {
         group: id,
         first_size: advance_to(&mut first, id),

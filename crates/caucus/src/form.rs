@@ -87,12 +87,12 @@ impl Form {
     }
 
     /// The numbers of each group, in the order of the paper.
-    pub fn columns(&self) -> &[Column] {
+    pub fn group_columns(&self) -> &[Column] {
         &self.columns
     }
 
     /// The sum that ranks the groups.
-    pub const fn result(&self) -> &Sum {
+    pub const fn result_sum(&self) -> &Sum {
         &self.result
     }
 

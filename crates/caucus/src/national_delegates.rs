@@ -121,7 +121,7 @@ impl ContestRules {
             districts: it.districts.clone(),
             at_large: it.at_large,
             party_leaders: it.party_leaders,
-            threshold: RequiredShare::new(true, it.share, Base::Votes),
+            threshold: RequiredShare::new(true, it.threshold, Base::Votes),
             ..DelegateRule::default()
         });
         let ids = self.groups().iter().map(|it| it.id.clone());
@@ -129,7 +129,7 @@ impl ContestRules {
         from_award.or_else(|| {
             Some(DelegateRule {
                 never_winning: never_winning.collect(),
-                ..self.count_delegate_rule()?.clone()
+                ..self.delegate_rule_of_count()?.clone()
             })
         })
     }
@@ -189,7 +189,7 @@ impl Apportionment {
 impl DelegateRule {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
-        let winning_share = self.takes_all?;
+        let winning_share = self.takes_all_share?;
         let total = votes.values().cloned().sum();
         let mut lines = votes
             .iter()
@@ -299,7 +299,7 @@ impl Roster {
         part: &ContestRules,
     ) -> Result<(), String> {
         let in_rules = part
-            .count_delegate_rule()
+            .delegate_rule_of_count()
             .into_iter()
             .flat_map(|it| &it.districts);
         let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();

@@ -53,7 +53,7 @@ pub struct UnitInput<'a> {
     /// The figures that count for it. `None` if it has not reported.
     pub worksheet: Option<&'a Worksheet>,
     /// Why its figures may change. A missing sheet and an unrecorded game of chance are found without it.
-    pub open: Option<OpenReason>,
+    pub open_reason: Option<OpenReason>,
 }
 
 /// Why a unit's figures may still change, in the order in which sentences name the reasons.
@@ -62,7 +62,7 @@ pub enum OpenReason {
     /// It has not reported.
     Missing,
     /// In the canvass: its figures were not checked against paper.
-    Unchecked,
+    PaperUnchecked,
     /// It has reported, but its figures are not shown.
     Unpublished,
     /// It is under review, or its figures cannot be right.
@@ -71,7 +71,7 @@ pub enum OpenReason {
     /// A signed record has other figures, and no reviewer has settled it.
     Contradicted,
     /// A game of chance was due and is not recorded.
-    Chance,
+    UnrecordedChance,
 }
 
 impl OpenReason {
@@ -79,7 +79,7 @@ impl OpenReason {
     pub const fn noun(self, count: u64) -> &'static str {
         let (singular, plural) = match self {
             Self::Missing => ("missing precinct", "missing precincts"),
-            Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
+            Self::PaperUnchecked => ("unchecked precinct", "unchecked precincts"),
             Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
             Self::UnderReview => ("precinct under review", "precincts under review"),
             Self::Disputed => ("disputed precinct", "disputed precincts"),
@@ -87,7 +87,7 @@ impl OpenReason {
                 "precinct with other signed figures",
                 "precincts with other signed figures",
             ),
-            Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
+            Self::UnrecordedChance => ("unrecorded game of chance", "unrecorded games of chance"),
         };
         if count == 1 { singular } else { plural }
     }
@@ -139,7 +139,7 @@ pub struct Rival {
     /// How far it is behind.
     pub margin: Score,
     /// How much of that the open questions can take, at most.
-    pub open: OpenSizes,
+    pub open_sizes: OpenSizes,
     /// Whether they can overturn it.
     pub decision: Decision,
 }
@@ -172,7 +172,7 @@ pub struct Outlook {
     pub unbounded_count: u64,
     /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in
     /// a district. Otherwise the questions are sized against the last seat or the threshold.
-    pub outcome: Option<Decision>,
+    pub whole_decision: Option<Decision>,
     /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
     /// cannot change.
     pub can_change: bool,
@@ -181,7 +181,7 @@ pub struct Outlook {
 impl Outlook {
     /// The decision that people read.
     pub fn outcome_decision(&self) -> Decision {
-        self.outcome.unwrap_or(self.lead_decision)
+        self.whole_decision.unwrap_or(self.lead_decision)
     }
 
     /// The groups that share the largest total; empty if one group leads.
@@ -244,11 +244,11 @@ impl OpenSizes {
     fn add(&mut self, kind: OpenReason, size: &Score) {
         let sum = match kind {
             OpenReason::UnderReview => &mut self.under_review,
-            OpenReason::Disputed | OpenReason::Contradicted | OpenReason::Unchecked => {
+            OpenReason::Disputed | OpenReason::Contradicted | OpenReason::PaperUnchecked => {
                 &mut self.disputed
             }
             OpenReason::Missing | OpenReason::Unpublished => &mut self.missing,
-            OpenReason::Chance => &mut self.chance,
+            OpenReason::UnrecordedChance => &mut self.chance,
         };
         *sum = sum.plus(size);
     }
@@ -281,7 +281,7 @@ impl<'a> OutlookInput<'a> {
             .map(|pool| OpenPool {
                 pool,
                 rows: results.pools.get(&pool.id).map(Vec::as_slice),
-                max: Score::of_number(pool.worth.get()),
+                max_worth: Score::of_number(pool.worth.get()),
                 units: Vec::new(),
             })
             .collect();
@@ -296,7 +296,8 @@ impl<'a> OutlookInput<'a> {
                     let Some(pool) = pools.iter_mut().find(|pool| pool.pool.id == *id) else {
                         continue;
                     };
-                    pool.max = max_pool_worth(rules, pool.pool, input).max(pool.max.clone());
+                    pool.max_worth =
+                        max_pool_worth(rules, pool.pool, input).max(pool.max_worth.clone());
                     pool.units.extend(OpenUnit::new(rules, input, claims));
                 }
             }
@@ -339,14 +340,14 @@ impl<'a> OutlookInput<'a> {
             let rival = Rival {
                 group,
                 margin,
-                open,
+                open_sizes: open,
                 decision,
             };
             (line.group_index, rival)
         });
         let rivals: Vec<(usize, Rival)> = rivals.collect();
         let nearest = rivals.iter().min_by(|(index, one), (next, other)| {
-            let adjusted = |one: &Rival, other: &Rival| one.margin.plus(&other.open.total());
+            let adjusted = |one: &Rival, other: &Rival| one.margin.plus(&other.open_sizes.total());
             let by_distance = adjusted(one, other).cmp(&adjusted(other, one));
             by_distance.then(index.cmp(next))
         });
@@ -359,7 +360,7 @@ impl<'a> OutlookInput<'a> {
             questions: questions.unwrap_or_default(),
             unbounded_count: unbounded,
             area,
-            outcome: None,
+            whole_decision: None,
             can_change: false,
         })
     }
@@ -443,7 +444,7 @@ impl<'a> OutlookInput<'a> {
                 match &pool_swing {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the
                     // pool.
-                    Some(_) if unit.reason == OpenReason::Chance => {}
+                    Some(_) if unit.reason == OpenReason::UnrecordedChance => {}
                     Some(pool_swing) => add_question(unit, pool_swing.clone(), Some(&pool.pool.id)),
                     None => add_question(unit, self.site_swing(pool, unit, leader, rival), None),
                 }

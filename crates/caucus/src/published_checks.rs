@@ -77,7 +77,7 @@ pub fn empty_row_finding(row: &PublishedRow) -> Option<Finding> {
 /// The delegates that explain a precinct's row. For each group this is the whole number whose worth (R10) is nearest to
 /// the published one, and it must be within a hundredth of a delegate.
 pub fn explain_precinct(county: &County, row: &PublishedRow) -> Result<Reported, Finding> {
-    let (state_delegates, convention_delegates) = county.ratio();
+    let (state_delegates, convention_delegates) = county.worth_ratio();
     let worth = DelegateWorth::new([state_delegates, 1], [convention_delegates, 1]);
     let mut delegates = BTreeMap::new();
     let mut cells = Vec::new();

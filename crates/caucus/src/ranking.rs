@@ -93,7 +93,7 @@ pub struct Winners {
     /// Who would be elected, but has withdrawn.
     pub withdrawn: BTreeSet<GroupId>,
     /// Who would lose her seat if the write-ins were for few enough people.
-    pub challenged: BTreeSet<GroupId>,
+    pub write_ins_may_beat: BTreeSet<GroupId>,
     /// Whether the write-ins are enough for a seat, or for a tie. They are not counted by name.
     pub write_ins_could_win: bool,
     /// Whether a question reaches its threshold. `None` without a threshold or without a vote.
@@ -209,12 +209,14 @@ impl Ranking {
             None if part.is_question() => Measure::Answers,
             None => Measure::Votes,
         };
-        let thresholds = part.national_rule().map(|it| [it.threshold, it.takes_all]);
+        let thresholds = part
+            .national_rule()
+            .map(|it| [it.threshold, it.takes_all_share]);
         let base = part.method().for_ranking().threshold().map(|it| it.base);
         let mut ranking = Self {
             lines: lines.collect(),
             delegate_thresholds: thresholds.into_iter().flatten().flatten().collect(),
-            has_abstentions_in_base: part.count_delegate_rule().is_none()
+            has_abstentions_in_base: part.delegate_rule_of_count().is_none()
                 && base != Some(Base::Votes),
             measure,
             doubtful_units: Vec::new(),
@@ -260,7 +262,7 @@ impl Ranking {
         }
         without_doubtful.assign_seats();
         let seats = |it: &Self| {
-            let lines = it.seated().into_iter();
+            let lines = it.seat_claimants().into_iter();
             lines
                 .map(|it| (it.group_index, it.seat))
                 .collect::<Vec<_>>()
@@ -308,7 +310,7 @@ impl Ranking {
     }
 
     /// The lines that are `Winning`, `Tied` or `BelowThreshold`, in the order of the paper.
-    pub fn seated(&self) -> Vec<&Line> {
+    pub fn seat_claimants(&self) -> Vec<&Line> {
         let lines = self.candidates().iter();
         let mut lines: Vec<&Line> = lines.filter(|it| it.seat != Seat::Outranked).collect();
         lines.sort_by_key(|line| line.group_index);
@@ -374,7 +376,7 @@ impl Ranking {
             let list = match line.seat {
                 Seat::Tied => &mut winners.tied,
                 Seat::Winning if contenders.saturating_add(write_in_rivals) > seats => {
-                    &mut winners.challenged
+                    &mut winners.write_ins_may_beat
                 }
                 Seat::Winning if line.withdrawn && !self.is_vote_for_delegates() => {
                     &mut winners.withdrawn

@@ -39,10 +39,12 @@ pub fn recompute_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -
     };
     match settled_award(rules, unit, counts, &mut StepLog::discarding()) {
         Award::Settled { by_group: awards } => fully_decided(awards),
-        Award::TieToBreak(tie) if tie.permits(&counts.reported) => as_reported(&counts.reported),
+        Award::TieToBreak(tie) if tie.permits(&counts.reported_delegates) => {
+            as_reported(&counts.reported_delegates)
+        }
         Award::TieToBreak(tie) => certain_part(tie),
-        Award::OneDelegate { .. } if counts.reported.total().get() == 1 => {
-            as_reported(&counts.reported)
+        Award::OneDelegate { .. } if counts.reported_delegates.total().get() == 1 => {
+            as_reported(&counts.reported_delegates)
         }
         Award::OneDelegate { .. } | Award::NobodyViable { .. } => {
             undecided(delegates_to_elect(rules, unit, counts.attendees))
@@ -107,7 +109,7 @@ mod tests {
             attendees: People::new(attendees).unwrap(),
             first: rows.iter().map(size).collect(),
             last: rows.iter().map(size).collect(),
-            reported: rows.iter().map(awarded).collect(),
+            reported_delegates: rows.iter().map(awarded).collect(),
             ties: Vec::new(),
         };
         (Unit::parse_line(&line).unwrap(), worksheet.into())

@@ -33,7 +33,7 @@ pub struct ResultRow {
 impl ResultRow {
     /// A sum of columns of the groups.
     pub fn sum_of(&self, rules: &SheetRules, sum: &Sum) -> u64 {
-        let columns = rules.form().columns().iter().zip(&self.numbers);
+        let columns = rules.form().group_columns().iter().zip(&self.numbers);
         let terms = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
         terms.fold(0, |total, (_, number)| total.saturating_add(*number))
     }
@@ -189,7 +189,7 @@ impl Totals {
 impl CountyTotal {
     /// The county's rows; worth nothing if the county is not known.
     pub fn rows(&self, county: Option<&County>, rules: &SheetRules) -> Vec<ResultRow> {
-        result_rows(rules, &self.groups, |_, result| {
+        result_rows(rules, &self.group_sums, |_, result| {
             county.map_or_else(Score::zero, |county| county.worth_of(result))
         })
     }
@@ -197,10 +197,10 @@ impl CountyTotal {
 
 impl PrecinctsTotal {
     pub fn rows(&self, rules: &SheetRules, scale: &Scale) -> Vec<ResultRow> {
-        let sums: Vec<SumRow> = self.groups.iter().map(|(total, _)| *total).collect();
-        let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
+        let sums: Vec<SumRow> = self.group_sums.iter().map(|(total, _)| *total).collect();
+        let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
         result_rows(rules, &sums, |index, _| {
-            let worth = self.groups.get(index.saturating_mul(stride));
+            let worth = self.group_sums.get(index.saturating_mul(stride));
             worth.map_or_else(Score::zero, |(_, worth)| scale.sde(worth))
         })
     }
@@ -210,10 +210,10 @@ impl PoolTotal {
     /// The pool's rows (R9); worth nothing if the pool is not known or no voter came.
     pub fn rows(&self, pool: Option<&Pool>, rules: &SheetRules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
-        let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
-        result_rows(rules, &self.groups, |index, _| {
+        let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
+        result_rows(rules, &self.group_sums, |index, _| {
             let weights = self.weights.iter().map(|(seats, weight)| {
-                let weight = weight.groups.get(index.saturating_mul(stride));
+                let weight = weight.group_weights.get(index.saturating_mul(stride));
                 Score::pool(worth, weight.copied().unwrap_or(0), self.attendees, *seats)
             });
             weights.sum()
@@ -237,7 +237,7 @@ fn result_rows(
         }
     });
     let mut rows: Vec<ResultRow> = groups.collect();
-    let room_totals = rules.precinct_column_totals(sums);
+    let room_totals = rules.numbers_of_room(sums);
     if rules.award().is_none() && !room_totals.is_empty() {
         rows.push(ResultRow {
             group: None,
@@ -281,7 +281,7 @@ pub fn unit_sdes(
         }
     };
     let groups = rules.groups().iter().map(|group| {
-        let result = worksheet.sum_of_group(rules.form().result(), &group.id);
+        let result = worksheet.sum_of_group(rules.form().result_sum(), &group.id);
         (group.id.clone(), worth(Delegates::of_sum(result)))
     });
     groups.collect()

@@ -287,7 +287,7 @@ impl Roster {
 
     /// Whether a county [is there for tests](County::is_for_tests).
     pub fn is_test_county(&self, county: &County) -> bool {
-        let canary = (county.ratio().0 == 0).then(|| UnitId::parse("canary").ok());
+        let canary = (county.worth_ratio().0 == 0).then(|| UnitId::parse("canary").ok());
         county.is_for_tests(canary.flatten().and_then(|id| self.unit(&id)))
     }
 
@@ -391,7 +391,7 @@ impl County {
     }
 
     /// The worth of one delegate or vote of its precincts, as a fraction.
-    pub const fn ratio(&self) -> (u64, u64) {
+    pub const fn worth_ratio(&self) -> (u64, u64) {
         match self.worth {
             CountyWorth::Delegates { convention, state } => (state.get(), convention.get()),
             CountyWorth::Votes => (1, 1),
@@ -401,7 +401,7 @@ impl County {
 
     /// The worth of this many delegates or votes (R10).
     pub(crate) fn worth_of(&self, result: Delegates) -> Score {
-        let (numer, denom) = self.ratio();
+        let (numer, denom) = self.worth_ratio();
         Score::precinct(result, Delegates::of_sum(numer), Delegates::of_sum(denom))
     }
 }

@@ -71,7 +71,7 @@ pub struct NationalRules {
     /// Pledged party leaders and elected officials.
     pub party_leaders: Delegates,
     /// The share of state delegate equivalents a group needs to be given any.
-    pub share: Share,
+    pub threshold: Share,
 }
 
 #[cfg(test)]

@@ -190,7 +190,7 @@ impl From<BigUint> for Natural {
 /// A county's ratio in lowest terms. A county without convention delegates is worth nothing; a roster file cannot
 /// contain one.
 fn reduced_ratio(county: &County) -> (u64, u64) {
-    let (state, convention) = county.ratio();
+    let (state, convention) = county.worth_ratio();
     let common = gcd(state, convention).max(1);
     match (state.checked_div(common), convention.checked_div(common)) {
         (Some(numer), Some(denom)) if denom > 0 => (numer, denom),

@@ -32,7 +32,7 @@ impl SumRow {
 impl SheetRules {
     /// The numbers of one group in the rows of a sum, in the order of the form.
     pub(crate) fn numbers_of_group(&self, rows: &[SumRow], index: usize) -> Vec<u64> {
-        let columns = self.form().columns().len();
+        let columns = self.form().group_columns().len();
         let offset = columns.div_ceil(ROW_WIDTH).saturating_mul(index);
         let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0).chain(core::iter::repeat(0));
@@ -40,8 +40,8 @@ impl SheetRules {
     }
 
     /// The numbers of the room. Empty with an award, which does not add them up.
-    pub(crate) fn precinct_column_totals(&self, rows: &[SumRow]) -> Vec<u64> {
-        let rows_per_group = self.form().columns().len().div_ceil(ROW_WIDTH);
+    pub(crate) fn numbers_of_room(&self, rows: &[SumRow]) -> Vec<u64> {
+        let rows_per_group = self.form().group_columns().len().div_ceil(ROW_WIDTH);
         let offset = rows_per_group.saturating_mul(self.groups().len());
         let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0);
@@ -49,9 +49,9 @@ impl SheetRules {
     }
 
     pub(crate) fn result_of(&self, numbers: &[u64]) -> Delegates {
-        let columns = self.form().columns().iter().zip(numbers);
-        let counts =
-            columns.filter(|(column, _)| self.form().result().columns().any(|id| id == column.id));
+        let columns = self.form().group_columns().iter().zip(numbers);
+        let counts = columns
+            .filter(|(column, _)| self.form().result_sum().columns().any(|id| id == column.id));
         Delegates::of_sum(counts.fold(0, |sum, (_, number)| sum.saturating_add(*number)))
     }
 }

@@ -25,9 +25,9 @@ use crate::worksheet::Worksheet;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CountyTotal {
     /// Precincts counted.
-    pub units: u64,
+    pub unit_count: u64,
     /// Sums by group, in the order of the rules, see [`SumRow`].
-    pub groups: Vec<SumRow>,
+    pub group_sums: Vec<SumRow>,
 }
 
 /// The sums of one pool's satellites. A pool without a counted site has none.
@@ -37,7 +37,7 @@ pub struct PoolTotal {
     /// Attendance of all sites counted. Before the worth is computed, it must be set to that of the whole pool.
     pub attendees: People,
     /// Sums by group, in the order of the rules, see [`SumRow`].
-    pub groups: Vec<SumRow>,
+    pub group_sums: Vec<SumRow>,
     /// The other numbers that R9 needs, by the number of delegates that a site elects.
     pub weights: BTreeMap<Delegates, PoolWeight>,
 }
@@ -47,16 +47,16 @@ pub struct PoolTotal {
 pub struct PoolWeight {
     pub units: u64,
     /// By group, in the order of the rules: the sum over the sites of attendance times delegates.
-    pub groups: Vec<u128>,
+    pub group_weights: Vec<u128>,
 }
 
 /// The sums of all precincts of a district, or of the contest.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PrecinctsTotal {
     /// Precincts counted.
-    pub units: u64,
+    pub unit_count: u64,
     /// Sums by group, in the order of the rules, with their worth over the scale.
-    pub groups: Vec<(SumRow, ScaledScore)>,
+    pub group_sums: Vec<(SumRow, ScaledScore)>,
 }
 
 /// All sums of one contest on one basis.
@@ -75,10 +75,10 @@ pub struct Totals {
 impl CountyTotal {
     /// Adds or subtracts a precinct's sheet. After an error the total must not be used.
     pub fn change(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
-        self.units = sign.apply(self.units, 1)?;
+        self.unit_count = sign.apply(self.unit_count, 1)?;
         let rows = sheet.rows().len();
-        self.groups.resize(rows, SumRow::default());
-        for (total, (cells, _)) in self.groups.iter_mut().zip(sheet.rows()) {
+        self.group_sums.resize(rows, SumRow::default());
+        for (total, (cells, _)) in self.group_sums.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
         }
         Ok(())
@@ -94,18 +94,18 @@ impl PrecinctsTotal {
         ratio: &ScaledWorth,
         sign: Sign,
     ) -> Result<(), TotalsError> {
-        self.units = sign.apply(self.units, 1)?;
+        self.unit_count = sign.apply(self.unit_count, 1)?;
         let rows = sheet.rows().len();
-        self.groups.resize_with(rows, Default::default);
-        for ((total, worth), (cells, result)) in self.groups.iter_mut().zip(sheet.rows()) {
+        self.group_sums.resize_with(rows, Default::default);
+        for ((total, worth), (cells, result)) in self.group_sums.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
             if result > Delegates::ZERO {
                 sign.apply_scaled(worth, &ratio.times(result))?;
             }
         }
         // Without a precinct the total is empty, and has no rows of zeros.
-        if self.units == 0 {
-            self.groups.clear();
+        if self.unit_count == 0 {
+            self.group_sums.clear();
         }
         Ok(())
     }
@@ -117,14 +117,17 @@ impl PrecinctsTotal {
         ratio: &ScaledWorth,
         rules: &SheetRules,
     ) -> Result<(), TotalsError> {
-        let units = self.units.checked_add(county.units);
-        self.units = units.ok_or(TotalsError::TooLarge)?;
-        if self.groups.len() < county.groups.len() {
-            self.groups
-                .resize_with(county.groups.len(), Default::default);
+        let units = self.unit_count.checked_add(county.unit_count);
+        self.unit_count = units.ok_or(TotalsError::TooLarge)?;
+        if self.group_sums.len() < county.group_sums.len() {
+            self.group_sums
+                .resize_with(county.group_sums.len(), Default::default);
         }
-        let county_rows = county.groups.iter().zip(results_of(rules, &county.groups));
-        for ((total, worth), (county_row, result)) in self.groups.iter_mut().zip(county_rows) {
+        let county_rows = county
+            .group_sums
+            .iter()
+            .zip(results_of(rules, &county.group_sums));
+        for ((total, worth), (county_row, result)) in self.group_sums.iter_mut().zip(county_rows) {
             total.change(county_row, Sign::Add)?;
             Sign::Add.apply_scaled(worth, &ratio.times(result))?;
         }
@@ -134,7 +137,7 @@ impl PrecinctsTotal {
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
 fn results_of(rules: &SheetRules, rows: &[SumRow]) -> Vec<Delegates> {
-    let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
+    let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
         results.push(rules.result_of(&rules.numbers_of_group(rows, index)));
@@ -156,12 +159,12 @@ impl PoolTotal {
         let groups = sheet.rows().len();
         self.units = sign.apply(self.units, 1)?;
         self.attendees = sign.apply_people(self.attendees, sheet.attendees())?;
-        self.groups.resize(groups, SumRow::default());
+        self.group_sums.resize(groups, SumRow::default());
         let to_elect = rules.satellite_delegates(sheet.attendees());
         let weight = self.weights.entry(to_elect).or_default();
         weight.units = sign.apply(weight.units, 1)?;
-        weight.groups.resize(groups, 0);
-        let totals = self.groups.iter_mut().zip(&mut weight.groups);
+        weight.group_weights.resize(groups, 0);
+        let totals = self.group_sums.iter_mut().zip(&mut weight.group_weights);
         for ((total, weight), (cells, delegates)) in totals.zip(sheet.rows()) {
             total.change(cells, sign)?;
             let attendees = u128::from(sheet.attendees().get());
@@ -286,8 +289,8 @@ impl Totals {
             }
         }
         if sign == Sign::Remove {
-            self.counties.retain(|_, total| total.units > 0);
-            self.districts.retain(|_, total| total.units > 0);
+            self.counties.retain(|_, total| total.unit_count > 0);
+            self.districts.retain(|_, total| total.unit_count > 0);
             self.pools.retain(|_, total| total.units > 0);
         }
         Ok(())
@@ -295,6 +298,6 @@ impl Totals {
 
     pub fn units(&self) -> u64 {
         let pools = self.pools.values().map(|pool| pool.units);
-        pools.fold(self.precincts.units, u64::saturating_add)
+        pools.fold(self.precincts.unit_count, u64::saturating_add)
     }
 }

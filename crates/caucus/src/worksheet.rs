@@ -116,7 +116,7 @@ impl<N> Worksheet<N> {
 
     /// The groups of the rules for which it has no cell. The sheet must have no other groups than theirs.
     pub fn missing_groups<'r>(&self, rules: &'r SheetRules) -> Vec<&'r GroupId> {
-        let first = rules.form().columns().first();
+        let first = rules.form().group_columns().first();
         // Nearly every sheet has all rows, and this runs for each report.
         if first.is_some_and(|column| self.column(column.id).len() == rules.groups().len()) {
             return Vec::new();
@@ -156,7 +156,10 @@ impl<N> Worksheet<N> {
         };
         // The groups of the rules ascend, as those of a column do.
         form.room().iter().all(|column| listed(column).eq([None]))
-            && form.columns().iter().all(|it| listed(it).eq(groups()))
+            && form
+                .group_columns()
+                .iter()
+                .all(|it| listed(it).eq(groups()))
             && self.cells.len() == rules.cells().count()
     }
 }
@@ -243,7 +246,10 @@ impl RawWorksheet {
         }
         let form = rules.form();
         let empty = RawRow::new();
-        let groups = rules.groups().iter().map(|it| (&it.id, form.columns()));
+        let groups = rules
+            .groups()
+            .iter()
+            .map(|it| (&it.id, form.group_columns()));
         let contests = rules.parts().filter_map(ContestRules::contest_row);
         let contests = contests.filter(|_| rules.has_contests());
         for (id, columns) in groups.chain(contests.map(|(row, _)| (row, rules.columns_in_row(row))))

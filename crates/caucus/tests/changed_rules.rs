@@ -157,7 +157,7 @@ fn the_pools_are_the_file_s() {
     ] {
         let unit = Unit::parse_line(&format!("unit S-1 satellite {pool} One")).unwrap();
         let alignments = Alignments {
-            reported: reported_delegates(&[("biden", 4)]),
+            reported_delegates: reported_delegates(&[("biden", 4)]),
             ..Alignments::of(&rules, &sheet(10, &[("biden", 10)]))
         };
         let sheet = Worksheet::from(alignments);

@@ -42,7 +42,7 @@ fn sheet(attendees: u64, rows: Rows<'_>) -> Worksheet {
         attendees: people(attendees),
         first: column(|row| row.1).map(size).collect(),
         last: column(|row| row.2).map(size).collect(),
-        reported: column(|row| row.3)
+        reported_delegates: column(|row| row.3)
             .map(|(id, count)| (id, Delegates::new(count).unwrap()))
             .collect(),
         ties: Vec::new(),

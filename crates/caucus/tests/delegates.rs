@@ -412,7 +412,7 @@ fn delegates_can_change_is_never_too_sure() {
         let roster = roster(&[("1", 999), ("2", 999), ("2", limit)]);
         let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
         let now = results(&rules, &roster, &fixed);
-        let open = UnitInput { unit: roster.units().last().unwrap(), worksheet: None, open: None };
+        let open = UnitInput { unit: roster.units().last().unwrap(), worksheet: None, open_reason: None };
         if !delegates_can_change((rules.first_contest(), &roster), &now, &[open]) {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
@@ -447,7 +447,7 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     let open = UnitInput {
         unit: roster.units().last().unwrap(),
         worksheet: None,
-        open: None,
+        open_reason: None,
     };
     assert!(!delegates_can_change(
         (rules.first_contest(), &roster),

@@ -150,7 +150,7 @@ impl Poll {
         let units = self.roster.units().enumerate().map(|(at, unit)| UnitInput {
             unit,
             worksheet: sheets.get(at),
-            open: [None, Some(OpenReason::UnderReview)][at],
+            open_reason: [None, Some(OpenReason::UnderReview)][at],
         });
         outlook(
             self.rules.first_contest(),
@@ -193,7 +193,7 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
     assert_eq!(seats, [Seat::Winning, Seat::Tied, Seat::Tied]);
     let outlook = poll.outlook(&sheet);
     assert_eq!(outlook.lead_decision, Decision::Decided);
-    assert_eq!(outlook.outcome, Some(Decision::NotDecidableYet));
+    assert_eq!(outlook.whole_decision, Some(Decision::NotDecidableYet));
 }
 
 #[test]

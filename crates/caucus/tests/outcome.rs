@@ -139,7 +139,7 @@ proptest! {
         let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitInput {
             unit,
             worksheet: sheet.as_ref(),
-            open,
+            open_reason: open,
         });
         let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
         let outcomes = completions(rules.first_contest(), certain_sums.clone(), voters[0] + voters[1]).into_iter();

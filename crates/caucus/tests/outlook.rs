@@ -41,7 +41,7 @@ fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], awarded: &[u64]) -> 
         attendees: People::new(attendees).unwrap(),
         first: cells(sizes).into_iter().collect(),
         last: cells(sizes).into_iter().collect(),
-        reported: ids.iter().cloned().zip(delegates).collect(),
+        reported_delegates: ids.iter().cloned().zip(delegates).collect(),
         ties: Vec::new(),
     };
     alignments.into()
@@ -63,7 +63,7 @@ fn unit_inputs(cases: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
     cases.iter().map(|one| UnitInput {
         unit: &one.unit,
         worksheet: one.sheet.as_ref(),
-        open: (one.standing == Standing::UnderReview)
+        open_reason: (one.standing == Standing::UnderReview)
             .then_some(OpenReason::UnderReview)
             .or(one.dispute),
     })
@@ -177,7 +177,7 @@ fn random_answers(
             // As many delegates as the unit elects, or too many in the same proportion as its sheet.
             let most = one.sheet.as_ref().map_or(to_elect, |sheet| {
                 let elected = delegates_to_elect(rules, &one.unit, rules.attendees(sheet)).get();
-                let awarded = sheet.total(rules.form().result());
+                let awarded = sheet.total(rules.form().result_sum());
                 let in_proportion = (to_elect * awarded).checked_div(elected);
                 to_elect.max(in_proportion.unwrap_or(to_elect))
             });
@@ -245,7 +245,7 @@ proptest! {
                 let leader = sde_of(&after, &one.area, &one.leader);
                 for rival in &one.rivals {
                     let group = sde_of(&after, &one.area, &rival.group);
-                    let least = leader.plus(&rival.open.total());
+                    let least = leader.plus(&rival.open_sizes.total());
                     prop_assert!(least >= group.plus(&rival.margin), "{one:#?}\n{answers:#?}");
                     if rival.decision == Decision::Decided {
                         prop_assert!(leader > group);
@@ -265,7 +265,7 @@ proptest! {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
             });
             let sum: Score = counted.map(|question| question.max_swing.clone()).sum();
-            prop_assert!(one.rivals.iter().any(|rival| rival.open.total() == sum));
+            prop_assert!(one.rivals.iter().any(|rival| rival.open_sizes.total() == sum));
             prop_assert!(one.questions.is_sorted_by(|a, b| a.max_swing >= b.max_swing));
         }
     }
@@ -364,7 +364,7 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
         let claims = caucus::Claims {
             lowest: sheet_with(lowest),
             highest: sheet_with([2, 2, 0]),
-            is_complete: true,
+            covers_all_open: true,
         };
         let claims = [(night[0].unit.id.clone(), claims)].into();
         let outlooks = outlook(

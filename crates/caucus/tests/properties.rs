@@ -48,7 +48,7 @@ fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], awarded: &[u64]) -> 
         attendees: people(attendees),
         first: sizes.iter().map(count).collect::<FirstAlignment>(),
         last: sizes.iter().map(count).collect::<FinalAlignment>(),
-        reported: column(awarded)
+        reported_delegates: column(awarded)
             .into_iter()
             .map(|(group, count)| (group, delegates(count)))
             .collect::<Reported>(),
@@ -125,7 +125,7 @@ proptest! {
         let over = awards.iter().map(|(group, count)| (group.clone(), count.get() + 1));
         let over: Reported = over.map(|(group, count)| (group, delegates(count))).collect();
         prop_assert!(!is_award_permitted(&rules, &unit, &sheet, &over));
-        let alignments = Alignments { reported, ..Alignments::of(&rules, &sheet) };
+        let alignments = Alignments { reported_delegates: reported, ..Alignments::of(&rules, &sheet) };
         let sheet = Worksheet::from(alignments);
         for finding in findings(&unit, &rules, &sheet) {
             let code = finding.code.as_str();

@@ -109,10 +109,10 @@ pub fn amendment_name(leaf: LeafIndex) -> String {
 pub fn files_by_kind(manifest: &Manifest) -> [(&'static str, Hash); 5] {
     [
         ("roster", manifest.roster.hash),
-        ("rules", manifest.rules),
+        ("rules", manifest.rules_hash),
         ("roll", manifest.roll.hash),
-        ("policy.receipt", manifest.receipt_policy),
-        ("policy.final", manifest.final_policy),
+        ("policy.receipt", manifest.receipt_policy_hash),
+        ("policy.final", manifest.final_policy_hash),
     ]
 }
 

@@ -78,7 +78,7 @@ impl Journal {
     }
 
     /// The steps that have ended, by number, each with its time of day.
-    pub fn steps(&self) -> BTreeMap<usize, (u64, &StepResult)> {
+    pub fn ended_steps(&self) -> BTreeMap<usize, (u64, &StepResult)> {
         let steps = self.0.iter().filter_map(|entry| match &entry.event {
             Event::Step(step) => Some((step.number, (entry.time, step))),
             Event::Start { .. } | Event::Nodes { .. } => None,
@@ -87,7 +87,7 @@ impl Journal {
     }
 
     pub fn receipt_count(&self) -> usize {
-        let steps = self.steps().into_values();
+        let steps = self.ended_steps().into_values();
         steps.filter(|(_, step)| step.leaf.is_some()).count()
     }
 

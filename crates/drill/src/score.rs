@@ -102,7 +102,7 @@ impl DrillScore {
         receipts: ReceiptsCheck,
         totals: Option<TotalsCheck>,
     ) -> Self {
-        let done = journal.steps();
+        let done = journal.ended_steps();
         let left_out = journal.left_out();
         let units = played_units(plan, journal, records);
         let results = || done.values().map(|(_, step)| *step);
@@ -114,7 +114,7 @@ impl DrillScore {
         let mut reports = Vec::new();
         for StartedUnit { plan, record, .. } in &units {
             true_sheets.push((&plan.unit, &plan.paper));
-            reports.extend(record.current().map(|sheet| (&plan.unit, sheet)));
+            reports.extend(record.current_figures().map(|sheet| (&plan.unit, sheet)));
         }
         let mut to_come = plan.steps();
         to_come.retain(|it| !left_out.contains(it.unit.as_str()) && !done.contains_key(&it.number));
@@ -178,7 +178,7 @@ fn played_units<'a>(
     records: &'a Records,
 ) -> Vec<StartedUnit<'a>> {
     let mut first_steps = BTreeMap::new();
-    for (time, step) in journal.steps().into_values() {
+    for (time, step) in journal.ended_steps().into_values() {
         let unit = step.unit.as_str();
         first_steps.entry(unit).or_insert((time, step.leaf));
     }

@@ -19,8 +19,8 @@ use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGE_COUNT, DELETIONS, Deletions, IMAGES, KnownImage,
-    PEOPLE, Rows, SESSIONS,
+    ADMISSION_REQUESTS, CHANGE_COUNT, DELETIONS, Deletions, IMAGES, KnownImage, OWNERS_BY_CARD,
+    OWNERS_BY_CARD_KEY, PEOPLE, Rows, SESSIONS,
 };
 use crate::state::secret::SecretHash;
 
@@ -182,18 +182,18 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Whether a registrar has listed a card with this public key.
     pub fn knows_card_key(&self, key: &str) -> Result<bool, Fault> {
-        Ok(self.rows.get(CARD_KEYS, key)?.is_some())
+        Ok(self.rows.get(OWNERS_BY_CARD_KEY, key)?.is_some())
     }
 
     pub fn knows_card(&self, card: &SecretHash) -> Result<bool, Fault> {
-        Ok(self.rows.get(CARDS, card.as_str())?.is_some())
+        Ok(self.rows.get(OWNERS_BY_CARD, card.as_str())?.is_some())
     }
 
     /// The owner of a card, found by its public key or by the hash of its code.
     pub fn holder_of(&self, key: Option<&str>, card: &SecretHash) -> Result<Option<Person>, Fault> {
-        let mut number = key.map_or(Ok(None), |key| self.rows.get(CARD_KEYS, key))?;
+        let mut number = key.map_or(Ok(None), |key| self.rows.get(OWNERS_BY_CARD_KEY, key))?;
         if number.is_none() {
-            number = self.rows.get(CARDS, card.as_str())?;
+            number = self.rows.get(OWNERS_BY_CARD, card.as_str())?;
         }
         number.map_or(Ok(None), |number| self.rows.person(number))
     }
@@ -262,7 +262,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The names of the precincts that have a dispute without an answer, by their ids.
-    pub fn disputed_names(&self) -> Result<BTreeMap<String, String>, Fault> {
+    pub fn disputed_unit_names(&self) -> Result<BTreeMap<String, String>, Fault> {
         let units = self.rows.disputed_units()?.into_iter();
         let names = units.map(|open| (open.unit.id.to_string(), open.unit.name));
         Ok(names.collect())
@@ -391,7 +391,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The state of the chairs' calls, by unit.
-    pub fn calls(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
+    pub fn call_progress_by_unit(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
         let mut items = self.rows.open_items_in(Queue::Calls)?;
         for call in &mut items {
             if self.rows.is_answered_by_report(call)? {

@@ -10,8 +10,8 @@ use files::text::NotText;
 use spreadsheet::{HeaderMatch, Table};
 
 use crate::election::{
-    BallotOptions, CandidateColumns, Contest, ContestColumns, DelegateSettings, NightTemplate,
-    Sheets, WinningRule, candidate_heading_rank, doubtful_line_warnings, guess_line_kind,
+    BallotOptions, CandidateColumns, Contest, ContestColumns, ContestsBySheet, DelegateSettings,
+    NightTemplate, WinningRule, candidate_heading_rank, doubtful_line_warnings, guess_line_kind,
     is_blank_or_sum, is_question,
 };
 use crate::error::{ListError, Result};
@@ -41,7 +41,7 @@ pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
 pub fn rules_of_contests(
     template: NightTemplate,
     contests: &[Contest],
-    sheets: &Sheets,
+    sheets: &ContestsBySheet,
     (ballot, kinds): (&BallotOptions, &LineKinds),
     warn: Warn,
 ) -> Result<ElectionRules> {
@@ -112,7 +112,7 @@ pub struct CandidateList {
     /// In the order of the file.
     pub names: Vec<String>,
     /// Seats, marks and threshold.
-    pub winning: WinningRule,
+    pub winning_rule: WinningRule,
     pub delegates: DelegateSettings,
     /// Why the file may mean several seats, although it states none.
     pub seats_doubt: Option<String>,
@@ -182,7 +182,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     }
     Ok(CandidateList {
         names,
-        winning,
+        winning_rule: winning,
         delegates,
         seats_doubt: doubts.seats,
     })

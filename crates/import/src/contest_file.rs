@@ -6,13 +6,13 @@ use spreadsheet::Table;
 
 use crate::Warn;
 use crate::election::{
-    self, ColumnChoice, ColumnKind, Columns, Contest, ContestAssignment, ContestColumns, Precinct,
-    Problem, SheetProblems, Sheets,
+    self, ColumnChoice, ColumnKind, Columns, Contest, ContestAssignment, ContestColumns,
+    ContestsBySheet, Precinct, Problem, SheetProblems,
 };
 use crate::error::{ListError, Result};
 use crate::table::{check_table, has_several_tabs, problems_error};
 
-pub type ContestsAndSheets = (Vec<Contest>, Sheets);
+pub type ContestsAndSheets = (Vec<Contest>, ContestsBySheet);
 
 #[derive(Debug)]
 pub struct ContestFile<'f> {
@@ -117,7 +117,7 @@ pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
 }
 
 /// Warns if every voter gets the contests of two districts.
-pub fn warn_of_unassigned_districts(contests: &[Contest], sheets: &Sheets, warn: Warn) {
+pub fn warn_of_unassigned_districts(contests: &[Contest], sheets: &ContestsBySheet, warn: Warn) {
     if let Some([one, other]) = election::unassigned_districts(contests, sheets) {
         warn(&format!(
             "every voter gets both `{one}` and `{other}`; if that is wrong, give the list of precincts a column with each \

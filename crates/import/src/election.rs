@@ -59,7 +59,7 @@ pub use chairs::{EndTimeReader, ParsedChairs, read_chairs};
 pub use column_doubts::{ColumnDoubt, PossibleColumn};
 pub use column_kind::ColumnKind;
 pub use columns::{ColumnChoice, Columns};
-pub use contest::{Contest, Sheets};
+pub use contest::{Contest, ContestsBySheet};
 pub use contest_assignment::ContestAssignment;
 pub use contest_columns::{ContestColumns, TableDoubts};
 pub use contest_warnings::{doubtful_line_warnings, seats_warning};

@@ -117,7 +117,7 @@ impl<'a> PrecinctFile<'a> {
             election::read_precincts(&self.table, columns, night_kind, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
         if !self.is_chosen(ColumnKind::District) {
-            parsed.district_columns = Columns::district_options(&self.table);
+            parsed.ambiguous_districts = Columns::ambiguous_districts(&self.table);
         }
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut parsed.precincts, columns, marks)?,

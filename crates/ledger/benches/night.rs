@@ -52,7 +52,7 @@ fn memory_kib(field: &str) -> u64 {
 }
 
 fn night(size: u64) -> Night {
-    Night::generate(7, &NightSize::units(size))
+    Night::generate(7, &NightSize::with_units(size))
 }
 
 /// The reports as leaves, without roll and manifest.

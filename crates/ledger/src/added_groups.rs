@@ -20,7 +20,7 @@ pub(crate) fn is_canary_report<T: Tables>(
         return Ok(false);
     };
     let county = rows::COUNTIES.get(tables, county)?;
-    let worth_numerator = county.map(|county| county.ratio().0);
+    let worth_numerator = county.map(|county| county.worth_ratio().0);
     Ok(worth_numerator == Some(0) && (unit.id.is_canary() || worksheet.is_zero()))
 }
 

@@ -59,7 +59,7 @@ pub fn apply_examined<T: Tables>(
         Admission::Decided(outcome) => trials::outcome_of_resent(tables, outcome)?,
         Admission::Authentic(act) => match dispatch(&mut txn, &act, files) {
             Ok(outcome) => {
-                if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
+                if (act.leaf.manifest()).is_some_and(|it| it.recovered_prefix.is_some()) {
                     amend::restore(&mut txn, files)?;
                 }
                 side_state::record_leaf_time(&mut txn, time, &outcome)?;

@@ -138,7 +138,7 @@ fn update_duplicates<T: Tables>(
     for (duplicate, _) in duplicates {
         let status = rows::status(txn, &duplicate)?;
         let other_units = sheet_hashes::duplicates(txn, &duplicate, hash)?;
-        let is_open = status.open_codes.contains(&FindingCode::DuplicateSheet);
+        let is_open = status.review_codes.contains(&FindingCode::DuplicateSheet);
         let is_unchanged = is_open != other_units.is_empty();
         if is_unchanged
             && status
@@ -166,7 +166,7 @@ fn reassess<T: Tables>(
     figures: Option<&Worksheet>,
     duplicate_leaf: Option<LeafIndex>,
 ) -> Result<StatusRow, Fault> {
-    status.open_codes = Vec::new();
+    status.review_codes = Vec::new();
     status.confirmations = Vec::new();
     status.acceptance_leaf = None;
     let (Some(head), Some(worksheet)) = (&status.head, figures) else {
@@ -213,7 +213,7 @@ fn reassess<T: Tables>(
 
     let settlements = valid_settlements(txn, &status, &mut reasons)?;
     status.acceptance_leaf = settlements.values().copied().max();
-    status.open_codes = reasons.into_open_codes(&settlements);
+    status.review_codes = reasons.into_open_codes(&settlements);
     // Nothing shows who gave the figures of a call without a code, so nothing confirms them.
     if !call_without_code::has_proper_report(txn, &status)? {
         status.confirmations = Vec::new();

@@ -15,7 +15,7 @@ use crate::tables::{Fault, Table, Tables};
 use crate::transaction::Transaction;
 
 /// The units in which a report has replaced such figures by others, in the order in which that happened.
-pub(crate) const REPLACED_CALLS: NamedRow<Vec<UnitId>> =
+pub(crate) const REPLACED_CALL_UNITS: NamedRow<Vec<UnitId>> =
     NamedRow::new(Table::Meta, "replaced-calls");
 
 /// Whether figures count for a unit that are more than a call without a code.
@@ -78,10 +78,10 @@ pub(crate) fn record_replacement<T: Tables>(
         && RuleLevel::CALLS_NEED_PAPER.is_in_rule_file(txn)?
         && rows::head_figures(txn, call)?.cells() != report.figures.worksheet.cells()
     {
-        let mut units = REPLACED_CALLS.get(txn)?.unwrap_or_default();
+        let mut units = REPLACED_CALL_UNITS.get(txn)?.unwrap_or_default();
         units.retain(|unit| *unit != report.unit);
         units.push(report.unit.clone());
-        txn.set(REPLACED_CALLS, units);
+        txn.set(REPLACED_CALL_UNITS, units);
     }
     Ok(())
 }

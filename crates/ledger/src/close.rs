@@ -59,7 +59,7 @@ pub(crate) fn derive_totals<T: Tables>(
         genesis,
         after_leaf: act_index,
         rows: results.statewide.iter().map(totals_row).collect(),
-        results: tlog::sha256(file.as_bytes()),
+        results_hash: tlog::sha256(file.as_bytes()),
     };
     let text = Leaf::Totals(derived_totals).text();
     let text = text.as_bytes();

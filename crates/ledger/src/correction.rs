@@ -48,7 +48,7 @@ pub(crate) fn record<T: Tables>(
         status.changed_after_shown = Some(leaf.index);
     }
     let kept_codes =
-        lasting_accepted_codes(txn, &status, lasting_codes(&unit, unit_rules, correction))?;
+        lasting_accepted_codes(txn, &status, lasting_errors(&unit, unit_rules, correction))?;
     keep_settlements(&mut status, &kept_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
@@ -76,7 +76,7 @@ fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: Le
         AttestDiffers, DuplicateSheet, HeldByReview, KeyDoubted, MissingGroup, QuestionOpen,
         RivalDiffers,
     };
-    let was_accepted = status.open_codes.is_empty() && status.acceptance_leaf.is_some();
+    let was_accepted = status.review_codes.is_empty() && status.acceptance_leaf.is_some();
     status.settlements.retain(|(code, _)| {
         matches!(
             code,
@@ -107,7 +107,7 @@ fn lasting_accepted_codes<T: Tables>(
     let mut codes = Vec::new();
     for code in lasting {
         if let Some(review) = status.settlement_leaf(code)
-            && !status.open_codes.contains(&code)
+            && !status.review_codes.contains(&code)
             && !second_entry::is_signed_by_stolen_key(tables, review)?
         {
             codes.push(code);
@@ -117,7 +117,7 @@ fn lasting_accepted_codes<T: Tables>(
 }
 
 /// The errors that only unchanged contests have after a correction. Their acceptance stays.
-pub(crate) fn lasting_codes(
+pub(crate) fn lasting_errors(
     unit: &Unit,
     rules: &ElectionRules,
     correction: &CellCorrection,
@@ -273,7 +273,7 @@ impl CorrectedCells {
     }
 
     /// The newest of the corrections that have overruled all these cells. `None` if one cell is left.
-    pub(crate) fn all_overruled_by<'c>(
+    pub(crate) fn overruling_leaf<'c>(
         &self,
         record: LeafIndex,
         cells: impl IntoIterator<Item = &'c Cell>,

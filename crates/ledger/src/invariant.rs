@@ -29,7 +29,7 @@ use crate::memory::Memory;
 use crate::replay::{self, ReplayError};
 use crate::rows::{self, HeadOrigin, HeadRow, UnitCounts};
 use crate::tables::{Fault, RowSource, Table, Tables};
-use crate::totals::{self, HeldUnits};
+use crate::totals::{self, HeldUnitCounts};
 use crate::view::View;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -248,7 +248,7 @@ fn check_contest_sums<T: Tables>(
             return Err(violation(Table::CountyTotal, what));
         }
     }
-    let mut held_units = HeldUnits::default();
+    let mut held_units = HeldUnitCounts::default();
     for CountedHead { unit, standing, .. } in heads {
         if *standing == Standing::UnderReview {
             let count: &mut u64 = match &unit.kind {
@@ -260,7 +260,7 @@ fn check_contest_sums<T: Tables>(
             *count = count.saturating_add(1);
         }
     }
-    if totals::held_units(tables, contest)? != held_units {
+    if totals::held_unit_counts(tables, contest)? != held_units {
         let what = "the numbers of units under review do not match the heads";
         return Err(violation(Table::AreaHeld, what));
     }

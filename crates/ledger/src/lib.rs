@@ -117,7 +117,7 @@ pub use rows::{
 pub use rule_level::RuleLevel;
 pub use side_state::{KEPT_REFUSALS_PER_KEY, raise_rule_level};
 pub use tables::{Fault, RowSource, Table, Tables, Visit, read_rules};
-pub use totals::HeldUnits;
+pub use totals::HeldUnitCounts;
 pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,

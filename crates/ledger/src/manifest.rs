@@ -58,7 +58,7 @@ pub(crate) fn put_in_force<T: Tables>(
         return Err(refusal.into());
     }
     trials::update_opening(txn, previous.as_ref(), manifest)?;
-    if manifest.recovered.is_some() {
+    if manifest.recovered_prefix.is_some() {
         publish_gates::end_publications(txn, &receipt::leaf::Scope::All, leaf.index)?;
     }
     txn.set(rows::MANIFEST_VERSION, manifest.version);
@@ -97,10 +97,10 @@ fn check_succession<T: Tables>(
         return Err(bad_manifest(what));
     }
     let current = rows::MANIFESTS.get(txn, &previous.version)?;
-    if manifest.previous != current.map(|row| row.text_hash) {
+    if manifest.previous_hash != current.map(|row| row.text_hash) {
         return Err(bad_manifest("`previous` is not the version in force"));
     }
-    if manifest.rules != previous.rules || manifest.roster != previous.roster {
+    if manifest.rules_hash != previous.rules_hash || manifest.roster != previous.roster {
         return Err(bad_manifest("rules and roster stay those of version 1"));
     }
     if manifest.kind != previous.kind {
@@ -108,7 +108,7 @@ fn check_succession<T: Tables>(
         return Err(bad_manifest(what));
     }
     let tree = rows::FRONTIER.get(txn)?.unwrap_or_default();
-    match &manifest.recovered {
+    match &manifest.recovered_prefix {
         Some(recovered) if recovered.size != tree.size() || recovered.root != tree.root() => {
             let what = "the recovered log is not the one before this leaf";
             return Err(bad_manifest(what));
@@ -179,11 +179,11 @@ impl Files {
             .collect();
         let mut by_hash = BTreeMap::new();
         for hash in [
-            manifest.rules,
+            manifest.rules_hash,
             manifest.roster.hash,
             manifest.roll.hash,
-            manifest.receipt_policy,
-            manifest.final_policy,
+            manifest.receipt_policy_hash,
+            manifest.final_policy_hash,
         ] {
             let file = match sent_files.get(&hash) {
                 Some(file) => (*file).clone(),
@@ -195,18 +195,18 @@ impl Files {
             let bytes = by_hash.get(hash).map_or_default(Vec::as_slice);
             core::str::from_utf8(bytes).unwrap_or_default()
         };
-        let rules = ElectionRules::parse(text(&manifest.rules))
+        let rules = ElectionRules::parse(text(&manifest.rules_hash))
             .map_err(|error| bad_manifest(format!("the rules: {error}")))?;
         let roster = Roster::parse(text(&manifest.roster.hash))
             .map_err(|error| bad_manifest(format!("the roster: {error}")))?;
         let roll = Roll::parse(text(&manifest.roll.hash))
             .map_err(|error| bad_manifest(format!("the roll: {error}")))?;
-        let receipt_policy = Policy::receipt_for(manifest);
-        if !policy_matches(text(&manifest.receipt_policy), &receipt_policy) {
+        let receipt_policy = Policy::of_receipt_level(manifest);
+        if !policy_matches(text(&manifest.receipt_policy_hash), &receipt_policy) {
             let what = "the receipt policy is not a majority of its nodes";
             return Err(bad_manifest(what));
         }
-        if !Policy::is_final_file(manifest, text(&manifest.final_policy)) {
+        if !Policy::is_final_file(manifest, text(&manifest.final_policy_hash)) {
             let what = "the final policy is not the strong quorum and an outside witness";
             return Err(bad_manifest(what));
         }
@@ -289,7 +289,7 @@ fn create_election<T: Tables>(
 ) {
     txn.set(rows::ELECTION, manifest.header.election.clone());
     txn.set(rows::GENESIS, act.text_hash);
-    txn.set(rows::RULES_HASH, manifest.rules);
+    txn.set(rows::RULES_HASH, manifest.rules_hash);
     // Roster acts of the night change units and their delegates, never a county's numbers.
     txn.set(rows::WORTH_SCALE, Scale::of(files.roster.sections()));
     for county in files.roster.sections() {
@@ -302,7 +302,7 @@ fn create_election<T: Tables>(
         *count = count.saturating_add(1);
     }
     for (area, count) in units {
-        txn.put(rows::AREA_UNITS, &area, count);
+        txn.put(rows::AREA_UNIT_COUNTS, &area, count);
     }
 }
 

@@ -56,7 +56,7 @@ fn accept<T: Tables>(
     let names = review.findings.iter();
     let codes: Vec<FindingCode> = names
         .map(|name| {
-            FindingCode::parse(name.as_str()).filter(|code| status.open_codes.contains(code))
+            FindingCode::parse(name.as_str()).filter(|code| status.review_codes.contains(code))
         })
         .collect::<Option<_>>()
         .filter(|codes: &Vec<_>| !codes.is_empty())

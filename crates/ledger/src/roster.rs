@@ -222,8 +222,8 @@ pub(crate) fn adjust_unit_count<T: Tables>(
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let area = Area::from_kind(&unit.kind);
-    let old_count = rows::AREA_UNITS.get(txn, &area)?.unwrap_or(0);
+    let old_count = rows::AREA_UNIT_COUNTS.get(txn, &area)?.unwrap_or(0);
     let count = adjust(old_count).ok_or(corrupt(Table::AreaUnits, "a count is below zero"))?;
-    txn.put(rows::AREA_UNITS, &area, count);
+    txn.put(rows::AREA_UNIT_COUNTS, &area, count);
     Ok(())
 }

@@ -3,7 +3,7 @@
 //!
 //! `row_key.rs` encodes keys, and `codec.rs` encodes rows. The tables of sums store the `caucus` types of the same
 //! names, one row for each basis. They contain only integers, and always equal the sums over all heads. An area without
-//! a head has no row of sums, and one without a unit under review has no row in [`HELD_UNITS`].
+//! a head has no row of sums, and one without a unit under review has no row in [`HELD_UNIT_COUNTS`].
 //!
 //! With contests each one has its own rows in these tables. The rows without a contest then count only units.
 
@@ -56,7 +56,7 @@ pub(crate) const LEAVES: TypedTable<LeafIndex, RawBytes> = TypedTable::new(Table
 /// Level and place of a complete subtree → its hash.
 pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::TreeNode);
 /// A note's text → its leaf.
-pub(crate) const TEXTS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
+pub(crate) const LEAF_BY_TEXT: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
 pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
 pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::cached(Table::Key);
 pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
@@ -89,7 +89,7 @@ pub(crate) const POOL_TOTALS: TypedTable<(SumsKey, PoolId), PoolTotal> =
 pub(crate) const DISTRICT_TOTALS: TypedTable<(SumsKey, Option<DistrictId>), PrecinctsTotal> =
     TypedTable::cached(Table::PrecinctsTotal);
 /// How many units are under review.
-pub(crate) const HELD_UNITS: TypedTable<(Option<ContestId>, Area), u64> =
+pub(crate) const HELD_UNIT_COUNTS: TypedTable<(Option<ContestId>, Area), u64> =
     TypedTable::new(Table::AreaHeld);
 /// The running digest of all rows that are derived from leaves, after each leaf.
 pub(crate) const LEAF_DIGESTS: TypedTable<LeafIndex, Hash> = TypedTable::new(Table::LeafDigest);
@@ -111,7 +111,7 @@ pub(crate) const REMOVED_UNITS: TypedTable<UnitId, RemovedRow> =
     TypedTable::new(Table::RemovedUnit);
 pub(crate) const WITHDRAWALS: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
 /// How many units are on the roster in force.
-pub(crate) const AREA_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
+pub(crate) const AREA_UNIT_COUNTS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
 /// A hash of counts and a unit → the leaf of the unit's head.
 pub(crate) const SHEET_HASHES: TypedTable<(Hash, UnitId), LeafIndex> =
     TypedTable::new(Table::SheetHash);
@@ -167,7 +167,7 @@ pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, F
         return Ok(false);
     };
     let canary = match UnitId::parse("canary") {
-        Ok(id) if county.ratio().0 == 0 => UNITS.get_shared(tables, &id)?,
+        Ok(id) if county.worth_ratio().0 == 0 => UNITS.get_shared(tables, &id)?,
         Ok(_) | Err(_) => None,
     };
     Ok(county.is_for_tests(canary.as_deref()))
@@ -256,7 +256,7 @@ pub(crate) fn leaf_by_text<T: Tables>(
     tables: &T,
     text_hash: &Hash,
 ) -> Result<Option<LeafRef>, Fault> {
-    let index = TEXTS.get(tables, text_hash)?;
+    let index = LEAF_BY_TEXT.get(tables, text_hash)?;
     index.map(|index| leaf_ref(tables, index)).transpose()
 }
 

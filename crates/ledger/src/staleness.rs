@@ -289,7 +289,10 @@ fn records_after<T: Tables>(
 pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     for (_, row) in rows::MANIFESTS.all(tables)?.into_iter().skip(1).rev() {
         let leaf = rows::parsed_leaf(tables, row.index)?;
-        if leaf.manifest().is_some_and(|it| it.recovered.is_some()) {
+        if leaf
+            .manifest()
+            .is_some_and(|it| it.recovered_prefix.is_some())
+        {
             return Ok(Some(row.index));
         }
     }

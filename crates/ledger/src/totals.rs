@@ -15,7 +15,7 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 
 /// How many units are under review, by area. Areas without any are left out.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct HeldUnits {
+pub struct HeldUnitCounts {
     /// Precincts, by county.
     pub counties: BTreeMap<CountyId, u64>,
     /// Sites, by pool.
@@ -88,12 +88,12 @@ pub(crate) fn use_whole_pool_attendance<T: Tables>(
 }
 
 /// How many units are under review, by county and by pool. Areas without any are left out.
-pub(crate) fn held_units<T: Tables>(
+pub(crate) fn held_unit_counts<T: Tables>(
     tables: &T,
     contest: Option<ContestId>,
-) -> Result<HeldUnits, Fault> {
-    let mut held_units = HeldUnits::default();
-    let mut held_rows = rows::HELD_UNITS.scan(tables, &contest.to_prefix(), usize::MAX)?;
+) -> Result<HeldUnitCounts, Fault> {
+    let mut held_units = HeldUnitCounts::default();
+    let mut held_rows = rows::HELD_UNIT_COUNTS.scan(tables, &contest.to_prefix(), usize::MAX)?;
     held_rows.retain(|((row_contest, _), _)| *row_contest == contest);
     for ((_, area), units) in held_rows {
         match area {

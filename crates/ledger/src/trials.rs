@@ -122,7 +122,7 @@ pub(crate) struct RecentTrial {
 }
 
 /// The trials that count if the night opens at this time, the oldest first.
-pub(crate) fn recent<T: Tables>(
+pub(crate) fn counting_at_opening<T: Tables>(
     tables: &T,
     opening: UnixSeconds,
 ) -> Result<Vec<RecentTrial>, Fault> {
@@ -159,7 +159,7 @@ pub(crate) fn open_night<T: Tables>(
     }
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     txn.set(rows::OPENING, hold.header.time.get());
-    for trial in recent(txn, hold.header.time)? {
+    for trial in counting_at_opening(txn, hold.header.time)? {
         apply_trial(txn, &rules, &trial)?;
     }
     Ok(())

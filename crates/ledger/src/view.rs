@@ -63,7 +63,7 @@ use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, UnitCounts, VoucherRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
-use crate::totals::{self, HeldUnits};
+use crate::totals::{self, HeldUnitCounts};
 
 /// Typed reads over tables, of the whole election or of one contest ([`View::of_contest`]).
 #[derive(Debug, Clone, Copy)]
@@ -272,8 +272,8 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// How many units are under review, by county and by pool. For reported and verified units see `units` of the
     /// [`totals`](View::totals) on that basis.
-    pub fn held_units(&self) -> Result<HeldUnits, Fault> {
-        totals::held_units(self.tables, self.contest)
+    pub fn held_unit_counts(&self) -> Result<HeldUnitCounts, Fault> {
+        totals::held_unit_counts(self.tables, self.contest)
     }
 
     /// The common denominator of the worth of all counties' delegates. `None` before the first manifest.

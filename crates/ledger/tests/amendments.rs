@@ -253,8 +253,8 @@ fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
     let mut successor = stage.election.manifest.clone();
     successor.version = 2;
     successor.takes_effect = receipt::VersionStart::OnceActivated;
-    successor.previous = Some(stage.election.genesis());
-    successor.header.genesis = successor.previous;
+    successor.previous_hash = Some(stage.election.genesis());
+    successor.header.genesis = successor.previous_hash;
     successor.header.id = note_id("successor");
     assert_eq!(stage.amend(ADD_AMES), "applied");
 

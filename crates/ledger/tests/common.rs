@@ -1,6 +1,5 @@
 //! Shared parts of the ledger's tests: a made-up election, and a state that is checked at every step.
 
-// Random acts for the tests of properties.
 pub(crate) mod election;
 pub(crate) mod random_acts;
 pub(crate) mod script;

@@ -158,7 +158,7 @@ fn call_without_a_code_is_checked_for_its_age_and_stays_unconfirmed() {
     assert_eq!(unit(&night, "A").standing, Standing::ReportedOnce);
     assert_eq!(send_report(&mut night, [30, 35, 20]), "recorded");
     assert_eq!(
-        night.view().replaced_calls().unwrap(),
+        night.view().replaced_call_units().unwrap(),
         ["A".parse().unwrap()]
     );
 }

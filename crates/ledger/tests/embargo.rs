@@ -37,8 +37,8 @@ impl EmbargoStage {
         let time = LocalTime::parse("2028-01-31T21:00-06:00").unwrap();
         election.rules = election.rules.with_first_results(time).with_embargo();
         let file = election.rules.to_string().into_bytes();
-        election.manifest.rules = sha256(&file);
-        election.files.insert(election.manifest.rules, file);
+        election.manifest.rules_hash = sha256(&file);
+        election.files.insert(election.manifest.rules_hash, file);
         Self::of(election)
     }
 

@@ -21,7 +21,7 @@ mod tests {
     fn next_version(election: &Election, before: &Manifest) -> Manifest {
         let mut manifest = before.clone();
         manifest.version = before.version + 1;
-        manifest.previous = Some(tlog::sha256(before.text().as_bytes()));
+        manifest.previous_hash = Some(tlog::sha256(before.text().as_bytes()));
         manifest.header.genesis = Some(election.genesis());
         manifest.header.id = note_id(&format!("version {}", manifest.version));
         manifest
@@ -34,8 +34,9 @@ mod tests {
     }
 
     fn add_policies(election: &mut Election, manifest: &mut Manifest) {
-        manifest.receipt_policy = add_file(election, Policy::receipt_for(manifest).to_string());
-        manifest.final_policy = add_file(election, Policy::final_file(manifest));
+        manifest.receipt_policy_hash =
+            add_file(election, Policy::of_receipt_level(manifest).to_string());
+        manifest.final_policy_hash = add_file(election, Policy::final_file(manifest));
     }
 
     fn assert_applied(night: &mut CheckedNight, command: &Command) {
@@ -315,11 +316,11 @@ mod tests {
             recovered(size.get() + 1, root),
             recovered(size.get(), tlog::sha256(b"another root")),
         ] {
-            version.recovered = wrong;
+            version.recovered_prefix = wrong;
             let command = election.manifest_command(&version, &["A1", "A2"]);
             assert_eq!(refusal_code(&mut night, &command), "bad_manifest");
         }
-        version.recovered = recovered(size.get(), root);
+        version.recovered_prefix = recovered(size.get(), root);
         assert_applied(
             &mut night,
             &election.manifest_command(&version, &["A1", "A2"]),
@@ -352,7 +353,7 @@ mod tests {
         );
         let view = View::new(&night.state);
         let mut version = next_version(&election, &election.manifest);
-        version.recovered = Some(RecoveredPrefix {
+        version.recovered_prefix = Some(RecoveredPrefix {
             origin: version.origin.clone(),
             size: view.tree_size().unwrap(),
             root: view.root().unwrap(),

@@ -51,7 +51,7 @@ fn random_nights_have_one_outcome_in_every_output() {
         let mut failed_checks = BTreeSet::new();
         let before_reports = night.draw_early_acts();
         let is_live = election.manifest.kind == receipt::ElectionKind::Live;
-        let trials = acts::TRIALS.map(Some).into_iter().filter(|_| is_live);
+        let trials = acts::TRIAL_ACTS.map(Some).into_iter().filter(|_| is_live);
         let scripted_acts = before_reports
             .into_iter()
             .map(Some)

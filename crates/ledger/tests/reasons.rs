@@ -51,8 +51,8 @@ fn night_at(level: RuleLevel) -> (Election, CheckedNight) {
         .rules
         .with_telephone(Telephone::parse("(515) 555-0100").unwrap());
     let file = election.rules.to_string().into_bytes();
-    election.manifest.rules = sha256(&file);
-    election.files.insert(election.manifest.rules, file);
+    election.manifest.rules_hash = sha256(&file);
+    election.files.insert(election.manifest.rules_hash, file);
     let mut night = CheckedNight::of(&election);
     night.raise_level(level);
     (election, night)

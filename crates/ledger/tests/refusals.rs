@@ -258,7 +258,7 @@ mod tests {
         let mut second = election.manifest.clone();
         second.version = 2;
         second.header.genesis = Some(election.genesis());
-        second.previous = Some(election.genesis());
+        second.previous_hash = Some(election.genesis());
         second.header.id = crate::common::election::note_id("second");
         let refusal_for =
             |night: &mut CheckedNight, manifest: &receipt::Manifest, signers: &[&str]| {
@@ -277,13 +277,13 @@ mod tests {
         };
         for wrong in [
             with_change(&|manifest| manifest.version = 3),
-            with_change(&|manifest| manifest.previous = Some(tlog::sha256(b"another"))),
+            with_change(&|manifest| manifest.previous_hash = Some(tlog::sha256(b"another"))),
             with_change(&|manifest| manifest.kind = receipt::ElectionKind::Live),
             with_change(&|manifest| manifest.roster = manifest.roll),
-            with_change(&|manifest| manifest.rules = manifest.roll.hash),
+            with_change(&|manifest| manifest.rules_hash = manifest.roll.hash),
             with_change(&|manifest| manifest.roll.count += 1),
-            with_change(&|manifest| manifest.receipt_policy = manifest.final_policy),
-            with_change(&|manifest| manifest.final_policy = manifest.receipt_policy),
+            with_change(&|manifest| manifest.receipt_policy_hash = manifest.final_policy_hash),
+            with_change(&|manifest| manifest.final_policy_hash = manifest.receipt_policy_hash),
             with_change(&|manifest| {
                 let mut line = node_line(&manifest.origin, 5);
                 line.ordinal = 3;

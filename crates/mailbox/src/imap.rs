@@ -214,7 +214,7 @@ impl Mailbox {
     }
 
     /// The server's number for this state of the folder: messages keep their numbers as long as it stays the same.
-    pub const fn validity(&self) -> u32 {
+    pub const fn folder_state_id(&self) -> u32 {
         self.uid_validity
     }
 
@@ -253,7 +253,7 @@ impl Mailbox {
     }
 
     /// Marks a message as taken.
-    pub async fn mark(&mut self, uid: u32) -> Result<(), MailboxError> {
+    pub async fn mark_taken(&mut self, uid: u32) -> Result<(), MailboxError> {
         match self.marked_by {
             MarkedBy::Keyword => {
                 let keyword = &self.marks.keyword;

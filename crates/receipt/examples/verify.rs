@@ -67,7 +67,7 @@ fn print(verification: &Verification) {
         };
         say(&format!("{mark} {}", check.sentence));
     }
-    for line in &verification.ignored {
+    for line in &verification.ignored_lines {
         say(&format!("ignored {line}"));
     }
     say(&verification.summary());

@@ -21,7 +21,7 @@ pub enum BadCode {
     Symbol(char),
     /// The check bits do not match the rest.
     #[error("the code was misread: its check letters do not fit")]
-    Check,
+    WrongCheckBits,
 }
 
 /// The form of a hash that people read aloud: its first ten bytes.
@@ -219,7 +219,7 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
     if check_bits(&bytes) == pending & 0x3ff {
         Ok(bytes)
     } else {
-        Err(BadCode::Check)
+        Err(BadCode::WrongCheckBits)
     }
 }
 
@@ -251,7 +251,7 @@ mod tests {
     fn a_misread_symbol_is_noticed() {
         assert_eq!(
             ShortCode::parse("G2HP-YXPC-V819-BHS9-FB"),
-            Err(BadCode::Check)
+            Err(BadCode::WrongCheckBits)
         );
         assert_eq!(
             ShortCode::parse("G2HP-YXPC-V819-BHS9-F"),

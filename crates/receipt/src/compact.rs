@@ -81,7 +81,7 @@ enum Signer {
 pub enum CompactError {
     /// The text does not begin with `PT1:`.
     #[error("a receipt's QR code begins with `PT1:`")]
-    Prefix,
+    WrongPrefix,
     /// The text or its bytes do not match the form.
     #[error("the text of the QR code is cut short or was changed")]
     Malformed,
@@ -105,7 +105,7 @@ impl CompactReceipt {
     pub fn of(receipt: &UnverifiedReceipt, election: &Election) -> Result<Self, CompactError> {
         let checkpoint = receipt.checkpoint().checkpoint();
         let version = election
-            .in_force(&checkpoint.origin, checkpoint.size)
+            .version_in_force(&checkpoint.origin, checkpoint.size)
             .ok_or(CompactError::OtherElection)?;
         let to_u32 = |number: u64| u32::try_from(number).map_err(|_| CompactError::TooLarge);
         let mut lines: Vec<CompactLine> = receipt
@@ -157,7 +157,7 @@ impl CompactReceipt {
     /// ignored, because scanners add them. Spaces are not, because a space may be part of the text.
     pub fn parse(text: &str) -> Result<Self, CompactError> {
         let text = text.trim_matches(['\n', '\r', '\t']);
-        let body = text.strip_prefix(PREFIX).ok_or(CompactError::Prefix)?;
+        let body = text.strip_prefix(PREFIX).ok_or(CompactError::WrongPrefix)?;
         if body.len() > MAX_CHARACTERS {
             return Err(CompactError::Malformed);
         }
@@ -271,7 +271,7 @@ impl CompactReceipt {
         let mut fallback = None;
         for version in election.versions().iter().rev() {
             let origin = &version.manifest().origin;
-            let Some(version) = election.in_force(origin, size) else {
+            let Some(version) = election.version_in_force(origin, size) else {
                 continue;
             };
             let checkpoint = Checkpoint {

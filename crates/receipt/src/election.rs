@@ -120,7 +120,7 @@ impl Election {
 
     /// The version in force for a checkpoint of this log and size: the last version of this log whose leaf is
     /// in the tree.
-    pub fn in_force(&self, origin: &Origin, size: TreeSize) -> Option<&Version> {
+    pub fn version_in_force(&self, origin: &Origin, size: TreeSize) -> Option<&Version> {
         let is_in_tree = |version: &&Version| {
             version.manifest.origin == *origin
                 && version.leaf.is_some_and(|leaf| leaf.get() < size.get())
@@ -135,9 +135,9 @@ impl Election {
     /// version and goes back to the first version whose leaf is not after `leaf`. Leaves from before a
     /// recovery were recorded under versions of the old log.
     pub fn in_force_at_leaf(&self, checkpoint: &Checkpoint, leaf: LeafIndex) -> Option<&Version> {
-        let mut version = self.in_force(&checkpoint.origin, checkpoint.size)?;
+        let mut version = self.version_in_force(&checkpoint.origin, checkpoint.size)?;
         while version.leaf.is_none_or(|start| start > leaf) {
-            version = self.version_of(&version.manifest.previous?)?;
+            version = self.version_of(&version.manifest.previous_hash?)?;
         }
         Some(version)
     }
@@ -146,7 +146,7 @@ impl Election {
     pub fn recovery_of(&self, origin: &Origin) -> Option<&RecoveredPrefix> {
         self.versions
             .iter()
-            .filter_map(|version| version.manifest.recovered.as_ref())
+            .filter_map(|version| version.manifest.recovered_prefix.as_ref())
             .find(|recovered| recovered.origin == *origin)
     }
 

@@ -137,7 +137,7 @@ mod tests {
             _ => symbol,
         };
         let misread: String = published.chars().enumerate().map(misread).collect();
-        assert_eq!(Fingerprint::parse(&misread), Err(BadCode::Check));
+        assert_eq!(Fingerprint::parse(&misread), Err(BadCode::WrongCheckBits));
         let shorter: String = published.chars().take(41).collect();
         assert_eq!(
             Fingerprint::parse(&shorter),

@@ -8,7 +8,7 @@
 //! ```abnf
 //! order       = %s"precinct-tally/order/v1" LF header
 //!               %s"until " num LF               ; seconds; the order's expiry, see `Order::until`
-//!               %s"expects " num LF             ; what the signer saw, see `Order::expects`
+//!               %s"expects " num LF             ; what the signer saw, see `Order::expected_value`
 //!               (%s"found " hash               ; a cluster; hash of its first members (`founders`)
 //!               / %s"add " ordinal SP incarnation SP address SP address      ; peers', public API
 //!               / %s"voters " ordinal *("," ordinal)                        ; ascending, all of them
@@ -39,7 +39,7 @@ const HEADING: &str = "precinct-tally/order/v1";
 const MAX_ADDRESS_LEN: usize = 260;
 
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{HEADING}\n{header}until {until}\nexpects {expects}\n{verb}\n")]
+#[display("{HEADING}\n{header}until {until}\nexpects {expected_value}\n{verb}\n")]
 pub struct Order {
     pub header: Header,
     /// The order expires at this time. A `found` order does not expire, because the data directories that it
@@ -51,7 +51,7 @@ pub struct Order {
     /// - For a transfer of leadership: the term.
     /// - For `drain`, `resume` and `resume-cosigning`: the start time of the node's process.
     /// - For `found`: zero.
-    pub expects: u64,
+    pub expected_value: u64,
     pub verb: OrderVerb,
 }
 
@@ -60,7 +60,7 @@ pub enum OrderVerb {
     /// Empty nodes found a cluster whose first members have this hash
     /// ([`founders_hash`](crate::founders::founders_hash)).
     #[display("found {}", b64::encode_hash(_0))]
-    Found(Hash),
+    FoundCluster(Hash),
     /// A node joins as a non-voting member.
     #[display("add {ordinal} {incarnation} {peer_address} {api_address}")]
     Add {
@@ -103,7 +103,7 @@ impl Order {
             until: lines.value("until", "<seconds>", |text| {
                 parse_number(text).map(UnixSeconds::new)
             })?,
-            expects: lines.value("expects", "<number>", parse_number)?,
+            expected_value: lines.value("expects", "<number>", parse_number)?,
             verb: OrderVerb::read(&mut lines)?,
         };
         lines.end()?;
@@ -125,7 +125,7 @@ impl OrderVerb {
         if let Some(members) =
             lines.optional("found", "<hash of the members>", lines::parse_hash)?
         {
-            return Ok(Self::Found(members));
+            return Ok(Self::FoundCluster(members));
         }
         if let Some(add) =
             lines.optional("add", "<ordinal> <incarnation> <peers> <api>", parse_add)?
@@ -198,7 +198,7 @@ mod tests {
                 time: UnixSeconds::new(100),
             },
             until: UnixSeconds::new(160),
-            expects: 9,
+            expected_value: 9,
             verb,
         }
     }
@@ -206,7 +206,7 @@ mod tests {
     #[test]
     fn every_order_is_read_as_it_was_written() {
         for verb in [
-            OrderVerb::Found(sha256(b"members")),
+            OrderVerb::FoundCluster(sha256(b"members")),
             OrderVerb::Add {
                 ordinal: 4,
                 incarnation: "0a".repeat(16),

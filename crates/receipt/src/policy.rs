@@ -1,6 +1,6 @@
 //! Policies: which signatures on a checkpoint are enough. Reads, writes and evaluates the files of `docs/formats.md`.
 //!
-//! An election's policies follow from its manifest: [`Policy::receipt_for`] and [`Policy::final_for`]. The files exist so
+//! An election's policies follow from its manifest: [`Policy::of_receipt_level`] and [`Policy::of_final_level`]. The files exist so
 //! that other programs can check the same rules.
 
 mod from_manifest;
@@ -69,7 +69,7 @@ enum Quorum {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Evaluation {
     /// Log keys whose signature verifies.
-    pub logs: BTreeSet<VerifierKey>,
+    pub verified_log_keys: BTreeSet<VerifierKey>,
     /// Witnesses whose cosignature verifies, by the policy's names, and when they signed.
     pub cosigners: BTreeMap<String, UnixSeconds>,
     /// Lines of keys that the policy names, but that do not verify or are repeated.
@@ -95,7 +95,7 @@ impl Policy {
         let checkpoint = signed.checkpoint();
         let text = checkpoint.text();
         let mut evaluation = Evaluation {
-            logs: BTreeSet::new(),
+            verified_log_keys: BTreeSet::new(),
             cosigners: BTreeMap::new(),
             failing: Vec::new(),
             unknown: Vec::new(),
@@ -108,7 +108,7 @@ impl Policy {
                     && log.key.verifies(&text, line)
                     && !signed.has_second_line_of(&log.key)
                 {
-                    evaluation.logs.insert(log.key.clone());
+                    evaluation.verified_log_keys.insert(log.key.clone());
                 } else {
                     evaluation.failing.push(line.clone());
                 }
@@ -126,7 +126,7 @@ impl Policy {
             }
         }
         let signed_by: BTreeSet<&str> = evaluation.cosigners.keys().map(String::as_str).collect();
-        let log_signed = self.logs.is_empty() || !evaluation.logs.is_empty();
+        let log_signed = self.logs.is_empty() || !evaluation.verified_log_keys.is_empty();
         evaluation.met = log_signed && self.quorum_met(&signed_by);
         evaluation
     }

@@ -104,7 +104,7 @@ impl ReceiptParts<'_> {
         Verification {
             verdict,
             checks,
-            ignored: signatures.ignored,
+            ignored_lines: signatures.ignored_lines,
         }
     }
 
@@ -138,7 +138,7 @@ impl ReceiptParts<'_> {
     fn check_origin<'e>(&self, election: &'e Election) -> (Check, Option<&'e Version>) {
         let checkpoint = self.checkpoint.checkpoint();
         let origin = &checkpoint.origin;
-        if let Some(version) = election.in_force(origin, checkpoint.size) {
+        if let Some(version) = election.version_in_force(origin, checkpoint.size) {
             let number = version.manifest().version;
             let sentence = format!(
                 "The log is `{origin}`, the one of election {}; the keys are those of manifest {number}.",

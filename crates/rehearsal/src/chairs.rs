@@ -51,7 +51,7 @@ pub struct Pace {
     /// The numbers of the steps that an earlier run has finished.
     pub finished_steps: BTreeSet<usize>,
     /// The most steps that wait for an answer at one time.
-    pub in_flight: usize,
+    pub max_in_flight: usize,
 }
 
 #[derive(Debug)]
@@ -105,7 +105,7 @@ impl Chairs<'_> {
             }
         });
         playing
-            .buffer_unordered(pace.in_flight)
+            .buffer_unordered(pace.max_in_flight)
             .filter_map(std::future::ready)
     }
 

@@ -203,7 +203,7 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
 }
 
 fn candidate_table(part: &ContestRules, sheet: &Worksheet) -> Block {
-    let columns = part.form().columns();
+    let columns = part.form().group_columns();
     let rows = part.groups().iter().map(|group| {
         let group_id = part.whole_group(&group.id);
         let number = |column: &caucus::Column| sheet.number(column.id, Some(&group_id)).to_string();

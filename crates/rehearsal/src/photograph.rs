@@ -70,7 +70,7 @@ pub fn photograph(
         unit,
         county: unit.and_then(|it| election.latest().roster().county_of(it)),
         figures: Some(figures),
-        blot,
+        blotted_cell: blot,
         site_url: None,
     };
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;

@@ -18,7 +18,7 @@ pub struct ReplicaConfig {
     /// simulation repeats a run with the same seed.
     pub seed: u64,
     /// A name for the cluster in log lines; the election's id.
-    pub cluster: String,
+    pub cluster_name: String,
     pub blocking: BlockingExecutor,
     /// Accepts a log whose end a power cut tore off, and votes at once. An operator sets this if so
     /// many other nodes are torn as well, or lost, that this one cannot recover from them.
@@ -33,7 +33,7 @@ pub struct ReplicaConfig {
 
     /// How often a leader sends heartbeats. About twice the slowest usual round trip,
     /// scheduling included.
-    pub heartbeat: Duration,
+    pub heartbeat_period: Duration,
     /// The shortest time without a leader after which a follower stands for election, and how long
     /// a pre-vote may take. At least three round trips. Slower flushes only delay an election.
     pub election_min: Duration,
@@ -92,11 +92,11 @@ impl ReplicaConfig {
         Self {
             ordinal,
             seed,
-            cluster: "tally".to_owned(),
+            cluster_name: "tally".to_owned(),
             blocking: BlockingExecutor::Threads,
             accept_torn_log: false,
             observer: Arc::new(()),
-            heartbeat: Duration::from_millis(40),
+            heartbeat_period: Duration::from_millis(40),
             election_min: Duration::from_millis(120),
             election_max: Duration::from_millis(160),
             quorum_loss_probe_interval: Some(Duration::from_millis(480)),
@@ -124,8 +124,8 @@ impl ReplicaConfig {
             return Err(Error::invalid(what));
         }
         let config = Config {
-            cluster_name: self.cluster.clone(),
-            heartbeat_interval: milliseconds(self.heartbeat),
+            cluster_name: self.cluster_name.clone(),
+            heartbeat_interval: milliseconds(self.heartbeat_period),
             election_timeout_min: milliseconds(self.election_min),
             election_timeout_max: milliseconds(self.election_max),
             quorum_loss_probe_interval: self.quorum_loss_probe_interval.map(milliseconds),
@@ -233,7 +233,7 @@ mod tests {
         let mut too_few_entries = ReplicaConfig::new(1, 0);
         too_few_entries.keep_entries = 10;
         let mut too_short_timeout = ReplicaConfig::new(1, 0);
-        too_short_timeout.election_min = too_short_timeout.heartbeat;
+        too_short_timeout.election_min = too_short_timeout.heartbeat_period;
         for config in [too_few_entries, too_short_timeout] {
             assert!(config.to_openraft().is_err());
         }

@@ -23,7 +23,7 @@ pub(crate) async fn watch<S: State, T: Transport>(
     config: ReplicaConfig,
 ) {
     let vote = || raft.metrics().borrow_watched().vote;
-    let max_silence = config.heartbeat * 2;
+    let max_silence = config.heartbeat_period * 2;
     let mut handled_append = links.last_append();
     loop {
         let last_append = links.last_append();
@@ -62,7 +62,7 @@ pub(crate) async fn watch<S: State, T: Transport>(
                     // An error means that consensus has ended.
                     drop(rng.run_seeded(raft.trigger().elect(true)).await);
                 }
-                sleep(config.heartbeat / 4).await;
+                sleep(config.heartbeat_period / 4).await;
             }
         };
         join(opening, campaigning).await;

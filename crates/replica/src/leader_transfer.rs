@@ -59,7 +59,7 @@ impl<S: State> Replica<S> {
                 if let Some(leader) = self.leader_after(term) {
                     return Ok(leader);
                 }
-                if let Ok(Err(_ended)) = timeout(config.heartbeat, status.changed()).await {
+                if let Ok(Err(_ended)) = timeout(config.heartbeat_period, status.changed()).await {
                     return Err(Error::fatal("the replica has stopped"));
                 }
             }
@@ -95,7 +95,7 @@ impl<S: State> Replica<S> {
         let candidates = voters
             .filter(|voter| *voter != own_id && takeover_problem(&links, own_id, *voter).is_none());
         let ranked = candidates.filter_map(|voter| {
-            let matched = status.matched.get(&voter).copied().flatten()?;
+            let matched = status.matched_indexes.get(&voter).copied().flatten()?;
             let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
             let is_trusted = self.inner.watchdog.last_deposed() != Some(voter);
             let has_fast_disk = self.has_fast_disk(&links, voter);

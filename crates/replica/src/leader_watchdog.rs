@@ -80,7 +80,7 @@ impl<S: State> Replica<S> {
         };
         let waiting = async {
             // A leader that hands over still answers what it has committed.
-            sleep(self.inner.config.heartbeat).await;
+            sleep(self.inner.config.heartbeat_period).await;
             select(pin!(complaining), pin!(self.until_leader_after(term))).await;
         };
         match select(pin!(answer), pin!(waiting)).await {
@@ -167,7 +167,7 @@ impl<S: State> Replica<S> {
             links.set_watchdog_status(WatchdogStatus {
                 is_waiting: (is_waiting && !has_progress)
                     || (has_waiting_leaves && is_late && can_lead),
-                accused: complaint.accused,
+                accused_leader: complaint.accused,
                 cannot_lead: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
             });
             sleep(interval).await;

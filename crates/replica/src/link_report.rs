@@ -30,7 +30,7 @@ pub(crate) struct WatchdogStatus {
     /// Whether a report waits there for the leader's answer or for a checkpoint.
     pub(crate) is_waiting: bool,
     /// The leader under which it has waited too long for a checkpoint.
-    pub(crate) accused: Option<u64>,
+    pub(crate) accused_leader: Option<u64>,
     /// Whether it could not use the lead.
     pub(crate) cannot_lead: bool,
 }

@@ -43,9 +43,9 @@ pub struct ReplicaStatus {
     /// The last entry applied here.
     pub applied: Option<u64>,
     /// The last entry the current snapshot covers.
-    pub snapshot: Option<u64>,
+    pub snapshot_index: Option<u64>,
     /// The last entry removed from the log.
-    pub purged: Option<u64>,
+    pub purged_index: Option<u64>,
     /// The members, as the last membership entry has them.
     pub members: MembersStatus,
     /// The log position of that entry.
@@ -53,7 +53,7 @@ pub struct ReplicaStatus {
     /// Whether the membership is between two configurations.
     pub joint: bool,
     /// On the leader: how far each follower's log is known to agree.
-    pub matched: BTreeMap<u64, Option<u64>>,
+    pub matched_indexes: BTreeMap<u64, Option<u64>>,
     /// On the leader: milliseconds since a majority last answered, as of when this status was
     /// made.
     pub quorum_ack_ms_ago: Option<u64>,
@@ -111,12 +111,12 @@ impl From<&Metrics> for ReplicaStatus {
             last_log: metrics.last_log_index,
             committed: index(metrics.local_committed.as_ref()),
             applied: index(metrics.last_applied.as_ref()),
-            snapshot: index(metrics.snapshot.as_ref()),
-            purged: index(metrics.purged.as_ref()),
+            snapshot_index: index(metrics.snapshot.as_ref()),
+            purged_index: index(metrics.purged.as_ref()),
             members: MembersStatus::from(membership),
             membership_index: index(metrics.membership_config.log_id().as_ref()),
             joint: membership.get_joint_config().len() > 1,
-            matched: matched
+            matched_indexes: matched
                 .map(|(ordinal, log_id)| (*ordinal, index(log_id.as_ref())))
                 .collect(),
             quorum_ack_ms_ago: metrics

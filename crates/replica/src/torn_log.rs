@@ -128,7 +128,7 @@ async fn end_of_leaders_log<S: State, T: Transport>(
         {
             return Some(answer.last_log_id);
         }
-        tokio::time::sleep(config.heartbeat).await;
+        tokio::time::sleep(config.heartbeat_period).await;
     }
 }
 

@@ -387,7 +387,7 @@ pub(crate) fn encode_link_report(report: &LinkReport, padding: Bytes) -> raft::L
         flush_ms: milliseconds(report.flush_time),
         vote: report.vote.as_ref().map(encode_vote),
         waiting: report.watchdog.is_waiting,
-        accused: report.watchdog.accused.unwrap_or_default(),
+        accused: report.watchdog.accused_leader.unwrap_or_default(),
         unfit: report.watchdog.cannot_lead,
         padding,
     }
@@ -403,7 +403,7 @@ pub(crate) fn decode_link_report(report: raft::LinkReport) -> LinkReport {
         vote: decode_vote(report.vote).ok(),
         watchdog: WatchdogStatus {
             is_waiting: report.waiting,
-            accused: Some(report.accused).filter(|ordinal| *ordinal != 0),
+            accused_leader: Some(report.accused).filter(|ordinal| *ordinal != 0),
             cannot_lead: report.unfit,
         },
     }

@@ -90,7 +90,7 @@ struct Running {
 fn settings(ordinal: u64) -> ReplicaConfig {
     let mut config = ReplicaConfig::new(ordinal, 77 * ordinal);
     // The machine's two cores also run other tests.
-    config.heartbeat = Duration::from_millis(60);
+    config.heartbeat_period = Duration::from_millis(60);
     config.election_min = Duration::from_millis(240);
     config.election_max = Duration::from_millis(320);
     config.quorum_loss_probe_interval = Some(Duration::from_millis(700));
@@ -337,7 +337,7 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     // No log has the entries that it lacks any more, so it must have got a snapshot. Its status
     // shows that a moment later.
     let restarted = nodes[usize::try_from(leader - 1).unwrap()].replica();
-    let installed = restarted.wait_for_status(|status| status.snapshot > Some(20));
+    let installed = restarted.wait_for_status(|status| status.snapshot_index > Some(20));
     tokio::time::timeout(Duration::from_secs(20), installed)
         .await
         .unwrap_or_else(|_| panic!("no snapshot arrived: {:?}", restarted.status()));
@@ -376,7 +376,7 @@ async fn wait_until_purged(nodes: &[Node], index: u64, manifest_command: &Comman
         );
         let leads = |node: &&Node| node.ordinal == leader;
         let status = nodes.iter().find(leads).unwrap().replica().status();
-        if status.purged > Some(index) {
+        if status.purged_index > Some(index) {
             return;
         }
         assert!(Instant::now() < deadline, "nothing is purged: {status:?}");

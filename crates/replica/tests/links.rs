@@ -46,7 +46,7 @@ impl Raft for TrustingPeer {
         request: Request<raft::VoteRequest>,
     ) -> Result<Response<raft::VoteResponse>, Status> {
         self.0.check(&request)?;
-        Ok(self.0.answer(raft::VoteResponse::default()))
+        Ok(self.0.with_incarnation(raft::VoteResponse::default()))
     }
 
     async fn pre_vote(
@@ -62,7 +62,7 @@ impl Raft for TrustingPeer {
     ) -> Result<Response<raft::SnapshotResponse>, Status> {
         let mut frames = request.into_inner();
         while frames.message().await?.is_some() {}
-        Ok(self.0.answer(raft::SnapshotResponse::default()))
+        Ok(self.0.with_incarnation(raft::SnapshotResponse::default()))
     }
 
     async fn transfer_leader(

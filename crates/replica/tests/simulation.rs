@@ -129,7 +129,12 @@ fn simulate(seed: u64) -> History {
             "seed {seed}: the cluster did not come to rest"
         );
     }
-    let state = cluster.nodes[0].running.lock().unwrap().clone().unwrap();
+    let state = cluster.nodes[0]
+        .running_replica
+        .lock()
+        .unwrap()
+        .clone()
+        .unwrap();
     let state = state.state().rows();
     let installed = cluster
         .nodes
@@ -153,7 +158,13 @@ fn has_converged(cluster: &Cluster<'_>) -> bool {
     let statuses: Vec<_> = cluster
         .nodes
         .iter()
-        .filter_map(|node| node.running.lock().unwrap().as_ref().map(Replica::status))
+        .filter_map(|node| {
+            node.running_replica
+                .lock()
+                .unwrap()
+                .as_ref()
+                .map(Replica::status)
+        })
         .collect();
     let first = statuses.first();
     statuses.len() == 3
@@ -175,7 +186,7 @@ fn check_no_report_lost(
     let replicas: Vec<_> = cluster
         .nodes
         .iter()
-        .map(|node| node.running.lock().unwrap().clone().unwrap())
+        .map(|node| node.running_replica.lock().unwrap().clone().unwrap())
         .collect();
     let first = replicas[0].state().rows();
     for replica in &replicas {
@@ -311,7 +322,10 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         for _ in 0..1_000 {
             cluster.sim.step().unwrap();
         }
-        assert_eq!(unlucky.running.lock().unwrap().is_none(), others_are_down);
+        assert_eq!(
+            unlucky.running_replica.lock().unwrap().is_none(),
+            others_are_down
+        );
         cluster.down.retain(|node| *node != unlucky.ordinal);
         cluster.inject(Fault::RestartAll);
         while !has_converged(&cluster) {
@@ -332,7 +346,7 @@ async fn wait_for_leader(nodes: &[SimNode], among: impl Fn(u64) -> bool) -> Repl
     loop {
         let running = nodes
             .iter()
-            .map(|node| node.running.lock().unwrap().clone());
+            .map(|node| node.running_replica.lock().unwrap().clone());
         let mut leads = running.flatten().filter(|replica| {
             let status = replica.status();
             status.leader == Some(status.ordinal) && among(status.ordinal)

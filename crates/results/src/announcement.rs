@@ -205,7 +205,7 @@ impl Announcement {
     }
 
     /// What a correction would change. Empty if the outcome is as it was certified.
-    pub fn correction(&self) -> String {
+    pub fn correction_text(&self) -> String {
         join_sentences(self.correction.iter())
     }
 

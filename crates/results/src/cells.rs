@@ -11,7 +11,7 @@ pub(crate) type ExportCell = (Basis, ColumnId, String);
 /// One group's figures in an area, or the room's.
 pub(crate) fn area_cells(rules: &SheetRules, basis: Basis, row: &ResultRow) -> Vec<ExportCell> {
     let columns = match &row.group {
-        Some(_) => rules.form().columns(),
+        Some(_) => rules.form().group_columns(),
         None => rules.form().room(),
     };
     let numbers = columns.iter().zip(&row.numbers);
@@ -30,7 +30,7 @@ pub(crate) fn unit_group_cells(
     group: &GroupId,
 ) -> Vec<ExportCell> {
     let sheet = &figures.worksheet;
-    let columns = rules.form().columns().iter();
+    let columns = rules.form().group_columns().iter();
     let mut cells: Vec<ExportCell> = columns
         .map(|column| {
             let number = sheet.number(column.id, Some(group));
@@ -41,7 +41,7 @@ pub(crate) fn unit_group_cells(
         let delegates = figures.recomputed.by_group.get(group).to_string();
         let sde = sde_decimal(&figures.sde, group);
         cells.push((Basis::Reported, ColumnId::SDE, sde));
-        let result_columns = rules.form().result().columns();
+        let result_columns = rules.form().result_sum().columns();
         cells.extend(result_columns.map(|column| (Basis::Recomputed, column, delegates.clone())));
         let recomputed_sde = sde_decimal(&figures.recomputed_sde, group);
         cells.push((Basis::Recomputed, ColumnId::SDE, recomputed_sde));

@@ -32,7 +32,7 @@ fn row_layouts(rules: &SheetRules) -> impl Iterator<Item = (Option<&GroupId>, &[
     let has_sheet_wide_row =
         rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
     groups
-        .map(|group| (Some(&group.id), form.columns()))
+        .map(|group| (Some(&group.id), form.group_columns()))
         .chain(has_sheet_wide_row.then(|| (None, form.room())))
 }
 

@@ -138,10 +138,10 @@ pub(crate) enum Column<'a> {
     Cell(Basis, ColumnId, &'a str),
     /// The number that ranks a group in a count.
     #[display("result of {_0}")]
-    Total(&'a str),
+    RankingTotal(&'a str),
     /// A group's equivalents as a fraction.
     #[display("{_1} sde {_0} as a fraction")]
-    Fraction(Basis, &'a str),
+    SdeFraction(Basis, &'a str),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -189,7 +189,7 @@ impl<'a> ExpectedValues<'a> {
         for area in areas(publication) {
             expected.add_area(publication, &area);
         }
-        for (basis, rows) in &publication.national {
+        for (basis, rows) in &publication.national_delegates {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
                 expected.add(
@@ -222,7 +222,7 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::Title, publication.title.as_str());
         self.add_field(document, Field::Mode, publication.mode.as_str());
         self.add_field(document, Field::Day, publication.day);
-        self.add_field(document, Field::Generated, publication.generated);
+        self.add_field(document, Field::Generated, publication.generated_at);
         self.add_field(document, Field::LogSize, publication.log.size);
         self.add_field(document, Field::LogRoot, publication.log.root.to_hex());
         self.add_field(document, Field::Build, publication.build.as_str());
@@ -337,8 +337,8 @@ impl<'a> ExpectedValues<'a> {
         }
         if !is_award {
             for group in rules.groups() {
-                let result = worksheet.sum_of_group(rules.form().result(), &group.id);
-                self.add(place, Column::Total(group.id.as_str()), result);
+                let result = worksheet.sum_of_group(rules.form().result_sum(), &group.id);
+                self.add(place, Column::RankingTotal(group.id.as_str()), result);
             }
             return;
         }
@@ -346,14 +346,18 @@ impl<'a> ExpectedValues<'a> {
         for group in rules.groups() {
             let id = &group.id;
             let name = group.id.as_str();
-            for column in rules.form().result().columns() {
+            for column in rules.form().result_sum().columns() {
                 let column = Column::Cell(Basis::Recomputed, column, name);
                 self.add(place, column, recomputed.by_group.get(id));
             }
             for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
                 let column = Column::Cell(basis, ColumnId::SDE, name);
                 self.add(place, column, sde_decimal(sdes, id));
-                self.add(place, Column::Fraction(basis, name), sde_fraction(sdes, id));
+                self.add(
+                    place,
+                    Column::SdeFraction(basis, name),
+                    sde_fraction(sdes, id),
+                );
             }
         }
     }
@@ -385,7 +389,7 @@ impl<'a> ExpectedValues<'a> {
                 let form = publication.rules.form();
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
                 let columns = match &row.group {
-                    Some(_) => form.columns(),
+                    Some(_) => form.group_columns(),
                     None => form.room(),
                 };
                 for (column, number) in columns.iter().zip(&row.numbers) {
@@ -393,14 +397,14 @@ impl<'a> ExpectedValues<'a> {
                 }
                 if publication.rules.award().is_none() {
                     if basis == Basis::Reported && row.group.is_some() {
-                        self.add(place, Column::Total(name), row.sde.decimal(0));
+                        self.add(place, Column::RankingTotal(name), row.sde.decimal(0));
                     }
                 } else {
                     let column = Column::Cell(basis, ColumnId::SDE, name);
                     self.add(place, column, row.sde.decimal(4));
                     self.add(
                         place,
-                        Column::Fraction(basis, name),
+                        Column::SdeFraction(basis, name),
                         row.sde.fraction_text(),
                     );
                 }
@@ -498,7 +502,10 @@ pub(crate) fn join_words(words: impl IntoIterator<Item = impl fmt::Display>) -> 
 
 fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     match format {
-        Format::Json => !matches!(column, Column::Total(_) | Column::Field(Field::Winner)),
+        Format::Json => !matches!(
+            column,
+            Column::RankingTotal(_) | Column::Field(Field::Winner)
+        ),
         Format::CsvTidy => is_in_tables(place, column),
         Format::CsvWide => {
             matches!(place.level, Level::Document | Level::Unit) && is_in_tables(place, column)
@@ -512,9 +519,12 @@ fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> b
 fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
         (Level::Group, _)
-        | (_, Column::Fraction(..) | Column::Total(_) | Column::Field(Field::WithinDistrict)) => {
-            false
-        }
+        | (
+            _,
+            Column::SdeFraction(..)
+            | Column::RankingTotal(_)
+            | Column::Field(Field::WithinDistrict),
+        ) => false,
         (_, Column::Cell(..)) => true,
         (Level::Document, Column::Field(field)) => {
             field.is_in_every_row() || field.is_outcome_or_fips()
@@ -533,8 +543,8 @@ fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
 /// it has only the number of units and the number of those that have reported.
 fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match column {
-        Column::Fraction(..) => false,
-        Column::Total(_) => true,
+        Column::SdeFraction(..) => false,
+        Column::RankingTotal(_) => true,
         // The room's numbers for areas are sums. The checker adds them up instead.
         Column::Cell(basis, _, group) => {
             let is_area_sum = group.is_empty() && place.level != Level::Unit;

@@ -64,13 +64,13 @@ impl Publication {
             mode: manifest.kind,
             issuer: info.issuer,
             day: info.day,
-            generated: info.generated,
+            generated_at: info.generated,
             build: info.build,
-            rules_hash: manifest.rules,
+            rules_hash: manifest.rules_hash,
             log: night.log,
             withdrawn: view.withdrawn_groups()?,
             units: units.map(|unit| unit.row).collect(),
-            national: national.collect(),
+            national_delegates: national.collect(),
             certified: night.certification.and_then(|certification| {
                 Some(Certified {
                     at: Moment::from_unix(certification.signed_at.get())?,
@@ -79,7 +79,7 @@ impl Publication {
             }),
             results: results.map(|results| (results.basis, results)).collect(),
             outcomes: Announcement::of_contests(view, Visibility::Released)?,
-            map: whole_roster.and_then(|it| CountyMap::of(&it).ok()),
+            county_map: whole_roster.and_then(|it| CountyMap::of(&it).ok()),
             roster: Arc::unwrap_or_clone(night.roster),
             rules,
         }))
@@ -87,12 +87,12 @@ impl Publication {
 
     /// The delegates of a count that no group has.
     pub(crate) fn open_national_delegates(&self) -> Option<u64> {
-        let rows = self.national.get(&Basis::Reported)?.iter();
+        let rows = self.national_delegates.get(&Basis::Reported)?.iter();
         let assigned_count: u64 = rows.map(|it| it.delegates.get()).sum();
         Some(
             self.rules
                 .only_contest()?
-                .count_delegate_rule()?
+                .delegate_rule_of_count()?
                 .total()
                 .get()
                 .saturating_sub(assigned_count),

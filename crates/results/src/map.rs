@@ -61,7 +61,7 @@ pub enum NoMap {
     },
     /// The names of these states.
     #[error("{} each have counties of these names", .0.join(" and "))]
-    SeveralStates(Vec<&'static str>),
+    AmbiguousState(Vec<&'static str>),
 }
 
 impl CountyMap {
@@ -85,7 +85,7 @@ impl CountyMap {
             [state] if best_count > counties.len() / 2 => state,
             _ if best_count == counties.len() => {
                 let state_names = best_states.iter().map(|it| it.name.as_str());
-                return Err(NoMap::SeveralStates(state_names.collect()));
+                return Err(NoMap::AmbiguousState(state_names.collect()));
             }
             _ => return Err(NoMap::NoState),
         };

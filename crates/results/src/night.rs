@@ -36,11 +36,11 @@ pub struct Night {
     /// The sums without the test line, one entry for each basis.
     pub results: Vec<Results>,
     /// How much of each section of a county has reported and is released.
-    pub sections: BTreeMap<CountyId, Coverage>,
+    pub section_coverage: BTreeMap<CountyId, Coverage>,
     /// Why the publishers withhold counties.
-    pub withheld: BTreeMap<CountyId, StatedReason>,
+    pub withheld_counties: BTreeMap<CountyId, StatedReason>,
     /// How much of each pool has reported and is released.
-    pub pools: BTreeMap<PoolId, Coverage>,
+    pub pool_coverage: BTreeMap<PoolId, Coverage>,
     /// The certification by two publishers, if there is one.
     pub certification: Option<Certification>,
     /// Every unit of the roster, ascending by id. `None` if only sums were requested, which costs much less.
@@ -56,7 +56,7 @@ pub struct NightUnit {
     /// Why it is under review, ascending.
     pub held_for: Vec<FindingCode>,
     /// How many other reports are recorded for it, in addition to the current one.
-    pub rivals: usize,
+    pub rival_count: usize,
 }
 
 impl Night {
@@ -119,10 +119,10 @@ impl Night {
             counts: view.unit_counts()?,
             released_verified,
             certification: view.certification()?,
-            withheld,
+            withheld_counties: withheld,
             results,
-            sections: counties,
-            pools,
+            section_coverage: counties,
+            pool_coverage: pools,
             units,
             roster,
             rules,
@@ -134,7 +134,10 @@ impl Night {
     }
 
     pub fn released_count(&self) -> u64 {
-        let areas = self.sections.values().chain(self.pools.values());
+        let areas = self
+            .section_coverage
+            .values()
+            .chain(self.pool_coverage.values());
         areas.map(|area| area.released).sum()
     }
 }
@@ -154,7 +157,7 @@ impl NightUnit {
             seq: head.seq,
         });
         let may_show = shown == Visibility::Everything || release == Release::Released;
-        let sheet = unit_view.worksheet.zip(unit_view.recomputed);
+        let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
             let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed);
             let rules = worth_inputs.rules.of_unit(&unit);
@@ -189,7 +192,7 @@ impl NightUnit {
             },
             release,
             held_for: unit_view.review_codes,
-            rivals: unit_view.other_records.len(),
+            rival_count: unit_view.other_records.len(),
         }
     }
 }

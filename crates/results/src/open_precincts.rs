@@ -113,7 +113,7 @@ impl OpenPrecincts {
         self.precincts.values().map(|it| UnitInput {
             unit: &it.unit,
             worksheet: it.sheet.as_ref(),
-            open: Some(it.reason),
+            open_reason: Some(it.reason),
         })
     }
 
@@ -131,7 +131,7 @@ impl OpenPrecincts {
         let mut claims = self.claims.clone();
         for input in other_units {
             if let Some(claims) = claims.get_mut(&input.unit.id) {
-                claims.is_complete &= input.open.is_none();
+                claims.covers_all_open &= input.open_reason.is_none();
             }
             units.extend(self.reason(&input.unit.id).is_none().then_some(input));
         }
@@ -161,7 +161,7 @@ impl OpenPrecincts {
             let others = others.iter().map(|(unit, sheet)| UnitInput {
                 unit,
                 worksheet: sheet.as_ref(),
-                open: None,
+                open_reason: None,
             });
             let states: Vec<UnitInput<'_>> = open.unit_inputs().chain(others).collect();
             caucus::lead_and_delegates_can_change(
@@ -212,7 +212,7 @@ impl OpenPrecinct {
         Claims {
             lowest: sheet(|[lowest, _]| lowest),
             highest: sheet(|[_, highest]| highest),
-            is_complete: BOUNDED_BY_CLAIMS.contains(&self.reason),
+            covers_all_open: BOUNDED_BY_CLAIMS.contains(&self.reason),
         }
     }
 }

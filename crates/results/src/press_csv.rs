@@ -201,7 +201,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     let id_and_name = |column: &Column| (column.id, column.name.clone());
     let total_column = match rules.award() {
         Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),
-        None if form.result().columns().count() > 1 => Some((TOTAL_COLUMN, "Total".to_owned())),
+        None if form.result_sum().columns().count() > 1 => Some((TOTAL_COLUMN, "Total".to_owned())),
         None => None,
     };
     let sheet_wide_columns = form.room().iter().map(|column| FigureColumn {
@@ -214,7 +214,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     };
     let columns = total_column
         .into_iter()
-        .chain(form.columns().iter().map(id_and_name));
+        .chain(form.group_columns().iter().map(id_and_name));
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
             heading: csv_text(&format!("{}, {title}", name(group))),
@@ -247,7 +247,7 @@ fn area_row(
         let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
         match (row, group) {
             (Some(row), Some(_)) if *column == TOTAL_COLUMN && rules.award().is_none() => {
-                row.sum_of(rules, rules.form().result()).to_string()
+                row.sum_of(rules, rules.form().result_sum()).to_string()
             }
             (Some(row), Some(_)) => {
                 let cells = crate::cells::area_cells(rules, Basis::Reported, row);
@@ -315,7 +315,7 @@ fn unit_row(
             Some(_) => sde_decimal(&it.sde, group),
             None => it
                 .worksheet
-                .sum_of_group(rules.form().result(), group)
+                .sum_of_group(rules.form().result_sum(), group)
                 .to_string(),
         },
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
@@ -348,11 +348,11 @@ fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
 fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
     let status = match publication.mode {
         ElectionKind::Rehearsal => "Rehearsal: do not publish".to_owned(),
-        ElectionKind::Live => publication.official().to_string(),
+        ElectionKind::Live => publication.official_status().to_string(),
     };
     let contest = publication.rules.contest();
     let title = csv_name("Election", &publication.title);
-    [title, status, publication.generated.to_string()]
+    [title, status, publication.generated_at.to_string()]
         .into_iter()
         .chain(contest.map(|contest| csv_name(CONTEST_HEADING, &contest.name)))
 }

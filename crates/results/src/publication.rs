@@ -33,7 +33,7 @@ pub struct Publication {
     /// The day of the caucuses in the local calendar.
     pub day: Day,
     /// When the publication was created. It is an argument, because this crate reads no clock.
-    pub generated: Moment,
+    pub generated_at: Moment,
     pub build: String,
     /// SHA-256 of the rule file in force.
     pub rules_hash: Hash,
@@ -48,13 +48,13 @@ pub struct Publication {
     /// The sums of the released units without the test line, on every basis.
     pub results: BTreeMap<Basis, Results>,
     /// National delegates, on every basis that has them, in the order of the rules.
-    pub national: BTreeMap<Basis, Vec<NationalRow>>,
+    pub national_delegates: BTreeMap<Basis, Vec<NationalRow>>,
     /// The certification by two publishers, if there is one.
     pub certified: Option<Certified>,
     /// The outcome of each contest. Under an embargo there is none.
     pub outcomes: Vec<Announcement>,
     /// The counties' FIPS codes, if they are those of one US state.
-    pub map: Option<CountyMap>,
+    pub county_map: Option<CountyMap>,
 }
 
 /// A certification of the results by two publishers.
@@ -167,7 +167,8 @@ impl Figures {
     ) -> u64 {
         match group {
             Some(group)
-                if basis == Basis::Recomputed && rules.form().result().columns().eq([column]) =>
+                if basis == Basis::Recomputed
+                    && rules.form().result_sum().columns().eq([column]) =>
             {
                 self.recomputed.by_group.get(group).get()
             }
@@ -178,7 +179,7 @@ impl Figures {
 
 impl Publication {
     /// How official the results are. It reads every precinct.
-    pub fn official(&self) -> OfficialStatus {
+    pub fn official_status(&self) -> OfficialStatus {
         let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
         let is_any_withheld = rows.any(|it| it == PublishState::Withheld);
         OfficialStatus::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
@@ -186,7 +187,7 @@ impl Publication {
 
     /// The same, as data files state it. They call results unofficial while a part of them is withheld.
     pub(crate) fn file_status(&self) -> &'static str {
-        match self.official() {
+        match self.official_status() {
             OfficialStatus::Withheld => OfficialStatus::Unofficial.as_str(),
             other @ (OfficialStatus::Unofficial
             | OfficialStatus::Certified
@@ -272,7 +273,7 @@ impl Publication {
 
     /// The district of a precinct whose county lies in several.
     pub(crate) fn section_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
-        let district = self.roster.district_in_county(unit)?;
+        let district = self.roster.district_if_divided(unit)?;
         Some(Level::District.with_id(district.as_str()))
     }
 
@@ -280,7 +281,7 @@ impl Publication {
         let county = CountyId::parse(place.id)
             .ok()
             .filter(|_| place.level == Level::County)?;
-        self.map.as_ref()?.fips_code(&county)
+        self.county_map.as_ref()?.fips_code(&county)
     }
 }
 

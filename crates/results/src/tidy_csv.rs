@@ -99,7 +99,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         }
         write_rows(&mut table, row, figures)?;
     }
-    for (basis, rows) in &publication.national {
+    for (basis, rows) in &publication.national_delegates {
         for row in rows {
             let group = row.group.as_str();
             let figure = (*basis, group, "delegates".into(), row.delegates.to_string());

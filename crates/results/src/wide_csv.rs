@@ -81,11 +81,11 @@ fn figure_headings(rules: &SheetRules) -> Vec<String> {
     let form = rules.form();
     let name = |column: &Column| column.id.to_string();
     let mut headings: Vec<String> = form.room().iter().map(name).collect();
-    let mut group_headings: Vec<String> = form.columns().iter().map(name).collect();
+    let mut group_headings: Vec<String> = form.group_columns().iter().map(name).collect();
     if rules.award().is_some() {
         headings.push("undecided".to_owned());
         group_headings.push("sde".to_owned());
-        let result_columns = form.result().columns();
+        let result_columns = form.result_sum().columns();
         group_headings.extend(result_columns.map(|column| format!("recomputed {column}")));
         group_headings.push("recomputed sde".to_owned());
     }

@@ -9,7 +9,7 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     if after.takes_effect == VersionStart::OnceActivated {
         lines.push("takes effect only after two admins activate it".to_owned());
     }
-    if let Some(recovered) = &after.recovered {
+    if let Some(recovered) = &after.recovered_prefix {
         lines.push(format!(
             "recovers {} at {} leaves",
             recovered.origin, recovered.size
@@ -57,7 +57,7 @@ fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
             ));
         }
     }
-    if before.rules != after.rules {
+    if before.rules_hash != after.rules_hash {
         lines.push("rules: another file".to_owned());
     }
 }

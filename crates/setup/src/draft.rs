@@ -22,7 +22,7 @@ pub struct ManifestParts {
     /// The night, or a rehearsal of it.
     pub kind: ElectionKind,
     /// How many members of the authority sign each version.
-    pub threshold: u64,
+    pub authority_threshold: u64,
     /// Keys of people, including those of the authority.
     pub people: Vec<PersonKey>,
     /// The nodes that quorums count.
@@ -127,11 +127,11 @@ pub(super) fn build_draft(
             time: now,
         },
         version: before.map_or(1, |before| before.version.saturating_add(1)),
-        previous: before.map(|before| hash(&before.text())),
+        previous_hash: before.map(|before| hash(&before.text())),
         takes_effect: VersionStart::WithItsLeaf,
         kind: parts.kind,
         origin: parts.origin.clone(),
-        recovered: None,
+        recovered_prefix: None,
         lost_versions: Vec::new(),
         authority: authority_of(parts),
         keys: sorted(&parts.people, |it| format!("{} {}", it.role, it.key)),
@@ -140,11 +140,11 @@ pub(super) fn build_draft(
         witnesses: sorted(&parts.witnesses, |witness| witness.id.clone()),
         opens: parts.opens,
         closes: parts.closes,
-        receipt_policy: placeholder,
-        final_policy: placeholder,
+        receipt_policy_hash: placeholder,
+        final_policy_hash: placeholder,
         roll: counted_file(parts.roll.line_count(), &roll),
         roster: counted_file(parts.roster.unit_count(), &roster),
-        rules: hash(&rules),
+        rules_hash: hash(&rules),
     };
     let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
     let files = Files {
@@ -164,10 +164,11 @@ pub(super) fn build_draft(
 /// level.
 pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
     let policies = [
-        Policy::receipt_for(content).to_string(),
+        Policy::of_receipt_level(content).to_string(),
         Policy::final_file(content),
     ];
-    [content.receipt_policy, content.final_policy] = policies.each_ref().map(|file| hash(file));
+    [content.receipt_policy_hash, content.final_policy_hash] =
+        policies.each_ref().map(|file| hash(file));
     policies
 }
 
@@ -242,7 +243,7 @@ fn authority_of(parts: &ManifestParts) -> Authority {
     let members = parts.people.iter().filter(|it| it.role == Role::Authority);
     let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
     Authority {
-        threshold: parts.threshold,
+        threshold: parts.authority_threshold,
         names: names.into_iter().collect(),
     }
 }
@@ -263,16 +264,19 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
         text.ok_or(Error::File(why))
     };
     let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
-    let receipt_policy = file_text("receipt policy", &manifest.receipt_policy)?;
-    if receipt_policy != Policy::receipt_for(manifest).to_string() {
+    let receipt_policy = file_text("receipt policy", &manifest.receipt_policy_hash)?;
+    if receipt_policy != Policy::of_receipt_level(manifest).to_string() {
         let why = "it is not the majority of the nodes";
         return Err(file_error("receipt policy", why.into()));
     }
-    if !Policy::is_final_file(manifest, file_text("final policy", &manifest.final_policy)?) {
+    if !Policy::is_final_file(
+        manifest,
+        file_text("final policy", &manifest.final_policy_hash)?,
+    ) {
         let why = "it is not the strong quorum and an outside witness";
         return Err(file_error("final policy", why.into()));
     }
-    ElectionRules::parse(file_text("rule", &manifest.rules)?)
+    ElectionRules::parse(file_text("rule", &manifest.rules_hash)?)
         .map_err(|e| file_error("rule", e.to_string()))?;
     let roster = Roster::parse(file_text("roster", &manifest.roster.hash)?)
         .map_err(|error| file_error("roster", error.to_string()))?;

@@ -67,7 +67,7 @@ pub struct NodeKeys {
     pub ordinal: u64,
     pub id: NodeId,
     /// The log's own key, which signs checkpoints for the log. Every node has it.
-    pub log: SignerKey,
+    pub log_key: SignerKey,
     /// The node's own key, which cosigns checkpoints.
     pub cosigner: CosignerKey,
 }
@@ -130,7 +130,7 @@ pub fn assemble(
         election: plan.election.clone(),
         origin: plan.origin.clone(),
         kind: plan.kind,
-        threshold: AUTHORITY_THRESHOLD,
+        authority_threshold: AUTHORITY_THRESHOLD,
         people: public_keys(&keys.people),
         nodes: keys.nodes.iter().map(NodeKeys::manifest_line).collect(),
         spares: Vec::new(),
@@ -261,7 +261,7 @@ pub fn make_node_keys(
     Ok(NodeKeys {
         ordinal: node.ordinal,
         id: node.id.clone(),
-        log: SignerKey::from_seed(name.clone(), log_key.seed()),
+        log_key: SignerKey::from_seed(name.clone(), log_key.seed()),
         cosigner: CosignerKey::from_seed(key_name(&cosigner)?, random.seed()),
     })
 }
@@ -271,7 +271,7 @@ impl NodeKeys {
         NodeLine {
             ordinal: self.ordinal,
             id: self.id.clone(),
-            log_key: self.log.verifier().clone(),
+            log_key: self.log_key.verifier().clone(),
             cosigner: self.cosigner.verifier().clone(),
         }
     }
@@ -372,7 +372,7 @@ mod tests {
         let election = test_election(1);
         assert_eq!(
             election.parsed_manifest.log_key(),
-            Some(election.nodes[2].log.verifier()),
+            Some(election.nodes[2].log_key.verifier()),
             "{}",
             election.parsed_manifest.text()
         );

@@ -62,9 +62,9 @@ pub struct NodePlan {
     /// Where clients reach it.
     pub api: SocketAddr,
     /// Where the other nodes reach it.
-    pub peers: SocketAddr,
+    pub peer_address: SocketAddr,
     /// Where its operator reaches `/metrics`, `/livez` and `/readyz`.
-    pub operations: SocketAddr,
+    pub operations_address: SocketAddr,
 }
 
 impl NodePlan {
@@ -90,8 +90,8 @@ impl NodePlan {
             ordinal,
             id: NodeId::parse(&format!("{letter}{ordinal}"))?,
             api,
-            peers,
-            operations,
+            peer_address: peers,
+            operations_address: operations,
         })
     }
 }

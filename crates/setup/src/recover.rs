@@ -71,9 +71,9 @@ pub fn recovery_version<L: AsRef<[u8]>>(
             ..previous.header.clone()
         },
         version: previous.version.saturating_add(1),
-        previous: Some(sha256(text.as_bytes())),
+        previous_hash: Some(sha256(text.as_bytes())),
         takes_effect: VersionStart::WithItsLeaf,
-        recovered: Some(RecoveredPrefix {
+        recovered_prefix: Some(RecoveredPrefix {
             origin: previous.origin.clone(),
             size,
             root: frontier.root(),

@@ -73,7 +73,7 @@ pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     if rules.has_contests() {
         return check_sheets(rules).and_then(|()| check_totals(rules));
     }
-    let columns = rules.form().columns().len();
+    let columns = rules.form().group_columns().len();
     let (bytes, lines) = longest_note(rules, columns);
     if fits_in_note((bytes, lines)) {
         return Ok(());
@@ -97,7 +97,7 @@ fn check_sheets(rules: &ElectionRules) -> Result<(), Error> {
     let only_sheet = rules.sheets().next().is_none();
     let only_sheet = only_sheet.then(|| ("all contests".to_owned(), rules));
     for (sheet, rules) in named.chain(only_sheet) {
-        let (bytes, lines) = longest_note(rules, rules.form().columns().len());
+        let (bytes, lines) = longest_note(rules, rules.form().group_columns().len());
         if !fits_in_note((bytes, lines)) {
             return Err(Error::ContestsTooLarge { sheet, bytes });
         }
@@ -110,7 +110,7 @@ fn check_totals(rules: &SheetRules) -> Result<(), Error> {
     // First line, election, genesis, leaf index and the hash of the results.
     const HEADER_BYTES: usize = 25 + (10 + caucus::TOKEN_MAX) + (9 + 44) + (4 + 16) + (9 + 44);
     // `row <group> <sum>… <sum>/1`
-    let sum_bytes = (rules.form().columns().len() + 1) * (1 + SUM_DIGITS);
+    let sum_bytes = (rules.form().group_columns().len() + 1) * (1 + SUM_DIGITS);
     let rows = rules.groups().iter();
     let row_bytes = rows.map(|group| 4 + group.id.as_str().len() + sum_bytes + 3);
     let bytes = HEADER_BYTES + row_bytes.sum::<usize>();
@@ -134,7 +134,7 @@ fn longest_note(rules: &SheetRules, columns: usize) -> (usize, usize) {
     } else {
         MAX_CELL_VALUE
     };
-    let left_out = rules.form().columns().iter().skip(columns);
+    let left_out = rules.form().group_columns().iter().skip(columns);
     let left_out: Vec<_> = left_out.map(|column| column.id).collect();
     let cells = rules.cells().filter(|it| !left_out.contains(&it.column));
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {

@@ -51,7 +51,7 @@ pub fn successors(
             content.header.id = SubmissionId::from_bytes(random.id());
             content.header.time = now;
             content.version = previous.version.saturating_add(1);
-            content.previous = Some(hash(&previous.text()));
+            content.previous_hash = Some(hash(&previous.text()));
             content.takes_effect = VersionStart::OnceActivated;
             let policies = set_policy_hashes(&mut content);
             check_manifest(&content)?;
@@ -75,7 +75,7 @@ pub fn successors(
 fn with_spare(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
     let mut content = manifest.clone();
     // Only a recovering version names a recovered log and lost versions.
-    content.recovered = None;
+    content.recovered_prefix = None;
     content.lost_versions = Vec::new();
     content.nodes.retain(|node| node != old_node);
     content.nodes.push(spare.clone());

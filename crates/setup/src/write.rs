@@ -198,7 +198,7 @@ pub fn write_node(
         ordinal: plan.ordinal,
     };
     make_folder(folder)?;
-    write_key(&folder.join("log.key"), &keys.log)?;
+    write_key(&folder.join("log.key"), &keys.log_key)?;
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
     let hosts = [plan.api.ip().to_string()];
@@ -222,8 +222,8 @@ pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -
     let NodePlan {
         id,
         api,
-        peers,
-        operations,
+        peer_address: peers,
+        operations_address: operations,
         ..
     } = plan;
     let fingerprint = b64::encode_hash(genesis);

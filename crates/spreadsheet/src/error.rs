@@ -79,7 +79,7 @@ pub enum TableError {
     },
     /// A file of votes has several offices, or lacks the chosen one.
     #[error("`{path}` has votes for {offices}; choose one of them with --office")]
-    Offices { path: String, offices: String },
+    OfficeNotChosen { path: String, offices: String },
     #[error(
         "`{folder}` contains no snapshots; their names begin with the release's number and end in .csv"
     )]

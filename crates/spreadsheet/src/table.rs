@@ -137,7 +137,7 @@ impl Table {
             rows,
             decimal_mark: DecimalMark::Point,
             short_lines: Vec::new(),
-            skipped: body.skipped.map(|(first, last)| SkippedLines {
+            skipped: body.skipped_lines.map(|(first, last)| SkippedLines {
                 file: file.to_owned(),
                 first,
                 last,
@@ -198,7 +198,7 @@ let lines = lines.join(", ");
 
     /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
     pub fn tab_name(&self) -> Option<&str> {
-        self.source.sheet.as_deref()
+        self.source.tab_name.as_deref()
     }
 
     /// Whether a row with the names of the columns was found.

@@ -212,10 +212,10 @@ fn check_power_cuts(journal: &Journal, data: &Path, moments: usize) -> (usize, V
             continue;
         }
         let modes: &[SurvivingData] = if newly_acked.is_some() {
-            &[SurvivingData::Drop]
+            &[SurvivingData::Nothing]
         } else {
             &[
-                SurvivingData::Drop,
+                SurvivingData::Nothing,
                 SurvivingData::Prefix,
                 SurvivingData::Torn,
                 SurvivingData::Scattered(1),

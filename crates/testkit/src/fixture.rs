@@ -86,16 +86,16 @@ impl Fixture {
             roll.to_string(),
             night.roster.to_string(),
             night.rules.to_string(),
-            Policy::receipt_for(&content).to_string(),
+            Policy::of_receipt_level(&content).to_string(),
             Policy::final_file(&content),
         ];
         let hashes = files.each_ref().map(|file| sha256(file.as_bytes()));
         [
             content.roll.hash,
             content.roster.hash,
-            content.rules,
-            content.receipt_policy,
-            content.final_policy,
+            content.rules_hash,
+            content.receipt_policy_hash,
+            content.final_policy_hash,
         ] = hashes;
         content.roll.count = to_u64(roll.line_count());
         content.roster.count = to_u64(night.roster.unit_count());
@@ -325,11 +325,11 @@ impl KeyDeriver {
                 time: SIGNED_AT,
             },
             version: 1,
-            previous: None,
+            previous_hash: None,
             takes_effect: VersionStart::WithItsLeaf,
             kind: ElectionKind::Rehearsal,
             origin: origin.clone(),
-            recovered: None,
+            recovered_prefix: None,
             lost_versions: Vec::new(),
             authority: Authority {
                 threshold: AUTHORITY_THRESHOLD,
@@ -341,11 +341,11 @@ impl KeyDeriver {
             witnesses: Vec::new(),
             opens: OPENS,
             closes: CLOSES,
-            receipt_policy: placeholder.hash,
-            final_policy: placeholder.hash,
+            receipt_policy_hash: placeholder.hash,
+            final_policy_hash: placeholder.hash,
             roll: placeholder,
             roster: placeholder,
-            rules: placeholder.hash,
+            rules_hash: placeholder.hash,
         }
     }
 }

@@ -96,7 +96,7 @@ pub(crate) fn generate(seed: u64, size: &NightSize) -> Geography {
                 },
                 name: format!("{} {number}", county.name),
             };
-            let (state, convention) = county.ratio();
+            let (state, convention) = county.worth_ratio();
             let expected = delegates * state * PEOPLE_PER_SDE / convention;
             let attendees = (expected * random.between(600, 1400) / 1000).max(1);
             attendance.insert(unit.id.clone(), to_people(attendees));

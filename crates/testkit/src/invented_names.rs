@@ -82,7 +82,7 @@ mod tests {
     #[test]
     fn with_invented_names_leaves_no_real_name_and_changes_no_finding() {
         for night_kind in [NightKind::Iowa2020, NightKind::Nevada2020, NightKind::Count] {
-            let real = Night::generate_of_kind(night_kind, 7, &NightSize::units(240));
+            let real = Night::generate_of_kind(night_kind, 7, &NightSize::with_units(240));
             let night = real.clone().with_invented_names();
             let text = format!("{} {:?}", night.rules, night.reports).to_lowercase();
             for (name, ..) in CANDIDATES {

@@ -113,7 +113,7 @@ impl MailServer {
     }
 
     /// The number of messages in a folder, by its name on the wire. `None` if there is no such folder.
-    pub fn messages_in(&self, folder: &str) -> Option<usize> {
+    pub fn message_count(&self, folder: &str) -> Option<usize> {
         lock(&self.state).folders.get(folder).map(BTreeMap::len)
     }
 

@@ -29,7 +29,7 @@ pub struct Night {
     /// Events in the files of a real night that cannot be represented here.
     pub remarks: Vec<String>,
     /// The published results by unit. Empty for a generated night.
-    pub published: BTreeMap<UnitId, PublishedUnit>,
+    pub published_units: BTreeMap<UnitId, PublishedUnit>,
 }
 
 /// One unit's sheet and when it arrives.
@@ -84,13 +84,13 @@ impl Night {
             reports,
             corrections: Vec::new(),
             remarks: Vec::new(),
-            published: BTreeMap::new(),
+            published_units: BTreeMap::new(),
         }
     }
 
     /// A night of `units` units, always the same for the same number.
     pub fn small(units: u64) -> Self {
-        Self::generate(2020, &NightSize::units(units))
+        Self::generate(2020, &NightSize::with_units(units))
     }
 
     /// The night of the published releases. `dir` must contain `precincts.csv`, `counties.csv` and
@@ -118,7 +118,7 @@ impl Night {
             roster: roster_files.roster,
             corrections: Vec::new(),
             remarks: Vec::new(),
-            published: snapshot.units,
+            published_units: snapshot.units,
         })
     }
 
@@ -202,7 +202,7 @@ impl Night {
             reports,
             corrections,
             remarks,
-            published: BTreeMap::new(),
+            published_units: BTreeMap::new(),
         }
     }
 
@@ -230,7 +230,7 @@ mod tests {
 
     #[test]
     fn a_seed_repeats_everything_and_another_does_not() {
-        let size = NightSize::units(60);
+        let size = NightSize::with_units(60);
         let night = Night::generate(7, &size);
         assert_eq!(night, Night::generate(7, &size));
         assert_ne!(night, Night::generate(8, &size));
@@ -275,7 +275,7 @@ mod tests {
         assert_eq!(pools, [12, 17, 20, 11, 27]);
         // Ratios times ten thousand; 2020 spanned 300 to 4,395.
         let ratios = night.roster.sections().map(|county| {
-            let (state, convention) = county.ratio();
+            let (state, convention) = county.worth_ratio();
             10_000 * state / convention
         });
         let (low, high) = ratios.fold((u64::MAX, 0), |(low, high), ratio| {
@@ -300,7 +300,7 @@ mod tests {
 
     #[test]
     fn without_a_slip_a_sheet_obeys_the_rules_and_with_one_it_does_not() {
-        let night = Night::generate(3, &NightSize::units(600).with_slips_per_mille(300));
+        let night = Night::generate(3, &NightSize::with_units(600).with_slips_per_mille(300));
         let mut slips = 0;
         for report in &night.reports {
             let unit = night.unit(report);
@@ -316,7 +316,7 @@ mod tests {
                 assert!(!errors.is_empty(), "{report:?}");
             } else {
                 assert!(errors.is_empty(), "{errors:?}: {report:?}");
-                let reported = Alignments::of(&night.rules, sheet).reported;
+                let reported = Alignments::of(&night.rules, sheet).reported_delegates;
                 assert!(is_award_permitted(&night.rules, unit, sheet, &reported));
             }
         }

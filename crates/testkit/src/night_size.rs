@@ -23,7 +23,7 @@ impl NightSize {
     }
 
     /// This many units in the proportions of 2020, at least one of them a precinct.
-    pub fn units(units: u64) -> Self {
+    pub fn with_units(units: u64) -> Self {
         let iowa = Self::iowa_2020();
         let satellites = (units * iowa.satellites).div_ceil(iowa.precincts + iowa.satellites);
         let satellites = satellites.min(units.saturating_sub(1));

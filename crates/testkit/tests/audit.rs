@@ -162,14 +162,17 @@ fn every_contradiction_of_the_last_release_is_counted() {
 fn the_rules_reproduce_what_they_did_and_every_equivalent_is_exact() {
     let last = audit(6);
     assert_eq!(last.units, fraction(1765, 1765));
-    assert_eq!(last.reproduction.clean, fraction(1364, 1421));
-    assert_eq!(last.reproduction.all, fraction(1546, 1676));
+    assert_eq!(last.reproduced_awards.consistent, fraction(1364, 1421));
+    assert_eq!(last.reproduced_awards.all, fraction(1546, 1676));
     assert_eq!(last.exact_sdes.precincts, fraction(1677, 1677));
     assert_eq!(last.exact_sdes.satellites, fraction(83, 83));
     let first = audit(1);
     assert_eq!(first.units, fraction(1250, 1765));
-    assert_eq!(first.reproduction.clean, fraction(1150, 1154));
-    assert_eq!(first.reproduction.clean.percent().as_deref(), Some("99.65"));
+    assert_eq!(first.reproduced_awards.consistent, fraction(1150, 1154));
+    assert_eq!(
+        first.reproduced_awards.consistent.percent().as_deref(),
+        Some("99.65")
+    );
     // The published 40 count Scott B52, whose double D52 came with a later release.
     assert_eq!(first.error_units().len(), 39);
     assert_eq!(first.exact_sdes.precincts, fraction(1250, 1250));

@@ -116,7 +116,7 @@ impl Audit {
         let mut sites: BTreeMap<PoolId, (People, Vec<PublishedRow>)> = BTreeMap::new();
         let mut found = Vec::new();
         for report in &self.night.reports {
-            let row = &self.night.published[&report.unit].cells;
+            let row = &self.night.published_units[&report.unit].cells;
             let alignments = Alignments::of(&self.night.rules, &report.worksheet);
             found.push((report.unit.clone(), empty_row_finding(row)));
             match &self.night.unit(report).kind {
@@ -124,7 +124,7 @@ impl Audit {
                     let county = self.night.roster.section(county).unwrap();
                     let delegates = explain_precinct(county, row);
                     if let Ok(delegates) = &delegates {
-                        assert_eq!(*delegates, alignments.reported, "{}", report.unit);
+                        assert_eq!(*delegates, alignments.reported_delegates, "{}", report.unit);
                     }
                     found.push((report.unit.clone(), delegates.err()));
                 }
@@ -141,7 +141,7 @@ impl Audit {
             };
             let (people, _) = &sites[pool];
             let pool = self.night.rules.pool(pool).unwrap();
-            let row = &self.night.published[&report.unit].cells;
+            let row = &self.night.published_units[&report.unit].cells;
             let alignments = Alignments::of(&self.night.rules, &report.worksheet);
             let site = explain_site(&self.night.rules, pool, *people, &[], row);
             if let SiteExplanation::OtherAttendance { attendees, .. } = &site {
@@ -149,7 +149,7 @@ impl Audit {
             }
             assert_eq!(
                 site.delegates(),
-                Some(&alignments.reported),
+                Some(&alignments.reported_delegates),
                 "{}",
                 report.unit
             );
@@ -300,7 +300,7 @@ fn errors_and_what_the_press_counted_add_up() {
 fn errors_came_late() {
     let audit = audit();
     let mut batches: BTreeMap<&str, [u32; 2]> = BTreeMap::new();
-    for (unit, published) in &audit.night.published {
+    for (unit, published) in &audit.night.published_units {
         let [units, errors] = batches
             .entry(published.first_published_at.as_str())
             .or_default();

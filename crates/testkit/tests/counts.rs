@@ -20,7 +20,7 @@ fn real_nights_have_every_precinct_and_every_vote() {
     ] {
         let night = Night::from_vote_files(&nights.join(name)).unwrap();
         let unit_votes = night.reports.iter().map(|report| {
-            let result = night.rules.form().result();
+            let result = night.rules.form().result_sum();
             report.worksheet.total(result)
         });
         assert_eq!(night.reports.len(), precincts, "{name}");
@@ -61,7 +61,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
                 let Some(group) = row.group.as_ref().and_then(|id| night.rules.group(id)) else {
                     continue;
                 };
-                let votes = row.sum_of(&night.rules, night.rules.form().result());
+                let votes = row.sum_of(&night.rules, night.rules.form().result_sum());
                 if votes > 0 {
                     sums.push(format!("{county}\t{}\t{votes}", group.name));
                 }
@@ -87,7 +87,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
 #[test]
 fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
     for night_kind in [NightKind::Count, NightKind::Nevada2020] {
-        let size = NightSize::units(300).with_slips_per_mille(100);
+        let size = NightSize::with_units(300).with_slips_per_mille(100);
         let night = Night::generate_of_kind(night_kind, 5, &size);
         assert_eq!(night.reports.len(), 300);
         night.roster.check(&night.rules).unwrap();
@@ -113,7 +113,7 @@ fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
 /// Clark County was in three districts.
 #[test]
 fn a_county_in_two_districts_is_two_lines() {
-    let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &NightSize::units(200));
+    let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &NightSize::with_units(200));
     let mut sections_by_name: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
     for county in night.roster.sections() {
         sections_by_name

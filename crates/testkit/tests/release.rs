@@ -62,7 +62,7 @@ fn every_unit_is_worth_what_was_published() {
     let mut satellites = 0;
     for report in &night.reports {
         let unit = night.unit(report);
-        let published = &night.published.get(&report.unit).unwrap().cells;
+        let published = &night.published_units.get(&report.unit).unwrap().cells;
         let worth = unit_sdes(
             unit,
             &report.worksheet,
@@ -81,7 +81,7 @@ fn every_unit_is_worth_what_was_published() {
             assert_eq!(alignments.first.get(group), cell.first);
             assert_eq!(alignments.last.get(group), cell.last);
         }
-        if alignments.reported.total().get() > 0 {
+        if alignments.reported_delegates.total().get() > 0 {
             precincts += u32::from(is_precinct(unit));
             satellites += u32::from(!is_precinct(unit));
         }
@@ -186,8 +186,9 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
             continue;
         }
         let codes = codes(&night, report);
-        let reproduced = is_award_permitted(&night.rules, unit, sheet, &alignments.reported)
-            && !codes.contains(&FindingCode::SingleDelegateNotTop);
+        let reproduced =
+            is_award_permitted(&night.rules, unit, sheet, &alignments.reported_delegates)
+                && !codes.contains(&FindingCode::SingleDelegateNotTop);
         let count = |counts: &mut [u32; 2]| {
             let [match_count, unit_count] = counts;
             *unit_count += 1;
@@ -197,7 +198,11 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
         let elects_several = delegates_to_elect(&night.rules, unit, alignments.attendees).get() > 1;
         if elects_several && UNCLEAN.iter().all(|code| !codes.contains(code)) {
             count(&mut clean);
-            if night.published[&report.unit].first_published_at.as_str() < "2020-02-05" {
+            if night.published_units[&report.unit]
+                .first_published_at
+                .as_str()
+                < "2020-02-05"
+            {
                 count(&mut early);
             }
         }
@@ -250,7 +255,7 @@ fn a_release_makes_files_and_an_order() {
     assert!(night.roster.unit(&unit).is_some());
     assert!(night.reports.is_sorted_by_key(|report| report.arrival_ms));
     let batches: BTreeSet<&str> = night
-        .published
+        .published_units
         .values()
         .map(|published| published.first_published_at.as_str())
         .collect();

@@ -125,7 +125,7 @@ fn to_response(answer: WitnessReply) -> Response {
             text_response(StatusCode::BAD_REQUEST, &error.to_string())
         }
         WitnessReply::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
-        WitnessReply::Declined(Decline::Conflict { seen }) => {
+        WitnessReply::Declined(Decline::WrongOldSize { seen }) => {
             media_response(StatusCode::CONFLICT, SIZE_TYPE, format!("{seen}\n").into())
         }
         WitnessReply::Declined(decline) => {

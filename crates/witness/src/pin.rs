@@ -40,7 +40,7 @@ impl FollowedLog for Election {
         if checkpoint.origin != *FollowedLog::origin(self) {
             return None;
         }
-        let version = self.in_force(&checkpoint.origin, checkpoint.size)?;
+        let version = self.version_in_force(&checkpoint.origin, checkpoint.size)?;
         cosign_policy_of(version.manifest()).ok()
     }
 }

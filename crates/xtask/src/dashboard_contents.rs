@@ -40,7 +40,7 @@ fn verdict_panel() -> Panel {
 
 /// What the canary and the backup service see from outside the nodes.
 fn watcher_panels() -> [Panel; 8] {
-    let stat = Panel::outside_stat;
+    let stat = Panel::stat_without_nodes;
     [
         stat(["Last test receipt", "The age of the canary's last receipt; normally below a minute."], "time() - max(tally_canary_last_success_timestamp_seconds)").unit("s").low_is_good(90.0, 180.0),
         stat(["Cards' machines down", "Machines behind the cards' addresses that serve no page; normally 0."], "sum(1 - tally_canary_machine_up)").low_is_good(1.0, 2.0),

@@ -66,14 +66,14 @@ impl Panel {
     /// One whole number as it is now, in a colour that judges nothing. While no node answers there is none, although
     /// rates and defaults would still give one.
     pub(crate) fn stat(caption: Caption, expression: &str) -> Self {
-        Self::outside_stat(
+        Self::stat_without_nodes(
             caption,
             &format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1"),
         )
     }
 
     /// The same for a figure that needs no node.
-    pub(crate) fn outside_stat(caption: Caption, expression: &str) -> Self {
+    pub(crate) fn stat_without_nodes(caption: Caption, expression: &str) -> Self {
         let mut panel = Self::new(caption, PanelKind::Stat, (4, 4)).query(expression, "");
         panel.thresholds = vec![(None, "blue")];
         panel.decimals(0)

@@ -147,7 +147,7 @@ impl Run<'_> {
     fn lint_before_build(&mut self, changes: &Changes) {
         let options = lint::Options {
             checks: Vec::from_iter(changes.lints.iter().copied()),
-            packages: Vec::from_iter(changes.crates.iter().cloned()),
+            packages: Vec::from_iter(changes.crates_to_lint.iter().cloned()),
             fix: false,
         };
         if !options.checks.is_empty() && !self.options.list {
@@ -170,7 +170,7 @@ impl Run<'_> {
             choice.build_programs(shell)?;
         }
         self.summary.add_step("tools and build", began, true);
-        self.summary.notes.extend(choice.notes.iter().cloned());
+        self.summary.notes.extend(choice.remarks.iter().cloned());
         self.summary.skipped.clone_from(&choice.skipped);
         Ok(Some(choice))
     }
@@ -180,7 +180,7 @@ impl Run<'_> {
             let list = choice.nextest(self.shell, "list", &filter);
             list.args(self.partition(is_divided)).run()?;
         }
-        for note in &choice.notes {
+        for note in &choice.remarks {
             anstream::println!("{note}");
         }
         Ok(())
@@ -273,8 +273,11 @@ impl Run<'_> {
                 shell,
                 "setsid setpriv --pdeathsig TERM sh -c {idle} {xtask}"
             )
-        } else if self.mode == Mode::Quick && !changes.crates.is_empty() {
-            let packages = changes.crates.iter().map(|name| format!("-p{name}"));
+        } else if self.mode == Mode::Quick && !changes.crates_to_lint.is_empty() {
+            let packages = changes
+                .crates_to_lint
+                .iter()
+                .map(|name| format!("-p{name}"));
             cmd!(shell, "{xtask} lint clippy {packages...}")
         } else {
             return Ok(None);

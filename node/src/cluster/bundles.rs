@@ -142,7 +142,7 @@ mod tests {
         let mut next = before.clone();
         next.header.genesis = Some(fixture.genesis());
         next.version += 1;
-        next.previous = Some(tlog::sha256(before.text().as_bytes()));
+        next.previous_hash = Some(tlog::sha256(before.text().as_bytes()));
         next.takes_effect = VersionStart::WithItsLeaf;
         next
     }

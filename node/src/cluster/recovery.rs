@@ -62,7 +62,7 @@ pub(crate) fn check(
     let origin = &core.whoami.origin;
     let recovery = election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
-        let recovered = manifest.recovered.clone()?;
+        let recovered = manifest.recovered_prefix.clone()?;
         (manifest.origin == *origin).then_some((version, recovered))
     });
     let Some((version, recovered)) = recovery else {

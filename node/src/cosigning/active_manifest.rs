@@ -67,8 +67,8 @@ impl ActiveManifest {
     fn new(manifest: Manifest, verified_lines: Arc<VerifiedLines>) -> Self {
         Self {
             verified_lines,
-            receipt_policy: Policy::receipt_for(&manifest),
-            final_policy: Policy::final_for(&manifest),
+            receipt_policy: Policy::of_receipt_level(&manifest),
+            final_policy: Policy::of_final_level(&manifest),
             manifest,
         }
     }
@@ -81,7 +81,7 @@ impl ActiveManifest {
     pub(crate) fn node_keys(&self) -> Vec<NodeKeys> {
         let keys = |node: &NodeLine| NodeKeys {
             ordinal: node.ordinal,
-            log: node.log_key.clone(),
+            log_key: node.log_key.clone(),
             cosigner: node.cosigner.clone(),
         };
         self.nodes().iter().map(keys).collect()

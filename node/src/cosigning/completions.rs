@@ -62,13 +62,13 @@ impl CompletionTracker {
     }
 
     /// Whether a caller may be waiting for a receipt at a node.
-    pub(crate) fn has_callers(&self, node: u64, now: Duration) -> bool {
+    pub(crate) fn may_await_receipt(&self, node: u64, now: Duration) -> bool {
         let forwarded_at = self.0.lock().forwarded_at.get(&node).copied();
         forwarded_at.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)
     }
 
     /// Keeps a signed request in place of the one before. The leader may die before it sends the checkpoint.
-    pub(crate) fn defer(&self, checkpoint: Bytes, line: SignatureLine) {
+    pub(crate) fn defer_request(&self, checkpoint: Bytes, line: SignatureLine) {
         self.0.lock().deferred = Some((checkpoint, line));
     }
 

@@ -152,7 +152,7 @@ fn handle_declined(
     decision: Decision,
 ) -> CosignAnswer {
     match decision {
-        Decision::Behind { .. } => Err(Refusal::Behind),
+        Decision::RequesterBehind { .. } => Err(Refusal::Behind),
         Decision::ClockAhead { ahead_seconds } => {
             tracing::warn!(
                 ahead_seconds,
@@ -168,7 +168,7 @@ fn handle_declined(
             tracing::warn!(peer = caller, %size, ?root, ?own, "a peer requested a signature for another tree than this node has");
             Err(Refusal::Mismatch)
         }
-        Decision::Rewrite { signed, own } => {
+        Decision::OwnTreeRewritten { signed, own } => {
             core.metrics.root_mismatch.increment();
             let text = format!(
                 "this node signed size {} with root {:?}; its tree has {own:?} there now\n",

@@ -201,9 +201,9 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 Ok(SignOutcome::Signed(self.sign(&mut memory, &state)))
             }
             decision @ (Decision::NotYet
-            | Decision::Behind { .. }
+            | Decision::RequesterBehind { .. }
             | Decision::Mismatch { .. }
-            | Decision::Rewrite { .. }
+            | Decision::OwnTreeRewritten { .. }
             | Decision::ClockAhead { .. }) => Ok(SignOutcome::Declined(decision)),
         }
     }
@@ -370,7 +370,7 @@ mod tests {
         let reopened = open(folder.path(), false).unwrap();
         let smaller = ask(&reopened, 6, root(TreeSize::new(6)));
         assert!(
-            matches!(smaller, SignOutcome::Declined(Decision::Behind { signed }) if signed == size)
+            matches!(smaller, SignOutcome::Declined(Decision::RequesterBehind { signed }) if signed == size)
         );
     }
 

@@ -261,7 +261,7 @@ pub(crate) async fn complete_checkpoint(
 
 /// Completes the last request that this node has signed, unless a checkpoint has followed it.
 fn complete_deferred(core: &Core) {
-    if let Some((request, line)) = core.completions.take_deferred()
+    if let Some((request, line)) = core.peer_completions.take_deferred()
         && let Ok(signed) = SignedCheckpoint::parse(&request)
         && signed.checkpoint().size > core.disk.checkpoints.newest_size()
     {

@@ -113,7 +113,8 @@ impl Transfers {
         // If a node is unreachable, the other could be the last survivor, so it gets every checkpoint at once.
         let all_reached = peers.iter().all(|(id, _)| !self.unreachable.contains(id));
         for (peer, node) in peers {
-            let has_completed = |size| is_small && core.completions.has_completed(&node.name, size);
+            let has_completed =
+                |size| is_small && core.peer_completions.has_completed(&node.name, size);
             let grace = self.grace_deadlines.get(&peer);
             if grace.is_some_and(|(size, _)| has_completed(*size)) {
                 self.grace_deadlines.remove(&peer);
@@ -126,12 +127,12 @@ impl Transfers {
                     }
                     let send_at = if has_completed(size) {
                         *since + IDLE_PAUSE
-                    } else if is_small && core.completions.was_requested(size) {
+                    } else if is_small && core.peer_completions.was_requested(size) {
                         let grace = self.grace_deadlines.entry(peer);
                         grace.or_insert((size, now + GRACE)).1
                     } else if is_small
                         && all_reached
-                        && !core.completions.has_callers(peer, core.uptime())
+                        && !core.peer_completions.may_await_receipt(peer, core.uptime())
                     {
                         *since + IDLE_PAUSE
                     } else {

@@ -96,5 +96,5 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
 fn covers_whole_state(matches: &DigestMatches) -> bool {
     matches
         .keys()
-        .any(|it| matches!(it, DigestPosition::Entry(_)))
+        .any(|it| matches!(it, DigestPosition::SideState(_)))
 }

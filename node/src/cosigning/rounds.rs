@@ -306,7 +306,7 @@ impl Round {
                 Some(Ok(result)) => {
                     if self.add_reply(core, (name, key, Ok(result))) {
                         self.own_line = OwnLine::InRequests;
-                        core.completions.record_request(tree.size);
+                        core.peer_completions.record_request(tree.size);
                     }
                 }
                 Some(Err(_interrupted)) => {}
@@ -364,7 +364,7 @@ impl Round {
         match (result, answer) {
             (CosignResult::Signed, Ok(Ok(line))) => {
                 if self.own_line == OwnLine::InRequests {
-                    core.completions
+                    core.peer_completions
                         .record_completion(&name, self.signed.checkpoint().size);
                 }
                 self.signed = self.signed.clone().with_line(line);

@@ -65,7 +65,7 @@ impl PeerRecords {
     /// Records what the followers have acknowledged, if this node leads.
     pub(crate) fn record_acknowledged(&self, status: &ReplicaStatus) {
         let mut records = self.0.lock();
-        for (peer, matched) in &status.matched {
+        for (peer, matched) in &status.matched_indexes {
             let record = records.entry(*peer).or_default();
             let acknowledged = status.committed.min(*matched).unwrap_or(0);
             record.stored_index = record.stored_index.max(acknowledged);

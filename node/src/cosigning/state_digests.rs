@@ -55,7 +55,7 @@ pub(crate) fn recheck_positions(core: &Core, peer: u64) -> impl Iterator<Item = 
             tree_size: size.get(),
             log_index: 0,
         },
-        DigestPosition::Entry(log_index) => StatePosition {
+        DigestPosition::SideState(log_index) => StatePosition {
             tree_size: 0,
             log_index,
         },
@@ -72,7 +72,7 @@ pub(crate) fn compare(
     for remote in remote.take(MAX_POSITIONS + 1) {
         let local = digests_at(core, tables, position(&remote))?;
         let leaves = DigestPosition::Leaves(TreeSize::new(local.tree_size));
-        let entry = DigestPosition::Entry(local.log_index);
+        let entry = DigestPosition::SideState(local.log_index);
         for (place, local, remote) in [
             (leaves, local.leaf_digest, remote.leaf_digest),
             (entry, local.side_digest, remote.side_digest),

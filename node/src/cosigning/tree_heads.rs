@@ -108,7 +108,9 @@ fn find_contradiction<T: Tables>(
         return Ok(None);
     };
     let nodes = active.node_keys().into_iter();
-    let keys: Vec<_> = nodes.flat_map(|node| [node.log, node.cosigner]).collect();
+    let keys: Vec<_> = nodes
+        .flat_map(|node| [node.log_key, node.cosigner])
+        .collect();
     let beginning = TreePrefix { root, proof };
     Ok(Contradiction::across_sizes(&keys, head, beginning, &larger))
 }

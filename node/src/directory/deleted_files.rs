@@ -22,7 +22,7 @@ pub(crate) async fn watch(core: Arc<Core>) {
         let missing = blocking::run(move || missing_file(&task_core.disk)).await;
         let missing = missing.ok().flatten();
         if let Some(file) = missing.as_ref().filter(|_| missing == last_missing) {
-            core.observations().has_deleted_files = true;
+            core.observations().are_files_deleted = true;
             let reason = format!("`{file}` was deleted from its data directory");
             core.stop_cosigning(StopKind::FilesDeleted, &reason);
         }

@@ -57,7 +57,7 @@ pub(crate) fn open_disk(
         });
     }
     let public_keys = PublicKeys {
-        log: keys.log.verifier().clone(),
+        log_key: keys.log.verifier().clone(),
         cosigner: keys.cosigner.verifier().clone(),
     };
     // The cosigner's memory is written before the identity, so a directory with an owner always has one.
@@ -117,7 +117,7 @@ fn open_databases(
 ) -> Result<(RocksState, LogDb), NodeError> {
     let open_state = || -> Result<RocksState, NodeError> {
         let state = RocksState::open(directory)?;
-        migrations::check_headquarters(&state).map_err(NodeError::Unreadable)?;
+        migrations::check_headquarters(&state).map_err(NodeError::UnreadableState)?;
         check_state(config, whoami, public_keys, &state)?;
         Ok(state)
     };
@@ -145,7 +145,7 @@ fn open_databases(
 fn is_rebuildable(damage: &NodeError) -> bool {
     matches!(
         damage,
-        NodeError::Directory(store::Error::Damaged { .. }) | NodeError::Unreadable(_)
+        NodeError::Directory(store::Error::Damaged { .. }) | NodeError::UnreadableState(_)
     ) && !damage.is_disk_error()
 }
 
@@ -216,7 +216,7 @@ pub(crate) async fn check_with_members(
         if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
             let is_authentic = administrators::have_signed(&view, &signed.note);
-            if is_authentic.map_err(NodeError::Unreadable)? {
+            if is_authentic.map_err(NodeError::UnreadableState)? {
                 disk.allowed_builds.save(signed)?;
             }
         }
@@ -319,18 +319,18 @@ fn check_state(
     match checked {
         Ok(()) if was_checked => {}
         Ok(()) => database.set_check_passed()?,
-        Err(InvariantError::Fault(fault)) => return Err(NodeError::Unreadable(fault)),
+        Err(InvariantError::Fault(fault)) => return Err(NodeError::UnreadableState(fault)),
         Err(error @ (InvariantError::Row { .. } | InvariantError::Replay(_))) => {
             return Err(broken_error(error.to_string()));
         }
     }
     let view = View::new(state);
-    let size = view.tree_size().map_err(NodeError::Unreadable)?;
+    let size = view.tree_size().map_err(NodeError::UnreadableState)?;
     if size == TreeSize::ZERO {
         return Ok(());
     }
     let active = ActiveManifests::default().at(&view, size);
-    match active.map_err(NodeError::Unreadable)? {
+    match active.map_err(NodeError::UnreadableState)? {
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),

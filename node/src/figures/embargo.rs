@@ -13,7 +13,7 @@ pub(crate) fn status<T: Tables>(
     if !view.is_embargoed()? {
         return Ok(None);
     }
-    let planned_release = view.planned_release()?;
+    let planned_release = view.planned_release_time()?;
     // A day that does not exist counts as past, so that the alert cannot stay silent.
     let due = planned_release
         .as_ref()

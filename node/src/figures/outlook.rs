@@ -48,7 +48,7 @@ pub(crate) fn read<T: Tables>(
     let units = unit_views.iter().map(|unit| UnitInput {
         unit: &unit.unit,
         worksheet: unit.worksheet.as_ref(),
-        open: None,
+        open_reason: None,
     });
     let outlooks = open_units.outlooks(&summary, units)?;
     let areas = outlooks
@@ -76,7 +76,12 @@ fn contrary_records<T: Tables>(
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitInput { unit, open, .. } in open_units.unit_inputs() {
+    for UnitInput {
+        unit,
+        open_reason: open,
+        ..
+    } in open_units.unit_inputs()
+    {
         if records.len() < limit && open != Some(OpenReason::Unpublished) {
             records.extend(view.open_records_of(unit)?);
         }
@@ -105,11 +110,13 @@ fn count_open_units(
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
-    reasons.extend(in_area.filter_map(|it| match (it.worksheet, it.open) {
-        (None, _) => Some((&it.unit.id, OpenReason::Missing)),
-        (_, Some(OpenReason::UnderReview)) => Some((&it.unit.id, OpenReason::UnderReview)),
-        _ => None,
-    }));
+    reasons.extend(
+        in_area.filter_map(|it| match (it.worksheet, it.open_reason) {
+            (None, _) => Some((&it.unit.id, OpenReason::Missing)),
+            (_, Some(OpenReason::UnderReview)) => Some((&it.unit.id, OpenReason::UnderReview)),
+            _ => None,
+        }),
+    );
     let mut counts = BTreeMap::new();
     for (unit, kind) in reasons {
         let label = open_reason_label(unit, kind, open_units);
@@ -123,9 +130,9 @@ fn open_reason_label(unit: &UnitId, kind: OpenReason, open_units: &OpenPrecincts
         (Some(OpenReason::Unpublished), _) | (_, OpenReason::Unpublished) => "unreleased",
         (Some(OpenReason::Contradicted), _) | (_, OpenReason::Contradicted) => "contradicted",
         (_, OpenReason::UnderReview) => "held",
-        (_, OpenReason::Disputed | OpenReason::Unchecked) => "disputed",
+        (_, OpenReason::Disputed | OpenReason::PaperUnchecked) => "disputed",
         (_, OpenReason::Missing) => "silent",
-        (_, OpenReason::Chance) => "coin",
+        (_, OpenReason::UnrecordedChance) => "coin",
     }
 }
 
@@ -171,7 +178,7 @@ fn encode_area(
     v1::ContestOutlook {
         headline: ranking.map_or_default(|it| it.headline_text()),
         questions: count_open_units(outlook, rules, roster, open_units),
-        outcome_decided: outlook.outcome.map(|it| it == Decision::Decided),
+        outcome_decided: outlook.whole_decision.map(|it| it == Decision::Decided),
         id,
         name,
         leader: leader.unwrap_or_default(),
@@ -189,11 +196,11 @@ fn encode_rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
         group: rival.group.to_string(),
         margin: rival.margin.decimal(decimals),
         margin_exact: rival.margin.fraction_text(),
-        open: rival.open.total().decimal(decimals),
-        open_held: rival.open.under_review.decimal(decimals),
-        open_disputed: rival.open.disputed.decimal(decimals),
-        open_silent: rival.open.missing.decimal(decimals),
-        open_coins: rival.open.chance.decimal(decimals),
+        open: rival.open_sizes.total().decimal(decimals),
+        open_held: rival.open_sizes.under_review.decimal(decimals),
+        open_disputed: rival.open_sizes.disputed.decimal(decimals),
+        open_silent: rival.open_sizes.missing.decimal(decimals),
+        open_coins: rival.open_sizes.chance.decimal(decimals),
         decided: rival.decision == Decision::Decided,
     }
 }

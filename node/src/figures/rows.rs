@@ -25,7 +25,7 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
             Some(row_id) if is_contest_row => rules.columns_in_row(row_id),
-            Some(_) => form.columns(),
+            Some(_) => form.group_columns(),
             None => form.room(),
         }
         .iter();
@@ -36,11 +36,11 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
         (Some(award), _) => {
             result.first_alignment = row.sum_of(rules, &award.inputs().first);
             result.final_alignment = row.sum_of(rules, &award.inputs().last);
-            result.delegates = row.sum_of(rules, form.result());
+            result.delegates = row.sum_of(rules, form.result_sum());
             result.sde_exact = row.sde.fraction_text();
             result.sde = row.sde.decimal(DECIMALS);
         }
-        (None, Some(_)) if !is_contest_row => result.result = row.sum_of(rules, form.result()),
+        (None, Some(_)) if !is_contest_row => result.result = row.sum_of(rules, form.result_sum()),
         (None, Some(_) | None) => {}
     }
     result
@@ -69,7 +69,10 @@ pub(crate) fn encode_sheet(
         let has_contests = rules.has_contests();
         for group in contest_rules.groups() {
             let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
-            rows.push(row(full_id.as_ref().or(Some(&group.id)), form.columns()));
+            rows.push(row(
+                full_id.as_ref().or(Some(&group.id)),
+                form.group_columns(),
+            ));
         }
         let contest_columns = contest_rules.per_contest_columns();
         let contest_row = contest_rules

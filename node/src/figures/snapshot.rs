@@ -66,7 +66,7 @@ pub(crate) fn read<T: Tables>(
             (Some(night), Some(active))
                 if night.rules.form().column(ColumnId::ATTENDEES).is_none() =>
             {
-                active.manifest.rules.as_bytes().to_vec().into()
+                active.manifest.rules_hash.as_bytes().to_vec().into()
             }
             _ => Bytes::new(),
         },
@@ -150,7 +150,7 @@ fn encode(
         national: national_results.unwrap_or_default(),
         national_open: rules
             .only_contest()
-            .and_then(|it| it.count_delegate_rule())
+            .and_then(|it| it.delegate_rule_of_count())
             .map(|rule| {
                 let open = national.map_or_else(|| rule.total(), NationalDelegates::open_seats);
                 open.get()
@@ -220,7 +220,11 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     for county in night.roster.counties() {
         let mut coverage = Coverage::default();
         for section in night.roster.sections_of(&county.id) {
-            let of_section = night.sections.get(&section.id).copied().unwrap_or_default();
+            let of_section = night
+                .section_coverage
+                .get(&section.id)
+                .copied()
+                .unwrap_or_default();
             add_coverage(section.district.as_ref(), of_section);
             coverage.add(of_section);
         }
@@ -229,7 +233,7 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         let area = encode_area(night, label, coverage, ranking, |results| {
             results.counties.get(&county.id)
         });
-        let withhold_reason = night.withheld.get(&county.id);
+        let withhold_reason = night.withheld_counties.get(&county.id);
         snapshot.counties.push(AreaResult {
             withheld_because: withhold_reason.map_or_default(ToString::to_string),
             test_line: night.roster.is_test_county(county),
@@ -237,7 +241,11 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         });
     }
     for pool in night.rules.pools() {
-        let coverage = night.pools.get(&pool.id).copied().unwrap_or_default();
+        let coverage = night
+            .pool_coverage
+            .get(&pool.id)
+            .copied()
+            .unwrap_or_default();
         add_coverage(pool.district.as_ref(), coverage);
         let label = (pool.id.as_str(), pool.name.as_str());
         let ranking = summary.pool_ranking(&pool.id);

@@ -40,7 +40,7 @@ pub(crate) struct SheetHistory {
     /// `None` while the log has no report that counts for the unit.
     pub(crate) standing: Option<Standing>,
     /// Since when it has that standing, in Unix seconds.
-    pub(crate) since: u64,
+    pub(crate) standing_since: u64,
     /// How operators received the report; `None` if the chair entered it.
     pub(crate) channel: Option<Channel>,
     /// The names of the keys that have signed a note about the unit.
@@ -127,7 +127,7 @@ impl Timeline {
                 {
                     let sheet = self.sheets.entry(change.unit.clone()).or_default();
                     sheet.standing = Some(change.after.standing);
-                    sheet.since = moment.time;
+                    sheet.standing_since = moment.time;
                 }
                 self.corrections.add(view, (leaf, moment.time), &change)?;
                 self.disputes

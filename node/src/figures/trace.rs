@@ -210,7 +210,7 @@ fn encode_unit_finding(
     compared: Option<&ComparedFinding>,
 ) -> v1::Finding {
     let UnitFinding { finding, state } = unit_finding;
-    let units = compared.iter().flat_map(|it| &it.units);
+    let units = compared.iter().flat_map(|it| &it.duplicate_units);
     let differences = compared.iter().flat_map(|it| &it.differences);
     let differences = differences.map(|it| v1::CellPair {
         column: it.cell.column.to_string(),

@@ -25,7 +25,7 @@ pub(crate) fn encode_result(
         standing: row.standing.as_str().to_owned(),
         leaf_index: head.map_or(0, |head| head.leaf.get()),
         seq: head.map_or(0, |head| head.seq),
-        rivals: u64::try_from(night_unit.rivals).unwrap_or(u64::MAX),
+        rivals: u64::try_from(night_unit.rival_count).unwrap_or(u64::MAX),
         findings: findings.collect(),
         marks: row.marks.iter().map(ToString::to_string).collect(),
         released: *release == Release::Released,

@@ -56,7 +56,7 @@ impl Access {
     /// The access that admission has given a gRPC call.
     pub(crate) fn from_grpc<T>(request: &tonic::Request<T>) -> Result<Self, CallError> {
         let access = request.extensions().get().cloned();
-        access.ok_or(CallError::Unreadable)
+        access.ok_or(CallError::StateUnreadable)
     }
 
     /// The same caller's access now.
@@ -169,10 +169,10 @@ fn read_phase<T: Tables>(
         core.admission.limit_signature_checks(*source, line.id)?;
     }
     let notice = EmbargoNotice {
-        expected: view.planned_release()?,
+        figures_expected_at: view.planned_release_time()?,
         election: core.whoami.election.clone(),
         genesis,
-        time: core.clock.seconds(),
+        node_time: core.clock.seconds(),
         leaf: None,
     };
     let read_access = credential.map_or(Ok(ReadAccess::Nothing), |it| it.read_access(core, tables));
@@ -181,7 +181,7 @@ fn read_phase<T: Tables>(
 
 impl From<Fault> for CallError {
     fn from(_: Fault) -> Self {
-        Self::Unreadable
+        Self::StateUnreadable
     }
 }
 

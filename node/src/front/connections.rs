@@ -216,10 +216,10 @@ impl Connection {
     }
 
     /// Notes that the connection has sent a call of this class.
-    pub(crate) fn classify(&self, class: Class) {
+    pub(crate) fn record_class(&self, class: Class) {
         let user = match class {
             Class::Page | Class::Probe | Class::Operations => User::Unknown,
-            Class::Read | Class::ResultsStream => User::Reader,
+            Class::PublicRead | Class::ResultsStream => User::Reader,
             Class::Submission(_)
             | Class::ChairRead
             | Class::Desk
@@ -348,9 +348,9 @@ mod tests {
         let at = |seconds| now + Duration::from_secs(seconds);
         let [chair, streaming, idle] =
             [1, 2, 3].map(|it| connections.admit(address(it), at(it.into())).unwrap());
-        chair.connection().classify(Class::ChairRead);
+        chair.connection().record_class(Class::ChairRead);
         for entry in [&chair, &streaming, &idle] {
-            entry.connection().classify(Class::Read);
+            entry.connection().record_class(Class::PublicRead);
         }
         let _stream = streaming.connection().start_call(None);
         let _first = connections.admit(address(4), at(4)).unwrap();

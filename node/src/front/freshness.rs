@@ -34,7 +34,7 @@ struct LocalQuery {
 impl Freshness {
     pub(super) fn from_request(request: &Parts) -> Result<Self, CallError> {
         let Query(query) = Query::<LocalQuery>::try_from_uri(&request.uri)
-            .map_err(|_invalid| CallError::InvalidLocal)?;
+            .map_err(|_invalid| CallError::BadLocalParameter)?;
         let header = request.headers.get(proto::LOCAL_HEADER);
         if query.local || header.is_some_and(|it| it == "true") {
             Ok(Self::Local)
@@ -53,7 +53,7 @@ impl Freshness {
     }
 
     /// Returns when a stream must end.
-    pub(crate) async fn wait_until_lost(self, core: &Arc<Core>) -> CallError {
+    pub(crate) async fn wait_until_behind(self, core: &Arc<Core>) -> CallError {
         loop {
             if let Err(error) = self.check(core).await {
                 return error;

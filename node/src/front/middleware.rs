@@ -80,7 +80,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let source = source.map_or(CallerNetwork::UNKNOWN, |connection| connection.source);
     let deadline = policy.total_timeout;
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
-    let connection = connection.inspect(|it| it.classify(policy.class));
+    let connection = connection.inspect(|it| it.record_class(policy.class));
     let call = connection.map(|connection| connection.start_call(deadline));
     let visit = Visit::from_request(&policy, &request);
     let admitted = if origin.is_some() || port.allows_calling_page(&policy, &request) {
@@ -220,7 +220,7 @@ impl Core {
         request: Request,
     ) -> Result<(Request, Permit), CallError> {
         let (mut parts, body) = request.into_parts();
-        let (body, claim) = match policy.request {
+        let (body, claim) = match policy.request_body {
             RequestBody::Stream => (body, Claim::Nothing),
             RequestBody::Whole(max_bytes) => {
                 let body_permit = self.admission.admit_body(max_bytes, source)?;
@@ -231,7 +231,7 @@ impl Core {
             }
         };
         let mut policy = *policy;
-        if policy.class == Class::Read && claim == Claim::DeskSecret {
+        if policy.class == Class::PublicRead && claim == Claim::DeskSecret {
             // Results that a desk reads use a permit for desks.
             policy.class = Class::Desk;
         }
@@ -254,8 +254,8 @@ impl Core {
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;
             match policy.disclosure {
-                Disclosure::Figures => access.check_all_figures()?,
-                Disclosure::Files => access.check_files(self)?,
+                Disclosure::AnyFigures => access.check_all_figures()?,
+                Disclosure::ReleasedFiles => access.check_files(self)?,
                 Disclosure::NoFigures | Disclosure::Released | Disclosure::OneUnit => {}
             }
             parts.extensions.insert(access);
@@ -280,10 +280,10 @@ impl Core {
                 state.read_snapshot(|tables| claim::signer_claim(tables, &note))
             }
             Class::Desk => state.read_snapshot(|tables| claim::desk_claim(tables, headers, body)),
-            Class::Read if headers.contains_key(header::AUTHORIZATION) => {
+            Class::PublicRead if headers.contains_key(header::AUTHORIZATION) => {
                 state.read_snapshot(|tables| claim::desk_claim(tables, headers, &[]))
             }
-            Class::Read
+            Class::PublicRead
             | Class::Page
             | Class::ChairRead
             | Class::ResultsStream

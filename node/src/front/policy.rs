@@ -14,7 +14,7 @@ pub(crate) struct CallPolicy {
     /// The class whose permits the call uses.
     pub(crate) class: Class,
     /// The form and size of its request.
-    pub(crate) request: RequestBody,
+    pub(crate) request_body: RequestBody,
     /// How long the response may take to begin after the request has arrived.
     pub(crate) response_timeout: Option<Duration>,
     /// How long the call may take from its headers to the last byte of its response.
@@ -39,11 +39,11 @@ pub(crate) enum Disclosure {
     /// Published figures. The handler checks requests for more.
     Released,
     /// Published figures in a file. An embargo without `level 5` keeps them closed.
-    Files,
+    ReleasedFiles,
     /// Those of one unit or leaf. The handler checks whether the caller may read it.
     OneUnit,
     /// Any. Every policy starts with this, so that a new call is closed until its row says otherwise.
-    Figures,
+    AnyFigures,
 }
 
 pub(crate) type RoutePolicies = BTreeMap<&'static str, CallPolicy>;
@@ -58,7 +58,7 @@ pub(crate) enum Class {
     /// Requests of a chair's page before and after a report, and data for checking a receipt.
     ChairRead,
     /// Public data: results, entries, proofs.
-    Read,
+    PublicRead,
     ResultsStream,
     /// Requests of people at headquarters, and chairs' requests to them.
     Desk,
@@ -113,14 +113,14 @@ const ORDER_TIMEOUT: Duration = Duration::from_secs(45);
 const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
 const READ: CallPolicy = CallPolicy {
-    class: Class::Read,
-    request: RequestBody::Whole(SMALL_BODY),
+    class: Class::PublicRead,
+    request_body: RequestBody::Whole(SMALL_BODY),
     response_timeout: Some(RESPONSE_TIMEOUT),
     total_timeout: Some(TOTAL_TIMEOUT),
     needs_election: false,
     writes: false,
     any_origin: false,
-    disclosure: Disclosure::Figures,
+    disclosure: Disclosure::AnyFigures,
     is_admitted_if_behind: false,
 };
 
@@ -173,7 +173,7 @@ const NOTE: CallPolicy = CallPolicy {
 
 const MANIFESTS: CallPolicy = CallPolicy {
     class: Class::Manifest,
-    request: RequestBody::Whole(LARGE_BODY),
+    request_body: RequestBody::Whole(LARGE_BODY),
     response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
@@ -186,7 +186,7 @@ const ORDER: CallPolicy = CallPolicy {
 
 const FOUNDING: CallPolicy = CallPolicy {
     class: Class::Founding,
-    request: RequestBody::Whole(LARGE_BODY),
+    request_body: RequestBody::Whole(LARGE_BODY),
     response_timeout: None,
     total_timeout: None,
     ..READ
@@ -230,7 +230,7 @@ pub(crate) const CHAIR_FORM: CallPolicy = CallPolicy {
 /// A part of a photograph.
 pub(crate) const PHOTOGRAPH: CallPolicy = CallPolicy {
     class: Class::Photograph,
-    request: RequestBody::Whole(IMAGE_PART),
+    request_body: RequestBody::Whole(IMAGE_PART),
     ..DESK_WRITE
 };
 
@@ -287,7 +287,7 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     (
         "/tally.v1.Election/Recover",
         CallPolicy {
-            request: RequestBody::Stream,
+            request_body: RequestBody::Stream,
             ..FOUNDING.no_figures()
         },
     ),
@@ -312,7 +312,7 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     (
         "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
         CallPolicy {
-            request: RequestBody::Stream,
+            request_body: RequestBody::Stream,
             total_timeout: None,
             ..PROBE.no_figures()
         },
@@ -330,9 +330,9 @@ impl CallPolicy {
         self.disclosing(Disclosure::Released)
     }
 
-    /// The same rules for a call that shows [`Disclosure::Files`].
+    /// The same rules for a call that shows [`Disclosure::ReleasedFiles`].
     pub(crate) const fn published_files(self) -> Self {
-        self.disclosing(Disclosure::Files)
+        self.disclosing(Disclosure::ReleasedFiles)
     }
 
     /// The same rules for a call that shows [`Disclosure::OneUnit`].

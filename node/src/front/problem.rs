@@ -213,14 +213,14 @@ impl From<CallError> for Problem {
                 let embargo = Some(notice);
                 Self { embargo, ..refused }
             }
-            CallError::Unreadable => Self::internal("this node's state cannot be read")
+            CallError::StateUnreadable => Self::internal("this node's state cannot be read")
                 .with_code(Code::DataLoss)
                 .with_advice("use another node"),
             CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
                     .with_code(Code::FailedPrecondition)
             }
-            CallError::InvalidLocal => Self::invalid("`local` is true or false"),
+            CallError::BadLocalParameter => Self::invalid("`local` is true or false"),
             CallError::MayBeBehind => Self::unavailable(
                 "this node may be behind; use another node, or add `local=true` for figures that may be old",
             )
@@ -247,7 +247,7 @@ impl From<CallError> for Problem {
 impl From<ReadError> for Problem {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => CallError::Unreadable.into(),
+            ReadError::Fault(_) => CallError::StateUnreadable.into(),
             ReadError::Interrupted => {
                 Self::unavailable("this node is shutting down").with_advice("use another node")
             }

@@ -9,7 +9,7 @@ const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
 const NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Grpc),
-    request: policy::RequestBody::Whole(SMALL_BODY),
+    request_body: policy::RequestBody::Whole(SMALL_BODY),
     response_timeout: None,
     total_timeout: None,
     needs_election: true,
@@ -19,7 +19,7 @@ const NOTE: CallPolicy = CallPolicy {
 };
 
 const READ: CallPolicy = CallPolicy {
-    class: Class::Read,
+    class: Class::PublicRead,
     writes: false,
     ..NOTE
 };

@@ -107,7 +107,7 @@ impl Cluster for Service {
 
 async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
     // The term, run id or position of the membership that the signer saw, depending on the verb.
-    let expected = order.expects;
+    let expected = order.expected_value;
     match &order.verb {
         OrderVerb::Drain(ordinal) => {
             check_target(core, *ordinal, expected)?;
@@ -123,7 +123,7 @@ async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
             resume_order::execute(core).await?;
         }
         OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expected).await?,
-        OrderVerb::Found(_) => {
+        OrderVerb::FoundCluster(_) => {
             let message = "this node already has an election, so it cannot found a cluster";
             let advice = "check the cluster's status";
             return Err(OrderRefusal::new("runs_already", message, advice).into());

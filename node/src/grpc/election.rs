@@ -254,7 +254,10 @@ fn check_founding(
     whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     // The ledger refuses a manifest whose rule file is missing or unreadable, and says why.
-    let rules = bundle.files.iter().find(|it| sha256(it) == manifest.rules);
+    let rules = bundle
+        .files
+        .iter()
+        .find(|it| sha256(it) == manifest.rules_hash);
     let rules = rules.and_then(|file| ledger::read_rules(file).ok());
     let required_level = RuleLevel::new(rules.map_or(0, |it| it.level()));
     let files = bundle.files.into_iter();

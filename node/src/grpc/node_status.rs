@@ -142,7 +142,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         warnings: checks.iter().filter_map(ReadinessCheck::warning).collect(),
         time: Some(core.clock.seconds().get()),
         free_bytes: core.disk.directory.space().ok().map(|it| it.free_bytes),
-        certificate_expires: readiness::first_expiry(core),
+        certificate_expires: readiness::first_certificate_expiry(core),
         allowed_builds: core.disk.allowed_builds.names(),
         installed_build: installed_build().unwrap_or_default(),
         rule_level: tree.rule_level.get(),

@@ -83,7 +83,7 @@ impl Peer for PeerService {
     ) -> Result<Response<ForwardResponse>, Status> {
         let caller = self.guard.check(&request)?;
         let core = &self.core;
-        core.completions.record_forward(caller, core.uptime());
+        core.peer_completions.record_forward(caller, core.uptime());
         let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
@@ -105,7 +105,7 @@ impl Peer for PeerService {
             Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
-        Ok(self.guard.answer(ForwardResponse { result }))
+        Ok(self.guard.with_incarnation(ForwardResponse { result }))
     }
 
     async fn cosign(
@@ -130,7 +130,9 @@ impl Peer for PeerService {
         match &answer {
             Ok(line) => {
                 if let Err(line) = line_sender.send(line.clone()) {
-                    self.core.completions.defer(request.checkpoint, line);
+                    self.core
+                        .peer_completions
+                        .defer_request(request.checkpoint, line);
                 }
             }
             Err(Refusal::Mismatch) => {
@@ -141,7 +143,7 @@ impl Peer for PeerService {
         }
         Ok(self
             .guard
-            .answer(cosign_request::encode_response(&self.core, answer)))
+            .with_incarnation(cosign_request::encode_response(&self.core, answer)))
     }
 
     async fn publish(
@@ -154,7 +156,7 @@ impl Peer for PeerService {
             .core
             .read(move |core, view| gossip::receive_published(core, view, caller, &checkpoint));
         read.await?;
-        Ok(self.guard.answer(PublishResponse {}))
+        Ok(self.guard.with_incarnation(PublishResponse {}))
     }
 
     async fn gossip(
@@ -163,7 +165,7 @@ impl Peer for PeerService {
     ) -> Result<Response<GossipResponse>, Status> {
         let caller = self.guard.check(&request)?;
         let answer = gossip::handle_request(&self.core, caller, request.into_inner()).await?;
-        Ok(self.guard.answer(answer))
+        Ok(self.guard.with_incarnation(answer))
     }
 
     async fn read_index(
@@ -182,7 +184,7 @@ impl Peer for PeerService {
             Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
-        Ok(self.guard.answer(ReadIndexResponse { result }))
+        Ok(self.guard.with_incarnation(ReadIndexResponse { result }))
     }
 
     async fn work(&self, request: Request<WorkRequest>) -> Result<Response<WorkResponse>, Status> {
@@ -202,7 +204,7 @@ impl Peer for PeerService {
             Err(error) => return Err(status::unconfirmed(&error).into()),
         };
         let result = Some(result);
-        Ok(self.guard.answer(WorkResponse { result }))
+        Ok(self.guard.with_incarnation(WorkResponse { result }))
     }
 
     async fn store_image(
@@ -215,7 +217,7 @@ impl Peer for PeerService {
         if !stored.map_err(Problem::from)? {
             return Err(status::invalid("the bytes do not match the hash"));
         }
-        Ok(self.guard.answer(StoreImageResponse {}))
+        Ok(self.guard.with_incarnation(StoreImageResponse {}))
     }
 
     async fn fetch_image(
@@ -226,7 +228,7 @@ impl Peer for PeerService {
         let hash = status::parse_hash(&request.into_inner().hash)?;
         let bytes = images::read_local(&self.core, hash).await;
         let bytes = bytes.map_err(Problem::from)?.unwrap_or_default();
-        Ok(self.guard.answer(FetchImageResponse { bytes }))
+        Ok(self.guard.with_incarnation(FetchImageResponse { bytes }))
     }
 
     async fn agree(
@@ -245,7 +247,7 @@ impl Peer for PeerService {
                 "agreed to start with the members that it names"
             );
         }
-        Ok(self.guard.answer(AgreeResponse {
+        Ok(self.guard.with_incarnation(AgreeResponse {
             rule_level: ledger::RuleLevel::NEWEST.get(),
             // Nodes of 1.3.0 read this.
             restores_amendments: true,

@@ -207,7 +207,7 @@ impl ResultsService {
         tokio::spawn(async move {
             tokio::select! {
                 () = watch(&service, &access, key, &sender) => {}
-                error = freshness.wait_until_lost(&service.core) => drop(sender.send(Err(error.into())).await),
+                error = freshness.wait_until_behind(&service.core) => drop(sender.send(Err(error.into())).await),
             }
         });
         Ok(Response::new(ReceiverStream::new(receiver)))

@@ -141,11 +141,11 @@ async fn truncate_log(core: &Arc<Core>) -> Result<(), EraseError> {
     let old_snapshots = snapshots(core).await?;
     let last_applied = core.replica.status().applied.unwrap_or_default();
     core.replica.snapshot().await?;
-    if !wait_for_status(core, |status| status.snapshot >= Some(last_applied)).await {
+    if !wait_for_status(core, |status| status.snapshot_index >= Some(last_applied)).await {
         return Err(EraseError::NoSnapshot);
     }
     core.replica.purge_log(last_applied).await?;
-    if !wait_for_status(core, |status| status.purged >= Some(last_applied)).await {
+    if !wait_for_status(core, |status| status.purged_index >= Some(last_applied)).await {
         // A leader keeps entries for a follower that is down. The next leader sends that follower a snapshot instead.
         if core.is_leader() {
             core.replica.transfer_leadership().await?;

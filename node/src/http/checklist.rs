@@ -75,7 +75,7 @@ async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness
         node_counts: node_counts(core),
         faults: faults.collect(),
         allowed_builds: core.disk.allowed_builds.names(),
-        excluded_members: members.filter(|it| it.excluded).map(|it| it.name).collect(),
+        other_build_members: members.filter(|it| it.excluded).map(|it| it.name).collect(),
         canary,
     };
     Ok(Readiness {

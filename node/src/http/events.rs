@@ -106,7 +106,7 @@ fn stream(
         send_at: Instant::now(),
     };
     let events = futures::stream::unfold(subscriber, Subscriber::next);
-    let events = events.take_until(async move { freshness.wait_until_lost(&core).await });
+    let events = events.take_until(async move { freshness.wait_until_behind(&core).await });
     let headers = [
         (header::CONTENT_TYPE, "text/event-stream"),
         (header::CACHE_CONTROL, "no-store"),

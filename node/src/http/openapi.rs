@@ -142,9 +142,9 @@ fn operation(route: &Route) -> Value {
         "x-under-embargo": match route.policy.disclosure {
             Disclosure::NoFigures => "open",
             Disclosure::Released => "open, with published figures only",
-            Disclosure::Files => "open, with published figures only; without `level 5`, for headquarters and readers",
+            Disclosure::ReleasedFiles => "open, with published figures only; without `level 5`, for headquarters and readers",
             Disclosure::OneUnit => "for headquarters, readers and the unit's own keys; open once the unit is published",
-            Disclosure::Figures => "for headquarters and readers",
+            Disclosure::AnyFigures => "for headquarters and readers",
         },
         "responses": { "default": {
             "description": "A sentence with the problem and what to do. After 408, 429 or 503, wait as `Retry-After` says",
@@ -243,7 +243,7 @@ fn schema(body_schema: Schema) -> Value {
         Schema::Number => json!({ "type": "integer", "minimum": 0 }),
         Schema::Pattern(pattern) => json!({ "type": "string", "pattern": pattern }),
         Schema::Enum(words) => json!({ "type": "string", "enum": words }),
-        Schema::Object => json!({ "type": "object" }),
+        Schema::OpaqueJson => json!({ "type": "object" }),
         Schema::Named(name) => reference(name),
         Schema::List(name) => json!({ "type": "array", "items": reference(name) }),
         Schema::AnyOf(names) => {

@@ -51,7 +51,7 @@ pub(super) enum Schema {
     Pattern(&'static str),
     Enum(&'static [&'static str]),
     /// JSON whose format has a specification of its own.
-    Object,
+    OpaqueJson,
     /// JSON that matches a schema of the document.
     Named(&'static str),
     List(&'static str),
@@ -131,7 +131,7 @@ impl Route {
     }
 
     /// Makes the parameter that was added last a required one.
-    pub(super) fn required(mut self) -> Self {
+    pub(super) fn require_last(mut self) -> Self {
         if let Some(last) = self.query.last_mut() {
             last.is_required = true;
         }

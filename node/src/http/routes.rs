@@ -4,7 +4,7 @@
 use headquarters::COPY_MEDIA_TYPES;
 
 use super::results_page::{Document, NEWEST_CORRECTIONS};
-use super::route::Schema::{AnyOf, Bytes, Enum, Flag, Named, Number, Object, Text};
+use super::route::Schema::{AnyOf, Bytes, Enum, Flag, Named, Number, OpaqueJson, Text};
 use super::route::{Route, TEXT};
 use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, receipts, results, results_page,
@@ -63,7 +63,7 @@ fn public_log() -> Vec<Route> {
         Route::get("/v1/consistency", PUBLIC.no_figures(), log::consistency)
             .summary("The proof that one published tree begins with another")
             .query("from", Number, "The number of leaves of the smaller tree")
-            .required()
+            .require_last()
             .query(
                 "to",
                 Number,
@@ -145,7 +145,7 @@ fn results() -> Vec<Route> {
         Route::get("/v1/exports/{format}", PUBLIC_RESULTS.published_files(), feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
             .contest_query()
-            .returns(&[200], JSON, Object)
+            .returns(&[200], JSON, OpaqueJson)
             .returns(&[200], "text/csv", Text),
     ]
 }
@@ -281,7 +281,7 @@ fn reports() -> Vec<Route> {
             response::build(JSON, NO_CACHE, OPENAPI)
         })
         .summary("This document")
-        .returns(&[200], JSON, Object),
+        .returns(&[200], JSON, OpaqueJson),
     ]
 }
 
@@ -323,7 +323,7 @@ fn previews() -> Vec<Route> {
                 Enum(&["publish", "hold"]),
                 "The act of the publishers",
             )
-            .required()
+            .require_last()
             .query(
                 "county",
                 Text,

@@ -24,7 +24,7 @@ pub(crate) struct NodeIdentity {
 #[derive(Debug, Clone)]
 pub(crate) struct PublicKeys {
     /// Signs a checkpoint in the name of the log.
-    pub(crate) log: VerifierKey,
+    pub(crate) log_key: VerifierKey,
     /// Signs a checkpoint in the name of this node. A receipt needs a majority of these signatures.
     pub(crate) cosigner: VerifierKey,
 }
@@ -62,7 +62,7 @@ pub(crate) fn check_manifest_entry(
             "put this election's key at `keys.log`",
         );
     }
-    if line.log_key != keys.log {
+    if line.log_key != keys.log_key {
         return mismatch(
             format!("the log key is not the one the manifest names for `{id}`"),
             "put the key at `keys.log` that all nodes have, or in an older election this node's own",
@@ -102,7 +102,7 @@ mod tests {
         (
             whoami,
             PublicKeys {
-                log: line.log_key.clone(),
+                log_key: line.log_key.clone(),
                 cosigner: line.cosigner.clone(),
             },
         )
@@ -137,7 +137,7 @@ mod tests {
         assert!(refused(&renamed, &keys).contains("the configuration `n9`"));
         let admin = fixture.key(&Person::Staff(Role::Admin, 1));
         let swapped = PublicKeys {
-            log: admin.verifier().clone(),
+            log_key: admin.verifier().clone(),
             ..keys.clone()
         };
         assert!(refused(&whoami, &swapped).starts_with("the log key is not the one"));

@@ -173,8 +173,8 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
         (&metrics.raft_last_log_index, status.last_log),
         (&metrics.raft_committed_index, status.committed),
         (&metrics.raft_applied_index, status.applied),
-        (&metrics.raft_snapshot_index, status.snapshot),
-        (&metrics.raft_purged_index, status.purged),
+        (&metrics.raft_snapshot_index, status.snapshot_index),
+        (&metrics.raft_purged_index, status.purged_index),
     ] {
         gauge.set(index.unwrap_or_default());
     }
@@ -194,7 +194,7 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
 }
 
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
-    let matched = status.matched.get(&peer).copied().flatten();
+    let matched = status.matched_indexes.get(&peer).copied().flatten();
     let peer_end = matched.map_or(0, |index| index.saturating_add(1));
     let leader_end = status.last_log.map_or(0, |index| index.saturating_add(1));
     leader_end.saturating_sub(peer_end)
@@ -248,15 +248,15 @@ mod tests {
             last_log: Some(9),
             committed: Some(9),
             applied: Some(9),
-            snapshot: None,
-            purged: None,
+            snapshot_index: None,
+            purged_index: None,
             members: MembersStatus {
                 voters: [1, 2, 3].into(),
                 nodes: BTreeMap::new(),
             },
             membership_index: Some(1),
             joint: false,
-            matched: BTreeMap::from([(2, Some(9)), (3, Some(4))]),
+            matched_indexes: BTreeMap::from([(2, Some(9)), (3, Some(4))]),
             quorum_ack_ms_ago: Some(3),
             answered_ms_ago: answered_ms_ago.into(),
             failure: None,

@@ -53,7 +53,7 @@ pub(crate) struct Observations {
     /// Since when units are under review although no volunteer at headquarters works on any of them.
     unreviewed_since: Option<Duration>,
     /// Whether files that the next start needs were deleted.
-    pub(crate) has_deleted_files: bool,
+    pub(crate) are_files_deleted: bool,
     /// When a further precinct last reported.
     pub(crate) last_progress: LastChange,
     /// The outside witnesses, by their ids.
@@ -159,7 +159,7 @@ impl Observations {
 
     /// Whether other nodes have answered this one for a while and none of them has called it. Each node calls every
     /// other one once a second if it can, so the others cannot reach this node.
-    pub(crate) fn is_unreachable(&self, now: Duration) -> bool {
+    pub(crate) fn is_self_unreachable(&self, now: Duration) -> bool {
         self.uncalled_since
             .is_some_and(|since| now.saturating_sub(since) >= MAX_ANSWER_AGE)
     }
@@ -269,15 +269,15 @@ mod tests {
     fn a_node_that_others_answer_and_never_call_is_unreached() {
         let mut observed = Observations::default();
         observed.record_peer_answer(at(1));
-        assert!(!observed.is_unreachable(at(2)));
-        assert!(observed.is_unreachable(at(6)));
+        assert!(!observed.is_self_unreachable(at(2)));
+        assert!(observed.is_self_unreachable(at(6)));
         observed.record_peer_call(at(7));
-        assert!(!observed.is_unreachable(at(7)));
+        assert!(!observed.is_self_unreachable(at(7)));
         observed.record_peer_answer(at(12));
-        assert!(!observed.is_unreachable(at(100)), "called until then");
+        assert!(!observed.is_self_unreachable(at(100)), "called until then");
         observed.record_peer_answer(at(100));
-        assert!(!observed.is_unreachable(at(101)));
-        assert!(observed.is_unreachable(at(105)));
+        assert!(!observed.is_self_unreachable(at(101)));
+        assert!(observed.is_self_unreachable(at(105)));
     }
 
     #[test]

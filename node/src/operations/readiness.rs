@@ -21,7 +21,7 @@ use tlog::witness::gossip::MajorityStatus;
 use crate::Core;
 use crate::consensus::read_barrier;
 use crate::identity::whoami::NodeIdentity;
-use clock::ClockLead;
+use clock::ClockOffset;
 
 /// A node whose state lags by more log entries than this is not ready, because it shows figures too late.
 const MAX_LAG: u64 = 1_000;
@@ -128,7 +128,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         check(NodeCheck::CaughtUp, check_caught_up(core, &status)),
         check(NodeCheck::Member, member),
         check(NodeCheck::Cosigning, check_cosigning(core)),
-        check(NodeCheck::Clock, ClockLead::measure(core).check()),
+        check(NodeCheck::Clock, ClockOffset::measure(core).check()),
         check(NodeCheck::LogTime, log_time::check(core)),
         check(NodeCheck::Address, check_address(core, &status)),
         check(NodeCheck::Links, links),
@@ -201,7 +201,7 @@ fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Verdi
 fn check_store(core: &Core) -> Verdict {
     let stall = core.disk_stall();
     let flush = core.replica.flush_time();
-    if core.observations().has_deleted_files {
+    if core.observations().are_files_deleted {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Verdict::Failed(Cause::FilesDeleted, why.to_owned())
     } else if core.disk.log.stop_reason().is_some() {
@@ -247,7 +247,7 @@ fn check_cosigning(core: &Core) -> Verdict {
         let why = "another node has another tree or state, and no majority agrees with this node; see its log";
         return Verdict::Failed(Cause::StateDisputed, why.to_owned());
     }
-    if ClockLead::measure(core).blocks_cosigning() {
+    if ClockOffset::measure(core).blocks_cosigning() {
         let why = "signs nothing while its clock leads the others'";
         return Verdict::Failed(Cause::ClockAhead, why.to_owned());
     }
@@ -299,7 +299,7 @@ fn check_build(core: &Core, status: &ReplicaStatus) -> Verdict {
 fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
     // If it leads nevertheless, no other node can, and it is the only one that records.
     let is_recording = core.is_leader() && core.has_leader();
-    let is_unreachable = !is_recording && core.observations().is_unreachable(core.uptime());
+    let is_unreachable = !is_recording && core.observations().is_self_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
     member.map_or(Verdict::Passed, |member| {
         compare_addresses(&core.whoami, member, is_unreachable)
@@ -340,7 +340,7 @@ fn compare_addresses(whoami: &NodeIdentity, member: &PeerNode, is_unreachable: b
 }
 
 /// When the first of this node's certificates expires, in Unix seconds.
-pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
+pub(crate) fn first_certificate_expiry(core: &Core) -> Option<u64> {
     let expiry = &core.metrics.certificate_expiry;
     let expiries = CertificateUse::ALL.iter().map(|usage| expiry.get(*usage));
     expiries.filter(|expires| *expires > 0).min()
@@ -348,7 +348,7 @@ pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
 
 /// Only warns, because open connections still work, and may be the only ones that give receipts.
 fn check_expiry(core: &Core) -> Verdict {
-    if first_expiry(core).is_none_or(|expires| expires >= core.now_seconds()) {
+    if first_certificate_expiry(core).is_none_or(|expires| expires >= core.now_seconds()) {
         return Verdict::Passed;
     }
     let why =
@@ -374,7 +374,7 @@ fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
 fn check_receipts(core: &Core) -> Verdict {
-    let since = core.observations().unreceipted.since();
+    let since = core.observations().unreceipted.stalled_since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
     if waited <= MAX_RECEIPT_WAIT {
         return Verdict::Passed;

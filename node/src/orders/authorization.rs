@@ -69,7 +69,7 @@ pub(crate) fn verify_founding(
         return Err(not_signed_by_administrators());
     }
     let (order, note) = parse_order(core, bytes)?;
-    if order.verb != OrderVerb::Found(members_hash) {
+    if order.verb != OrderVerb::FoundCluster(members_hash) {
         let message = "the order does not found a cluster of these members";
         let advice =
             "run `tally cluster init` again: a node may have another data directory by now";

@@ -46,7 +46,7 @@ pub(crate) async fn change(
             manifest.check_leave(*ordinal, &status)?;
             replica.remove_learner(expected, *ordinal).await
         }
-        OrderVerb::Found(_)
+        OrderVerb::FoundCluster(_)
         | OrderVerb::Drain(_)
         | OrderVerb::Resume(_)
         | OrderVerb::ResumeCosigning(_)
@@ -130,7 +130,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         peer_address: node.peer_address.clone(),
         api_address: node.api_address.clone(),
         voter: status.members.voters.contains(ordinal),
-        matched_index: status.matched.get(ordinal).copied().flatten(),
+        matched_index: status.matched_indexes.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         line: manifest.map_or("", |it| it.line_kind(*ordinal)).to_owned(),
         excluded: observed.is_build_excluded(*ordinal),

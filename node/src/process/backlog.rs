@@ -28,7 +28,7 @@ impl Backlog {
     }
 
     /// The result of the last update.
-    pub(crate) const fn since(&self) -> Option<Duration> {
+    pub(crate) const fn stalled_since(&self) -> Option<Duration> {
         self.since
     }
 }
@@ -55,6 +55,6 @@ mod tests {
         ] {
             assert_eq!(backlog.update(total, done, at(now)), since.map(at), "{now}");
         }
-        assert_eq!(backlog.since(), Some(at(500)));
+        assert_eq!(backlog.stalled_since(), Some(at(500)));
     }
 }

@@ -62,7 +62,7 @@ pub enum NodeError {
     Broken { directory: PathBuf, reason: String },
     /// The state on the disk cannot be read. The reason says what to do.
     #[error("{0}")]
-    Unreadable(#[source] ledger::Fault),
+    UnreadableState(#[source] ledger::Fault),
     /// The state is missing, the log no longer reaches back to its first entry, and no other member sent a snapshot in
     /// this time.
     #[error(
@@ -129,7 +129,7 @@ impl NodeError {
             | Self::Identity { .. }
             | Self::BuildNotAllowed { .. }
             | Self::Broken { .. }
-            | Self::Unreadable(_) => 78,
+            | Self::UnreadableState(_) => 78,
             Self::Disk(_) => 74,
             Self::NoSnapshot(_) | Self::TornLog(_) => 75,
             Self::Replica(_) | Self::System { .. } | Self::File { .. } | Self::Panicked => 70,
@@ -150,7 +150,7 @@ impl NodeError {
             | Self::Credential { .. }
             | Self::Directory(_)
             | Self::File { .. }
-            | Self::Unreadable(_)
+            | Self::UnreadableState(_)
             | Self::Replica(_) => cause == Some(Cause::Disk),
             Self::Bind { .. }
             | Self::Locked(_)
@@ -215,7 +215,7 @@ mod tests {
                     action: action.to_owned(),
                     source: source().into(),
                 }),
-                NodeError::Unreadable(ledger::Fault::Storage { table, what }),
+                NodeError::UnreadableState(ledger::Fault::Storage { table, what }),
                 NodeError::File {
                     action,
                     file,

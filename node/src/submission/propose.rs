@@ -226,7 +226,7 @@ fn to_fatal(error: RecordError) -> replica::Error {
     }
 }
 
-/// Whether an outcome of [`ledger::screen`] is final for every state: the note already is a leaf, or can never be
+/// Whether an outcome of [`ledger::precheck`] is final for every state: the note already is a leaf, or can never be
 /// accepted. In other cases a newer state may contain the missing key or unit.
 fn is_conclusive(outcome: &Outcome) -> bool {
     match outcome {

@@ -32,7 +32,7 @@ pub(crate) struct AwaitedReceipts {
 
 impl AwaitedReceipts {
     /// Counts a caller until the result is dropped.
-    pub(super) fn count_caller(&self) -> Arc<()> {
+    pub(super) fn register_caller(&self) -> Arc<()> {
         Arc::clone(&self.callers)
     }
 

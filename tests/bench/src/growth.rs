@@ -21,16 +21,16 @@ pub(super) struct GrowthStep {
     /// Size of a node's data directory.
     pub(super) disk_bytes: u64,
     /// Time to freeze the state for a snapshot.
-    pub(super) snapshot: Duration,
+    pub(super) snapshot_time: Duration,
     pub(super) snapshot_bytes: u64,
     /// Time from the start of a node until it has caught up with the others.
-    pub(super) start: Duration,
+    pub(super) catch_up_time: Duration,
     /// Its memory then.
-    pub(super) started_kib: u64,
+    pub(super) restart_memory_kib: u64,
     /// Time to fetch the receipt of an old leaf.
-    pub(super) receipt: Duration,
+    pub(super) receipt_time: Duration,
     /// Time to fetch the results, confirmed by a majority.
-    pub(super) results: Duration,
+    pub(super) results_time: Duration,
 }
 
 /// The name and the value of a figure.
@@ -49,12 +49,15 @@ impl GrowthStep {
                 "disk_bytes_per_leaf",
                 count(self.disk_bytes / 1024) * 1024.0 / leaves,
             ),
-            ("snapshot_ms", milliseconds(self.snapshot)),
+            ("snapshot_ms", milliseconds(self.snapshot_time)),
             ("snapshot_mib", count(self.snapshot_bytes / 1024) / 1024.0),
-            ("start_ms", milliseconds(self.start)),
-            ("started_memory_mib", count(self.started_kib) / 1024.0),
-            ("receipt_ms", milliseconds(self.receipt)),
-            ("results_ms", milliseconds(self.results)),
+            ("start_ms", milliseconds(self.catch_up_time)),
+            (
+                "started_memory_mib",
+                count(self.restart_memory_kib) / 1024.0,
+            ),
+            ("receipt_ms", milliseconds(self.receipt_time)),
+            ("results_ms", milliseconds(self.results_time)),
         ]
     }
 
@@ -179,12 +182,12 @@ mod tests {
             p99: Duration::from_millis(7) * factor,
             memory_kib: 1024,
             disk_bytes: leaves * 2048,
-            snapshot: Duration::ZERO,
+            snapshot_time: Duration::ZERO,
             snapshot_bytes: 0,
-            start: Duration::from_secs(1),
-            started_kib: 1024,
-            receipt: Duration::from_millis(1),
-            results: Duration::from_millis(1),
+            catch_up_time: Duration::from_secs(1),
+            restart_memory_kib: 1024,
+            receipt_time: Duration::from_millis(1),
+            results_time: Duration::from_millis(1),
         };
         Growth {
             steps: vec![step(1_000, 1), step(100_000, 10)],

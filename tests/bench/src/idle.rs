@@ -45,7 +45,7 @@ fn read_counters(processes: &[u32]) -> anyhow::Result<Vec<IdleNode>> {
     let nodes = processes.iter().map(|process| {
         Ok(IdleNode {
             switches: thread_switches(*process)?,
-            processor: Usage::of(*process)?.processor,
+            processor: Usage::of(*process)?.cpu_time,
         })
     });
     let nodes: anyhow::Result<_> = nodes.collect();

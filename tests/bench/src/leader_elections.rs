@@ -108,7 +108,7 @@ async fn overload(stage: &Stage, duration: Duration) -> anyhow::Result<OverloadM
     Ok(OverloadMeasurements {
         lasted,
         terms: term().await? - before,
-        receipts: measurements.receipts.len(),
+        receipts: measurements.receipt_times.len(),
         longest_gap,
     })
 }

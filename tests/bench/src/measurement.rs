@@ -33,7 +33,7 @@ pub(super) struct Measurement {
     /// How often requests had to be sent again, by reason.
     pub(super) retries: BTreeMap<&'static str, u64>,
     /// Number of answers that were checked afterwards, including those of the warm-up.
-    pub(super) checked: usize,
+    pub(super) checked_answers: usize,
     /// Whether the prepared requests were used up before the end.
     pub(super) ended_early: bool,
 }
@@ -61,8 +61,7 @@ impl Measurement {
     /// the nodes.
     pub(super) fn add_usage(&mut self, before: &[Usage], after: &[Usage]) {
         let spent = before.iter().zip(after);
-        let mut spent =
-            spent.map(|(before, after)| after.processor.saturating_sub(before.processor));
+        let mut spent = spent.map(|(before, after)| after.cpu_time.saturating_sub(before.cpu_time));
         self.generator += spent.next().unwrap_or_default();
         self.processor += spent.sum::<Duration>();
         self.resident_kib = after.iter().skip(1).map(|one| one.resident_kib).collect();
@@ -85,7 +84,7 @@ impl Measurement {
         for (reason, count) in round.retries {
             *self.retries.entry(reason).or_default() += count;
         }
-        self.checked += round.checked;
+        self.checked_answers += round.checked_answers;
         self.ended_early |= round.ended_early;
     }
 
@@ -158,7 +157,7 @@ mod tests {
         };
         let mut round = Measurement::new(2, measurements, ms(1000));
         let usage = |processor| Usage {
-            processor: ms(processor),
+            cpu_time: ms(processor),
             resident_kib: 7,
         };
         round.add_usage(

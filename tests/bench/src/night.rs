@@ -49,7 +49,7 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     let (cluster, mut reports) = tally::prepare(
         ClusterSetup::default(),
         folder,
-        &NightSize::units(units.into()),
+        &NightSize::with_units(units.into()),
     )?;
     for report in &mut reports {
         report.prepare(1)?;

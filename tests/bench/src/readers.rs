@@ -167,7 +167,7 @@ async fn measure(
 
 fn processor_time(nodes: &TallyNodes) -> anyhow::Result<Duration> {
     let used = nodes.processes()?.into_iter().map(Usage::of);
-    used.map(|usage| Ok(usage?.processor)).sum()
+    used.map(|usage| Ok(usage?.cpu_time)).sum()
 }
 
 /// Opens the streams, and reads them until the returned set is dropped.

@@ -94,7 +94,7 @@ async fn run_tally(
     }: Setup<'_>,
 ) -> anyhow::Result<(ClusterFigures, Vec<Bytes>)> {
     let network = machines::network()?;
-    let night_size = NightSize::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
+    let night_size = NightSize::with_units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
     let setting = ClusterSetup {
         network: Some(Arc::clone(&network)),
         ..ClusterSetup::default()

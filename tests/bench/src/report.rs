@@ -163,7 +163,7 @@ impl Row {
             "due_per_second": due_per_second,
             "per_second": measured.per_second().round(),
             "answers": measured.answers(),
-            "checked": measured.checked,
+            "checked": measured.checked_answers,
             "p50_us": p50.as_micros(),
             "p90_us": p90.as_micros(),
             "p99_us": p99.as_micros(),

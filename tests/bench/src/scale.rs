@@ -48,7 +48,7 @@ pub(super) async fn run(
             "{} leaves: {:.0} a second, a node starts in {}",
             step.leaves,
             step.per_second,
-            milliseconds(step.start)
+            milliseconds(step.catch_up_time)
         ));
         growth.steps.push(step);
     }
@@ -118,12 +118,12 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
             .max()
             .unwrap_or_default(),
         disk_bytes,
-        snapshot,
+        snapshot_time: snapshot,
         snapshot_bytes,
-        start,
-        started_kib: restarted.resident_kib,
-        receipt,
-        results,
+        catch_up_time: start,
+        restart_memory_kib: restarted.resident_kib,
+        receipt_time: receipt,
+        results_time: results,
     })
 }
 

@@ -75,7 +75,7 @@ impl<N: Nodes> Target<N> {
         let mut measured = self
             .run(load, request_count.max(expected * RESERVE_FACTOR))
             .await?;
-        measured.checked += warmed_up.checked;
+        measured.checked_answers += warmed_up.checked_answers;
         Ok(measured)
     }
 
@@ -97,7 +97,7 @@ impl<N: Nodes> Target<N> {
         let mut measurement = Measurement::new(load.clients, measurements, load.length);
         measurement.add_usage(&before, &after);
         measurement.leader_changes = new_terms;
-        measurement.checked = self.for_each_record(Record::check).await?;
+        measurement.checked_answers = self.for_each_record(Record::check).await?;
         Ok(measurement)
     }
 

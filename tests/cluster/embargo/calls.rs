@@ -150,7 +150,7 @@ impl Targets<'_> {
                 .unwrap()
                 .id
                 .as_str()],
-            "hash" => &[&keyed_election.parsed_manifest.rules.to_hex()],
+            "hash" => &[&keyed_election.parsed_manifest.rules_hash.to_hex()],
             "image" | "key" => &[&self.image],
             "format" => &FORMATS,
             "units" | "unreleased" | "named" | "new" => &["true"],

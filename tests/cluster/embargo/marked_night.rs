@@ -23,7 +23,7 @@ pub(super) fn embargoed_stage() -> Stage {
 pub(super) fn night_with_satellites() -> Night {
     let night_size = NightSize {
         counties: 2,
-        ..NightSize::units(6)
+        ..NightSize::with_units(6)
     };
     let mut night = Night::generate(7, &night_size);
     let satellites = ["S-1", "S-2"]

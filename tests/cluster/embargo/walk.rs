@@ -343,7 +343,7 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
             assert_eq!(leaves.len(), 0);
             None
         }
-        Err(error) => error.embargo().map(drop),
+        Err(error) => error.embargo_notice().map(drop),
     };
     cluster
         .wait(
@@ -371,6 +371,6 @@ async fn released_and_current_nodes_keep_one_embargo() {
     for node in 0..3 {
         let log = auditor::log::fetch::fetch_log(&cluster.connections, node).await;
         let error = log.unwrap_err();
-        assert!(error.embargo().is_some(), "node {node}: {error}");
+        assert!(error.embargo_notice().is_some(), "node {node}: {error}");
     }
 }

@@ -77,7 +77,7 @@ async fn an_order_needs_an_administrator_and_holds_once() {
                 time: UnixSeconds::new(now),
             },
             until: UnixSeconds::new(until),
-            expects: leader.status.run,
+            expected_value: leader.status.run,
             verb: OrderVerb::Resume(leader.status.ordinal),
         };
         let text = order.text();

@@ -72,7 +72,7 @@ async fn a_dead_node_is_replaced_under_load() {
     anstream::println!(
         "figures {{\"scenario\":\"replace a dead node\",\"units\":{units},\"replaced_ms\":{},\"receipts_meanwhile\":{}}} {steps:?}",
         took.as_millis(),
-        load.receipts.len()
+        load.receipt_times.len()
     );
 }
 

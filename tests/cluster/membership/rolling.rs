@@ -50,7 +50,7 @@ async fn a_hand_over_is_hardly_seen() {
     let at = |percent: usize| gaps.percentile(percent).as_millis();
     anstream::println!(
         "figures {{\"scenario\":\"hand-over\",\"rounds\":{rounds},\"receipts\":{},\"gap_p50_ms\":{},\"gap_p99_ms\":{},\"gap_max_ms\":{}}}",
-        measurements.receipts.len(),
+        measurements.receipt_times.len(),
         at(50),
         at(99),
         at(100)
@@ -102,7 +102,7 @@ async fn a_rolling_restart_fails_no_report() {
     let plan = Restart {
         other_nodes: restart::OtherNodes::Healthy,
         command,
-        only: Vec::new(),
+        only_nodes: Vec::new(),
         timeout: Duration::from_mins(2),
     };
     let admin = admin_controls(&stage, &connections, 0);
@@ -131,7 +131,7 @@ async fn a_rolling_restart_fails_no_report() {
     anstream::println!(
         "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {restarts:?}",
         took.as_millis(),
-        measurements.receipts.len(),
+        measurements.receipt_times.len(),
         longest.as_millis()
     );
     every_receipt_verifies(&stage, &connections).await;
@@ -146,7 +146,7 @@ async fn a_restart_that_fails_stops_at_once() {
     let plan = Restart {
         other_nodes: restart::OtherNodes::Healthy,
         command: "exit 7".to_owned(),
-        only: Vec::new(),
+        only_nodes: Vec::new(),
         timeout: Duration::from_secs(30),
     };
     let mut steps = Vec::new();

@@ -63,7 +63,7 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
         }
         every_receipt_verifies(&stage, &connections).await;
         TestMeasurements::of(scenario)
-            .count("receipts", measurements.receipts.len())
+            .count("receipts", measurements.receipt_times.len())
             .time("longest_gap", longest)
             .print();
     }

@@ -209,7 +209,7 @@ fn leaves_majority_needs_working_nodes_with_working_links() {
     let link_to = |peer| {
         Kind::Drop(PacketLoss {
             peer: Some(peer),
-            ..PacketLoss::LARGE
+            ..PacketLoss::LARGE_PACKETS
         })
     };
     assert!(!check(3, [(0, Kind::Kill), (1, Kind::Suspend)]));

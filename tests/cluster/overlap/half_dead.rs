@@ -26,20 +26,23 @@ const UNHEALTHY: i32 = 5;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn leader_that_takes_no_connections_is_replaced_and_named() {
-    faulty_leader("leader_closed", PacketLoss::CLOSED).await;
+    faulty_leader("leader_closed", PacketLoss::INBOUND_BLOCKED).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn leader_that_loses_large_packets_is_replaced_and_named() {
-    faulty_leader("leader_loses_large_packets", PacketLoss::LARGE).await;
+    faulty_leader("leader_loses_large_packets", PacketLoss::LARGE_PACKETS).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn faulty_follower_is_named_and_changes_no_leader() {
     let run = Lab::run(3, 0, "", async |lab| {
-        for (place, packets) in [(1, PacketLoss::CLOSED), (2, PacketLoss::LARGE)] {
+        for (place, packets) in [
+            (1, PacketLoss::INBOUND_BLOCKED),
+            (2, PacketLoss::LARGE_PACKETS),
+        ] {
             let ordinals = lab.wait_until_healthy().await?;
             let before = last_raft_election(lab)?;
             let kind = Kind::Drop(packets);

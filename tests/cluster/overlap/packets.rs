@@ -40,14 +40,14 @@ pub(super) enum Ports {
 
 impl PacketLoss {
     /// A firewall lets no connection in. The node's own calls pass.
-    pub(super) const CLOSED: Self = Self {
+    pub(super) const INBOUND_BLOCKED: Self = Self {
         direction: Direction::In,
         ports: Ports::OwnPeerAndApi,
         peer: None,
         longer_than: 0,
     };
     /// A tunnel loses the node's packets of full size, which is 1,400 bytes in this network.
-    pub(super) const LARGE: Self = Self {
+    pub(super) const LARGE_PACKETS: Self = Self {
         direction: Direction::Out,
         ports: Ports::Any,
         peer: None,

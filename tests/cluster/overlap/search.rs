@@ -38,12 +38,12 @@ const ONSET: Duration = Duration::from_secs(1);
 #[derive(Debug, Clone)]
 pub(super) enum NodeFault {
     /// The thread with this name stops, the oldest one first.
-    Thread(String, usize),
+    StoppedThread(String, usize),
     /// These calls hang on the files with this part of a path.
-    Hang((&'static str, i64), String),
+    HangingFileCalls((&'static str, i64), String),
     /// No new connection to or from the node opens, and one with each other node is reset, the busiest one first. The
     /// last number is added to that rank from node to node.
-    Reset(Opener, usize, usize),
+    ResetConnections(Opener, usize, usize),
     /// An administrator gives this order for the node.
     Order(OrderVerb),
     /// A bit flips in the tree in the node's memory.
@@ -148,10 +148,10 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
             ensure!(files.contains(expected), "no {expected} in {files:?}");
         }
         for path in files.into_iter().chain(["/data/".to_owned()]) {
-            cases.extend(FILE_CALLS.map(|calls| NodeFault::Hang(calls, path.clone())));
+            cases.extend(FILE_CALLS.map(|calls| NodeFault::HangingFileCalls(calls, path.clone())));
         }
         for (name, ids) in inspector.threads()? {
-            cases.extend((0..ids.len()).map(|rank| NodeFault::Thread(name.clone(), rank)));
+            cases.extend((0..ids.len()).map(|rank| NodeFault::StoppedThread(name.clone(), rank)));
         }
         for opener in [Opener::ThisNode, Opener::OtherNode] {
             let most = inspector
@@ -161,9 +161,9 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
                 .map(Vec::len)
                 .max();
             let ranks = 0..most.context("no connection")?;
-            cases.extend(
-                ranks.flat_map(|rank| [0, 1].map(|step| NodeFault::Reset(opener, rank, step))),
-            );
+            cases.extend(ranks.flat_map(|rank| {
+                [0, 1].map(|step| NodeFault::ResetConnections(opener, rank, step))
+            }));
         }
         Ok(())
     });
@@ -225,7 +225,7 @@ pub(super) async fn begin_node_fault(
     let machine = &lab.machines[&node];
     let inspector = lab.machines[&node].inspector()?;
     match fault {
-        NodeFault::Thread(name, rank) => {
+        NodeFault::StoppedThread(name, rank) => {
             let threads = inspector
                 .threads()?
                 .remove(name)
@@ -239,8 +239,8 @@ pub(super) async fn begin_node_fault(
                 .wait("the thread to stop", WAIT_LIMIT, is_stopped)
                 .await
         }
-        NodeFault::Hang((_, calls), path) => machine.hang(*calls, path),
-        NodeFault::Reset(opener, rank, step) => {
+        NodeFault::HangingFileCalls((_, calls), path) => machine.hang(*calls, path),
+        NodeFault::ResetConnections(opener, rank, step) => {
             let connections = inspector.connections(*opener).await?;
             lab.block_new_connections(node);
             let nodes = connections.iter().enumerate();
@@ -266,7 +266,7 @@ async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
         }
         OrderVerb::Transfer(_) => controls.transfer_lead(id).await?,
         // These follow a manifest or a stop. `Harm::WrongTree` ends with a replacement, which changes the members.
-        OrderVerb::Found(_)
+        OrderVerb::FoundCluster(_)
         | OrderVerb::Add { .. }
         | OrderVerb::Voters(_)
         | OrderVerb::Leave(_)
@@ -323,7 +323,7 @@ async fn restart(lab: &Lab, node: u64, fault: &NodeFault, since: Instant) -> any
     machine.kill().await?;
     machine.start();
     // A leader that opens no new connection does not reach it again.
-    let is_unreached = matches!(fault, NodeFault::Reset(..));
+    let is_unreached = matches!(fault, NodeFault::ResetConnections(..));
     let path = if is_unreached { "/livez" } else { "/readyz" };
     let is_back = async || (lab.get_status_code(node, path).await.ok()? == 200).then_some(());
     lab.stage

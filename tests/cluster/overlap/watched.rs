@@ -76,17 +76,20 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
     vec![
         (Fault::None, (GOOD, ""), None),
         (
-            leader(NodeFault::Thread("consensus".to_owned(), 0)),
+            leader(NodeFault::StoppedThread("consensus".to_owned(), 0)),
             at_risk,
             outage,
         ),
         (
-            leader(NodeFault::Hang(FILE_CALLS[2], "/data/log/".to_owned())),
+            leader(NodeFault::HangingFileCalls(
+                FILE_CALLS[2],
+                "/data/log/".to_owned(),
+            )),
             stalled,
             outage,
         ),
         (
-            leader(NodeFault::Hang(
+            leader(NodeFault::HangingFileCalls(
                 FILE_CALLS[1],
                 "/data/cosigner.state".to_owned(),
             )),
@@ -94,7 +97,7 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
             outage,
         ),
         (
-            leader(NodeFault::Reset(Opener::OtherNode, 0, 0)),
+            leader(NodeFault::ResetConnections(Opener::OtherNode, 0, 0)),
             at_risk,
             Some((NO_MARGIN, "TallyLinkBroken")),
         ),
@@ -229,7 +232,7 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         let message = watched.wait_for_alert(alerts, began).await?;
         delay = message.at.saturating_sub(began);
         let runbook = https_client()?
-            .get(&message.link)
+            .get(&message.runbook_url)
             .send()
             .await?
             .text()

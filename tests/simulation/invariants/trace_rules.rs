@@ -15,7 +15,7 @@ impl Invariant for TraceRules {
     }
 
     fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
-        let lines = run.lines.iter().map(|(at, node, incarnation, event)| {
+        let lines = run.trace.iter().map(|(at, node, incarnation, event)| {
             // The event is converted to text and parsed again, like a line from a real node.
             Line::parse(&event.line(*at, *node, *incarnation)).unwrap()
         });
@@ -23,7 +23,7 @@ impl Invariant for TraceRules {
         let mut tears = run.cluster.tears.iter().peekable();
         for (number, line) in lines.enumerate() {
             while let Some(tear) = tears.next_if(|tear| tear.lines_before == number) {
-                checker.record_tear(tear.node, tear.last, tear.vote);
+                checker.record_tear(tear.node, tear.last_kept_entry, tear.vote);
             }
             checker
                 .check_line(&line)

@@ -29,7 +29,7 @@ pub(super) struct CheckResults {
     /// Whether every node shows the results computed from the leaves.
     pub totals_equal_recomputed: bool,
     /// The export formats whose files match the leaves exactly.
-    pub exports: Vec<&'static str>,
+    pub matching_formats: Vec<&'static str>,
     /// The results of each contest, or the only ones of an election without contests.
     pub parts: Vec<PartResults>,
     /// Number of units under review.
@@ -147,7 +147,7 @@ pub(super) async fn after_the_night(
         duplicates: log.duplicates()?,
         roots_equal,
         totals_equal_recomputed: parts.iter().all(|part| part.is_same_on_all_nodes),
-        exports,
+        matching_formats: exports,
         parts,
         units_held: whole.unit_counts()?.held,
         statuses: idle.statuses,

@@ -88,7 +88,7 @@ impl CountComparison {
         part: &PartResults,
         sheets: &BTreeMap<&UnitId, Worksheet>,
     ) -> anyhow::Result<()> {
-        let result = part.rules.form().result();
+        let result = part.rules.form().result_sum();
         for Group { id, .. } in part.rules.groups() {
             let row = part
                 .shown
@@ -117,7 +117,7 @@ impl CountComparison {
                 continue;
             }
             codes.push(finding.code);
-            let size = report.worksheet.total(night.rules.form().result());
+            let size = report.worksheet.total(night.rules.form().result_sum());
             let mistake = self
                 .mistakes
                 .entry(finding.code.as_str())

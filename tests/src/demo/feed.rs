@@ -15,17 +15,17 @@ use crate::audit::alignments;
 /// The comparison of a night with the files that it was read from.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-pub(super) enum FeedCheck {
+pub(super) enum ReplayCheck {
     /// The releases of Iowa 2020.
     Release(FeedComparison),
     /// Another night.
     Count(CountComparison),
 }
 
-impl FeedCheck {
+impl ReplayCheck {
     /// Compares the results of a node with the published ones.
     pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
-        if night.published.is_empty() {
+        if night.published_units.is_empty() {
             return CountComparison::of(night, checked).map(Self::Count);
         }
         let only = checked.parts.first().context("there are no results")?;
@@ -75,10 +75,10 @@ impl FeedComparison {
 
 fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> {
     let mut compared = FeedComparison {
-        units: night.published.len(),
+        units: night.published_units.len(),
         ..FeedComparison::default()
     };
-    for (id, published) in &night.published {
+    for (id, published) in &night.published_units {
         let shown = part
             .shown
             .units
@@ -113,7 +113,7 @@ fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> 
         let Some(group) = &row.group else { continue };
         let published = |figure: fn(&PublishedUnit, &GroupId) -> u64| {
             night
-                .published
+                .published_units
                 .values()
                 .map(|unit| figure(unit, group))
                 .sum()
@@ -142,7 +142,7 @@ fn last_of(unit: &PublishedUnit, group: &GroupId) -> u64 {
     unit.cells.get(group).map_or(0, |cell| cell.last.get())
 }
 
-impl fmt::Display for FeedCheck {
+impl fmt::Display for ReplayCheck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Release(compared) => write!(f, "{compared}"),

@@ -37,7 +37,7 @@ pub(super) struct NightTimeline {
     /// Reports, in the order of their receipts.
     pub receipted: Vec<ReceiptedNote>,
     /// The leader at the beginning, and the one after the kill.
-    pub leaders: (u64, u64),
+    pub old_and_new_leader: (u64, u64),
     /// When the leader was killed.
     pub killed_at: Duration,
     /// Time from the first report to the last receipt.
@@ -46,7 +46,7 @@ pub(super) struct NightTimeline {
 
 impl NightTimeline {
     /// The longest time without a receipt around the kill.
-    pub(super) fn gap(&self) -> Duration {
+    pub(super) fn failover_gap(&self) -> Duration {
         let from = self.killed_at.saturating_sub(AROUND_THE_KILL);
         let to = self.killed_at + AROUND_THE_KILL;
         let mut last = None;
@@ -108,7 +108,7 @@ pub(super) async fn play(
     bar.finish_and_clear();
     Ok(NightTimeline {
         receipted,
-        leaders: fault.leaders,
+        old_and_new_leader: fault.leaders,
         killed_at: fault.killed_at,
         took,
     })
@@ -146,7 +146,7 @@ async fn report_all(
     let pace = Pace {
         elapsed: Duration::MAX,
         finished_steps: BTreeSet::new(),
-        in_flight: options.chairs.into(),
+        max_in_flight: options.chairs.into(),
     };
     let mut playing = pin!(chairs.play(steps.collect(), &pace));
     let mut all = Vec::new();

@@ -121,7 +121,10 @@ async fn print_next_alert(
         .await?;
     options.say(&format!(
         "  phone: {} {}\n         First step: {}\n         What to do: {}",
-        notification.summary, notification.description, notification.first_step, notification.link
+        notification.summary,
+        notification.description,
+        notification.first_step,
+        notification.runbook_url
     ));
     Ok(notification)
 }

@@ -31,15 +31,15 @@ pub struct DemoOptions {
     #[arg(long)]
     pub json: bool,
     /// Run a smaller night, with 240 units
-    #[arg(long, conflicts_with = "feed")]
+    #[arg(long, conflicts_with = "replay_folder")]
     pub quick: bool,
     /// The kind of results of the generated night
-    #[arg(long, value_enum, default_value_t, conflicts_with = "feed")]
+    #[arg(long, value_enum, default_value_t, conflicts_with = "replay_folder")]
     pub kind: Kind,
     /// Replay a real night: Iowa's releases of 2020 (precincts.csv, counties.csv, snapshots/), the states of another
     /// count (votes-STATE.csv, turnout-STATE.csv), or several contests (precincts.csv, contests.csv, votes.csv, turnout.csv)
-    #[arg(long, value_name = "DIR")]
-    pub feed: Option<PathBuf>,
+    #[arg(long = "feed", value_name = "DIR")]
+    pub replay_folder: Option<PathBuf>,
     /// Keep the names of 2020 in a generated night, as the tests of the pages expect
     #[arg(long, hide = true)]
     pub real_names: bool,

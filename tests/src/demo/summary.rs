@@ -8,7 +8,7 @@ use serde::Serialize;
 use testkit::Night;
 
 use super::check::{CheckResults, PartResults};
-use super::feed::FeedCheck;
+use super::feed::ReplayCheck;
 use super::headquarters::SignInLinks;
 use super::night::{NightTimeline, millis};
 use super::observe::AlertTimes;
@@ -48,7 +48,7 @@ pub struct Summary {
     #[serde(skip_serializing_if = "Option::is_none")]
     delegates: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    feed: Option<FeedCheck>,
+    feed: Option<ReplayCheck>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) recount: Option<Recount>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -149,7 +149,7 @@ impl Summary {
         night: &Night,
         timeline: &NightTimeline,
         checked: CheckResults,
-        feed: Option<FeedCheck>,
+        feed: Option<ReplayCheck>,
     ) -> Self {
         let status = checked.statuses.first();
         Self {
@@ -164,12 +164,12 @@ impl Summary {
             duplicates: checked.duplicates,
             roots_equal: checked.roots_equal,
             totals_equal_recomputed: checked.totals_equal_recomputed,
-            exports_checked: checked.exports.clone(),
-            failover_gap_ms: millis(timeline.gap()),
+            exports_checked: checked.matching_formats.clone(),
+            failover_gap_ms: millis(timeline.failover_gap()),
             reports_per_s: rate(timeline.receipted.len(), timeline.took),
             latency_ms: Latency::of(timeline),
-            leader_killed: timeline.leaders.0,
-            leader_after: timeline.leaders.1,
+            leader_killed: timeline.old_and_new_leader.0,
+            leader_after: timeline.old_and_new_leader.1,
             tree_size: status.map_or(0, |status| status.tree_size),
             root: status.map_or_default(|status| hex(&status.root)),
             node_memory_mib: checked
@@ -182,7 +182,7 @@ impl Summary {
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
             delegates: (checked.parts.first().filter(|it| {
                 it.rules.contest().is_none()
-                    && it.rules.first_contest().count_delegate_rule().is_some()
+                    && it.rules.first_contest().delegate_rule_of_count().is_some()
             }))
             .map(headline),
             feed,
@@ -204,7 +204,7 @@ impl Summary {
             && self.exports_checked.len() == results::Format::ALL.len()
             && self.leader_killed != self.leader_after
             && !matches!(self.recount, Some(Recount::Failed { .. }))
-            && self.feed.as_ref().is_none_or(FeedCheck::all_equal)
+            && self.feed.as_ref().is_none_or(ReplayCheck::all_equal)
     }
 
     /// Formats the summary as one line of JSON.
@@ -218,7 +218,7 @@ fn results(part: &PartResults) -> Vec<GroupRow> {
     let rules = &part.rules;
     let rows = part.results.statewide.iter().filter_map(|row| {
         let group = rules.group(row.group.as_ref()?)?;
-        let result = row.sum_of(rules, rules.form().result());
+        let result = row.sum_of(rules, rules.form().result_sum());
         let (sort_key, figures) = if rules.award().is_some() {
             let [first_alignment, final_alignment] = alignments(rules, row);
             let figures = GroupFigures::Award {

@@ -179,7 +179,7 @@ fn verify_unpacked(
     let log = verify_folder(folder, trust)?;
     let verified = &log.verified;
     let election = &log.election;
-    let version = election.in_force(&inventory.origin, verified.size);
+    let version = election.version_in_force(&inventory.origin, verified.size);
     let manifest = version.map(|version| version.manifest().version);
     let is_consistent = inventory.genesis == *election.genesis()
         && inventory.election == *election.id()

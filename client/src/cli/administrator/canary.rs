@@ -133,7 +133,7 @@ impl Canary {
             return Ok(());
         }
         let network = &self.remote.network;
-        let monitor = self.watch_flags.monitor(output, network).await?;
+        let monitor = self.watch_flags.start_monitor(output, network).await?;
         if let Some(address) = self.metrics {
             let latest = monitor.latest_health();
             let page = latest.routes();
@@ -287,7 +287,9 @@ fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
 /// Checks that the unit's county sends no delegates, so that a sheet of zeros changes no result.
 fn check_test_unit(unit: &Unit, roster: &Roster) -> CliResult<()> {
     if let UnitKind::Precinct { county, .. } = &unit.kind
-        && roster.county(county).is_some_and(|it| it.ratio().0 == 0)
+        && roster
+            .county(county)
+            .is_some_and(|it| it.worth_ratio().0 == 0)
     {
         return Ok(());
     }

@@ -183,7 +183,7 @@ async fn check_results_site(site: &WebSite, ca_pem: &[u8]) -> Check {
     let problem = fault.map(|cause| format!("{site} gives readers no current results: {cause}"));
     let passed = format!("{site} gives readers current results");
     let remedy = "ops/runbooks/TallyResultsStale.md has the usual causes";
-    Check::passed("readers", passed).unless(Verdict::Failed, problem, remedy)
+    Check::passed("readers", passed).unless_problems(Verdict::Failed, problem, remedy)
 }
 
 /// A warning if reports came before the election opened.
@@ -197,7 +197,7 @@ async fn check_early_reports(
     }
     let wording = match zone_source {
         Some(network) => Wording::default().with_zone_of(network).await,
-        None => Wording::json(),
+        None => Wording::for_json(),
     };
     let named = early_reports.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));

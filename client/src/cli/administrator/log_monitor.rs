@@ -201,7 +201,7 @@ impl LogMonitor {
 
     fn is_recovered(&self) -> bool {
         let mut versions = self.election.iter().flat_map(Election::versions);
-        versions.any(|it| it.manifest().recovered.is_some())
+        versions.any(|it| it.manifest().recovered_prefix.is_some())
     }
 
     fn read(&mut self) -> io::Result<()> {

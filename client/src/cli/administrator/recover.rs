@@ -235,7 +235,7 @@ fn recovering_version(opened: &VerifiedElection) -> CliResult<&receipt::Manifest
     let versions = opened.election.versions().iter().rev();
     let mut manifests = versions.map(receipt::Version::manifest);
     manifests
-        .find(|manifest| manifest.recovered.is_some())
+        .find(|manifest| manifest.recovered_prefix.is_some())
         .ok_or_else(|| {
             CliError::usage("the bundle has no version that recovers a log").advise(
                 "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
@@ -245,7 +245,7 @@ fn recovering_version(opened: &VerifiedElection) -> CliResult<&receipt::Manifest
 
 /// The nodes store the leaves before they can compare them with the version, so a wrong copy would spoil them.
 fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> CliResult<()> {
-    match &manifest.recovered {
+    match &manifest.recovered_prefix {
         Some(recovered) if recovered.root != root_of(leaves) => {
             let signed_size = recovered.size;
             let size = leaves.len();
@@ -268,7 +268,7 @@ impl RetireNodes {
         let connections = self.remote.network.connect()?;
         let mut retired = Vec::new();
         let mut not_reached = Vec::new();
-        for (address, answer) in cluster::retire(&connections, &opened.bundle).await {
+        for (address, answer) in cluster::retire_old_nodes(&connections, &opened.bundle).await {
             match answer {
                 Ok(()) => retired.push(address.to_string()),
                 Err(error) => not_reached.push(format!("{address}: {error}")),

@@ -179,7 +179,7 @@ remedy = CHANGED_ADVICE;
         });
     }
     let passed = format!("pages and scripts are those of version {version}");
-    Check::passed(SCRIPTS_CHECK, passed).unless(verdict, sentences, remedy)
+    Check::passed(SCRIPTS_CHECK, passed).unless_problems(verdict, sentences, remedy)
 }
 
 #[cfg(test)]

@@ -50,7 +50,10 @@ impl Top {
 
     async fn watch(self, output: Output) -> CliResult {
         let connections = self.network.connect()?;
-        let mut monitor = self.watch_flags.monitor(output, &self.network).await?;
+        let mut monitor = self
+            .watch_flags
+            .start_monitor(output, &self.network)
+            .await?;
         let page_address = self.watch_flags.listen;
         let max_seconds = page_address.map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
         let program = std::env::current_exe().unwrap_or_default();

@@ -52,7 +52,7 @@ pub(crate) struct WatchFlags {
 
 impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
-    pub(super) async fn monitor(
+    pub(super) async fn start_monitor(
         &self,
         output: Output,
         network: &NetworkFlags,

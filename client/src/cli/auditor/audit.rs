@@ -105,7 +105,7 @@ impl Audit {
         });
         let mut snapshots: Vec<Snapshot> = earlier.collect();
         let release = Snapshot::read(&self.release, &roster_files, rules)?;
-        for skipped in roster_files.skipped.iter().chain(&release.skipped) {
+        for skipped in roster_files.skipped_lines.iter().chain(&release.skipped) {
             warn(&skipped.to_string());
         }
         snapshots.push(release);
@@ -118,7 +118,7 @@ impl Audit {
         let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
         let satellites = codes.map(|code| (code.as_str(), audit.satellites_outside_analysis(code)));
         let satellites = satellites.filter(|(_, count)| *count > 0);
-        let undetectable = audit.unanswerable.iter();
+        let undetectable = audit.unanswerable_checks.iter();
         let undetectable = undetectable.map(|(code, why)| (code.as_str(), *why));
         let names = |(code, findings): (&FindingCode, &Vec<LocatedFinding>)| {
             let names = findings.iter().map(|it| it.subject.as_str());
@@ -131,7 +131,7 @@ impl Audit {
         let share = |fraction: MatchRate| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
         let exact =
             |fraction: MatchRate| json!({ "exact": fraction.matching, "of": fraction.total });
-        let reproduction = &audit.reproduction;
+        let reproduction = &audit.reproduced_awards;
         let exact_sdes = &audit.exact_sdes;
         without_nulls(json!({
             "release": audit.name,
@@ -142,7 +142,7 @@ impl Audit {
             "not_seen": undetectable.collect::<Value>(),
             "any_error": audit.error_units().len(),
             "any_error_with_satellites_beside": audit.error_units_with_satellites().len(),
-            "reproduction": { "clean": share(reproduction.clean), "all": share(reproduction.all) },
+            "reproduction": { "clean": share(reproduction.consistent), "all": share(reproduction.all) },
             "sde_exact": { "precincts": exact(exact_sdes.precincts), "satellites": exact(exact_sdes.satellites) },
             "national_delegates": national_seats(rules, audit).into_iter().collect::<Value>(),
             "totals": totals(rules, audit),
@@ -249,8 +249,8 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
             heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
-                    share(audit.reproduction.clean),
-                    share(audit.reproduction.all)
+                    share(audit.reproduced_awards.consistent),
+                    share(audit.reproduced_awards.all)
                 ),
                 format!(
                     "  equivalents exact       {} precincts, {} satellites",

@@ -138,7 +138,7 @@ impl ExportResults {
         }
         let (is_confirmed, provenance) =
             confirm_with_nodes(&connections, &request, &source, &downloads).await;
-        if self.reader.reads_embargoed(&self.network).await {
+        if self.reader.is_under_embargo(&self.network).await {
             warn("exports have only published figures; `tally results --unreleased` shows all");
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {

@@ -90,7 +90,7 @@ impl ReplayReleases {
             Series::read(&self.folder, &roster_files, &rules).or_fail(Exit::Usage, unreadable)?;
         let steps = series.steps.iter();
         let skipped_rows = steps.filter_map(|step| step.snapshot.skipped.as_ref());
-        for skipped in roster_files.skipped.iter().chain(skipped_rows) {
+        for skipped in roster_files.skipped_lines.iter().chain(skipped_rows) {
             warn(&skipped.to_string());
         }
         let (series, skipped_releases) = series.only_with_equivalents();

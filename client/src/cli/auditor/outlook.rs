@@ -56,7 +56,7 @@ impl Outlook {
             .await
             .map_err(|error| contest::no_answer("fetch the outlook", &error))?;
         let wording = if output.json {
-            Wording::json()
+            Wording::for_json()
         } else {
             self.wording(connections, outlook.unreleased).await
         };

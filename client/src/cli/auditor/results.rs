@@ -428,8 +428,8 @@ pub(crate) fn contest_totals<'r>(
     let form = rules.form();
     // The delegates are not added up, because their worth differs between counties.
     let is_shown =
-        |id| rules.award().is_none() || form.result().columns().all(|result| result != id);
-    let columns = form.columns().iter().enumerate();
+        |id| rules.award().is_none() || form.result_sum().columns().all(|result| result != id);
+    let columns = form.group_columns().iter().enumerate();
     let columns: Vec<_> = columns.filter(|(_, column)| is_shown(column.id)).collect();
     let result_text = rules
         .award()
@@ -452,7 +452,7 @@ pub(crate) fn contest_totals<'r>(
 
 pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> Value {
     let group = row.group.as_ref().map(ToString::to_string);
-    let result = || row.sum_of(rules, rules.form().result());
+    let result = || row.sum_of(rules, rules.form().result_sum());
     if let Some(award) = rules.award() {
         return json!({
             "group": group,
@@ -463,7 +463,7 @@ pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> Value {
         });
     }
     let columns = match group {
-        Some(_) => rules.form().columns(),
+        Some(_) => rules.form().group_columns(),
         None => rules.form().room(),
     };
     let numbers = columns.iter().zip(&row.numbers);

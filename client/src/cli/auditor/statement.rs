@@ -76,7 +76,7 @@ impl PrintStatement {
         if let Ok(Some(rules)) = view.shared_rules() {
             names::warn_of_unprintable_rules(&rules);
         }
-        let official = log.official;
+        let official = log.official_status;
         self.write(&pdf, &log)?;
         let file = self.out.display();
         let hash = tlog::sha256(&pdf).to_hex();
@@ -120,7 +120,7 @@ impl PrintStatement {
         if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if old_pdf.is_some() && log.official == OfficialStatus::Corrected {
+        if old_pdf.is_some() && log.official_status == OfficialStatus::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()

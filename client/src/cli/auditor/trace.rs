@@ -95,7 +95,7 @@ impl Trace {
         };
         let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
-            if self.reader.reads_embargoed(&self.remote.network).await {
+            if self.reader.is_under_embargo(&self.remote.network).await {
                 file_io::make_private_folder(folder)?;
             }
             save(folder, &wire, &lookup)?;

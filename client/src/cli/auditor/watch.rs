@@ -106,7 +106,7 @@ impl Watch {
             let snapshot = Snapshot::from(wire);
             let wording = match state.wording.take() {
                 Some(wording) => wording,
-                None if output.json => Wording::json(),
+                None if output.json => Wording::for_json(),
                 None => Wording::default().with_zone_of(&self.network).await,
             };
             output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;

@@ -144,7 +144,7 @@ impl MakeChairKeys {
             .with("units", unit_keys.len())
             .with("folder", chairs)
             .with("roll", roll_file);
-        output.facts("tally.chairs/v1", "", &facts)
+        output.print_facts("tally.chairs/v1", "", &facts)
     }
 }
 
@@ -198,7 +198,7 @@ fn save_and_print(
         .with("authority", setup::authority_threshold_text(content))
         .with("folder", folder)
         .with_nonempty("differences", differences);
-    output.facts("tally.drafted/v1", "", &facts)?;
+    output.print_facts("tally.drafted/v1", "", &facts)?;
     output.say(&format!(
         "not signed yet\nnext, on the machine of each person who signs for the authority:\n  \
          tally election sign {} --key A1.key",

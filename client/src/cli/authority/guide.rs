@@ -119,7 +119,7 @@ impl PrintGuide {
             .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))
             .with("sheets", pages.len())
             .with("file", &self.out);
-        output.facts("tally.guide/v1", "", &facts)
+        output.print_facts("tally.guide/v1", "", &facts)
     }
 }
 

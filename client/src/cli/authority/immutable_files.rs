@@ -11,7 +11,7 @@ use crate::cli::shared::{CliError, CliResult};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
 pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> CliResult<()> {
-    let (file, remedies) = if previous.rules != rules {
+    let (file, remedies) = if previous.rules_hash != rules {
         (
             "rules",
             [
@@ -46,7 +46,7 @@ pub(super) fn checked_plan(
 ) -> CliResult<ManifestParts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
-    if let Some(Ok(original)) = text(&latest.manifest().rules).map(ElectionRules::parse) {
+    if let Some(Ok(original)) = text(&latest.manifest().rules_hash).map(ElectionRules::parse) {
         let protected = Protections::of(&original).apply(plan.rules.clone());
         let adds_embargo = plan.rules.has_embargo() && !original.has_embargo();
         let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.level())

@@ -177,16 +177,17 @@ impl ImportOptions {
     ) -> CliResult<()> {
         let old = old_rules
             .only_contest()
-            .and_then(|it| it.count_delegate_rule());
+            .and_then(|it| it.delegate_rule_of_count());
         let Some((old, rules)) = old.zip(rules.only_contest()) else {
             return Ok(());
         };
         let flags = self.delegates.flag_values();
-        let is_lost = rules.count_delegate_rule().map_or_else(
+        let is_lost = rules.delegate_rule_of_count().map_or_else(
             || flags.allocation.is_none(),
             |new| {
                 new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
-                    || new.takes_all.or(old.takes_all) != new.takes_all && flags.takes_all.is_none()
+                    || new.takes_all_share.or(old.takes_all_share) != new.takes_all_share
+                        && flags.takes_all.is_none()
                     || new.rounding != old.rounding
                         && flags.rounding.is_none()
                         && flags.takes_all.is_none()
@@ -312,7 +313,7 @@ impl ImportOptions {
     fn needs_districts(&self, contests: Option<&ContestFile<'_>>) -> bool {
         let flags = self.delegates.flag_values();
         let in_table = contests.iter().flat_map(|it| &it.contests);
-        let settings = in_table.map(|it| &it.delegates).chain([&flags]);
+        let settings = in_table.map(|it| &it.delegate_settings).chain([&flags]);
         let mut allocations = settings.filter_map(|it| it.allocation.as_ref());
         allocations.any(|it| it.to_lowercase().contains("district"))
     }
@@ -356,9 +357,9 @@ impl ImportOptions {
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !template.elects_delegates());
-        let mut winning = self
-            .winning
-            .merge(title, list.winning, list.seats_doubt.as_deref())?;
+        let mut winning =
+            self.winning
+                .merge(title, list.winning_rule, list.seats_doubt.as_deref())?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.threshold = winning
@@ -402,7 +403,7 @@ impl ImportOptions {
         last_run: Option<&ElectionRules>,
         opening: &OpeningTime,
     ) -> CliResult<ElectionRules> {
-        let keep_ids_rules = self.precincts.keep_ids_rules();
+        let keep_ids_rules = self.precincts.rules_of_kept_ids();
         let earlier = last_run.or(keep_ids_rules.as_ref());
         let time = earlier.and_then(ElectionRules::first_results);
         let time = time.or_else(|| rules.first_results()).cloned();

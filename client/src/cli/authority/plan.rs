@@ -166,7 +166,7 @@ pub(super) fn read(
             .map_err(|error| invalid(&format!("`origin`: {error}")))?,
         kind: ElectionKind::parse(&plan.kind)
             .ok_or_else(|| invalid("`kind` must be `live` or `rehearsal`"))?,
-        threshold: plan.threshold,
+        authority_threshold: plan.threshold,
         people: content_lines(&people)
             .map(|(number, line)| {
                 parse_person(line).ok_or_else(|| invalid_line(&people_file, number, PERSON_FORMAT))

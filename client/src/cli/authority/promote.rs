@@ -118,7 +118,7 @@ impl PromoteRehearsal {
             .with("folder", &self.out)
             .with("hand_out", handout_list(&live));
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
-        output.facts("tally.promoted/v1", headline, &facts)
+        output.print_facts("tally.promoted/v1", headline, &facts)
     }
 
     fn live_plan(&self, output: Output, latest: &Version) -> CliResult<setup::Plan> {

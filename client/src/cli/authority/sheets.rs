@@ -91,7 +91,7 @@ impl PrintSheets {
             .with("blank", spare_count * kinds.len().max(1))
             .with("pages", document.page_count)
             .with("file", &self.out);
-        output.facts("tally.printed-sheets/v1", "", &facts)
+        output.print_facts("tally.printed-sheets/v1", "", &facts)
     }
 
     /// The election's log, if nodes were given. The shell may still name those of a rehearsal.
@@ -182,7 +182,11 @@ fn spare_sheet_rules<'r>(
 
 fn warn_of_missing_letters(rules: &SheetRules, sheets: &[ReportingSheet<'_>]) {
     let form = rules.form();
-    let columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let columns = form
+        .room()
+        .iter()
+        .chain(form.each())
+        .chain(form.group_columns());
     let mut names = BTreeSet::from([rules.title()]);
     names.extend(columns.map(|column| column.name.as_str()));
     names.extend(rules.groups().iter().map(|group| group.name.as_str()));

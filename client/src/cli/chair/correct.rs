@@ -46,7 +46,7 @@ impl Correct {
                 .with("leaf_index", current.leaf_index)
                 .with("effect", "unchanged");
             let headline = "The current report has the same figures; nothing was sent.";
-            return output.facts("tally.unchanged/v1", headline, &facts);
+            return output.print_facts("tally.unchanged/v1", headline, &facts);
         }
         output.say(&format!("corrects leaf {}:", current.leaf_index));
         output.say(&format!("  {}", changes.join("\n  ")));

@@ -223,7 +223,7 @@ impl Send {
         if let Some(answer) = &answer
             && (answer.recorded || !answer.refusal.is_empty())
         {
-            if let Some(warning) = warnings::blocking(answer) {
+            if let Some(warning) = warnings::blocking_warning(answer) {
                 warnings::print(warning, &wording);
             }
             return Ok(None);
@@ -239,7 +239,7 @@ impl Send {
         for warning in &answer.warnings {
             warnings::print(warning, &wording);
         }
-        if warnings::blocking(&answer).is_some() {
+        if warnings::blocking_warning(&answer).is_some() {
             return Ok(Some(Exit::Refused));
         }
         // The emergency stop must not wait for a person.

@@ -196,7 +196,7 @@ impl ReceiptVerdict {
             verdict,
             sentence: verification.summary(),
             checks: verification.checks.iter().map(CheckRow::new).collect(),
-            ignored: verification.ignored.clone(),
+            ignored: verification.ignored_lines.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
             figure_lines: leaf.map_or_default(|leaf| figures_text(leaf, election)),

@@ -107,7 +107,7 @@ impl Cluster {
         // The shell may still have the values of another election.
         let optional = [
             ("SECOND_PAGES", &card_addresses.second),
-            ("READERS", &card_addresses.readers),
+            ("READERS", &card_addresses.readers_address),
             ("REPORT_TELEPHONE", &card_addresses.report_telephone),
         ];
         let optional = optional.map(|(name, value)| match value {

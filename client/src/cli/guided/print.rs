@@ -27,7 +27,7 @@ pub(super) fn cards_and_guides(
     output.say("drawing the cards and guides");
     file_io::make_folder(&folder.path("print"))?;
     let cards = Step::new("key cards").operand(folder.path(keys_folder));
-    let guide = |command| Step::new(command).options("--readers", &card_addresses.readers);
+    let guide = |command| Step::new(command).options("--readers", &card_addresses.readers_address);
     let volunteers_guide = guide("election guide volunteers");
     for (step, file) in [
         (cards, CHAIRS_CARDS),
@@ -72,7 +72,7 @@ pub(super) fn sheets(
             .options("--blank", blank)
             .options("--read-key", read_key)
             .option("--pages", &card_addresses.first)
-            .options("--readers", &card_addresses.readers)
+            .options("--readers", &card_addresses.readers_address)
             .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))

@@ -131,7 +131,10 @@ impl Rehearse {
             } else {
                 format!("continue with `{command}`")
             };
-            let readers = proxy.addresses_on_cards().readers.unwrap_or_default();
+            let readers = proxy
+                .addresses_on_cards()
+                .readers_address
+                .unwrap_or_default();
             let mut nodes = Nodes::start(&program, &rehearsal, &readers, command)?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.

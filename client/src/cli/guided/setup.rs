@@ -202,8 +202,11 @@ impl SetupRun<'_> {
         }
         let card_addresses = self.answers.addresses();
         let paper = self.answers.paper;
-        let inputs =
-            folder.list("bundle").join(" ") + card_addresses.readers.as_deref().unwrap_or_default();
+        let inputs = folder.list("bundle").join(" ")
+            + card_addresses
+                .readers_address
+                .as_deref()
+                .unwrap_or_default();
         folder.run_if_changed("sheets", &inputs, || {
             print::sheets(self.output, folder, None, None, &card_addresses, paper)
         })

@@ -152,7 +152,7 @@ impl StaffCards {
             "The cards work now{suffix}. Print them, do not trim the pages, and delete the file.\n\
              Keep the lists: they make the cards work again if the log must be recovered."
         );
-        output.facts("tally.headquarters-cards/v1", &headline, &facts)?;
+        output.print_facts("tally.headquarters-cards/v1", &headline, &facts)?;
         if signing == SigningStart::Later {
             output.say(ADMIT_ADVICE);
         }

@@ -111,7 +111,7 @@ impl SendChairList {
             .with("precincts", precincts);
         let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
                         Delete the file when you no longer need it. It has:";
-        output.facts("tally.headquarters-chairs/v1", headline, &facts)
+        output.print_facts("tally.headquarters-chairs/v1", headline, &facts)
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
@@ -127,7 +127,7 @@ impl SendChairList {
             zone: zone.unwrap_or_else(TimeZone::system),
             opens: timestamp(manifest.opens),
             closes: timestamp(manifest.closes),
-            is_live: election.kind() == ElectionKind::Live,
+            refuses_late_times: election.kind() == ElectionKind::Live,
             default_end: self.ends.clone(),
         })
     }

@@ -121,7 +121,7 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     };
     let form = rules.form();
     let mut failure = CliError::usage(format!("the sheet has no cell `{cell}`"))
-        .why(format!("each group has {}", names(form.columns())))
+        .why(format!("each group has {}", names(form.group_columns())))
         .advise("give a group, a column and a number; numbers of the room have no group");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
         if !columns.is_empty() {

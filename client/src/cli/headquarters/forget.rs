@@ -226,7 +226,7 @@ async fn print_status(
         .with("copies", copy_locations(&session.election));
     session
         .output
-        .facts("tally.headquarters-forgotten/v1", headline, &facts)
+        .print_facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
 async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {

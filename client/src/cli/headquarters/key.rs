@@ -140,7 +140,7 @@ impl NewKey {
 impl ShowKey {
     fn run(self, output: Output) -> CliResult {
         let file = secrets::read(&self.file)?;
-        output.facts("tally.key/v1", "", &key_facts(file.verifier()))
+        output.print_facts("tally.key/v1", "", &key_facts(file.verifier()))
     }
 }
 

@@ -174,7 +174,7 @@ async fn send(
             "The copy is released. Everybody sees it while the precinct's results are published."
         }
     };
-    output.facts("tally.scan/v1", headline, &facts)
+    output.print_facts("tally.scan/v1", headline, &facts)
 }
 
 fn new_release(

@@ -122,7 +122,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     }
     Ok(Acts {
         first,
-        narrower,
+        alternatives: narrower,
         may_be_early,
     })
 }
@@ -175,7 +175,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
         "Sign and send it?"
     };
     let request = GetEffectRequest {
-        with_named: !acts.narrower.is_empty(),
+        with_named: !acts.alternatives.is_empty(),
         ..GetEffectRequest::default()
     };
     let effect = session.preview_effect(leaf, request).await?;

@@ -40,7 +40,8 @@ impl Uploader {
             Ok(Some((_, newer))) => Arc::new(newer),
             Ok(None) | Err(_) => saved_election,
         };
-        let is_recovered = |version: &receipt::Version| version.manifest().recovered.is_some();
+        let is_recovered =
+            |version: &receipt::Version| version.manifest().recovered_prefix.is_some();
         let reported_hashes = if election.versions().iter().any(is_recovered) {
             reported_images(&connections, &election).await
         } else {

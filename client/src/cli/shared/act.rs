@@ -94,7 +94,8 @@ impl<A: ActArgs> ActCommand<A> {
 
 /// Asks whether to publish what was left out by name too.
 fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> CliResult<bool> {
-    let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
+    let answer =
+        answer.filter(|it| it.refusal.is_empty() && warnings::blocking_warning(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
     let names: Vec<String> = exceptions.map(ToString::to_string).collect();
     if session.options.yes || session.options.dry_run || names.is_empty() {
@@ -128,7 +129,7 @@ fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>
     };
     let narrower = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
-        narrower: narrower.map(pending).collect(),
+        alternatives: narrower.map(pending).collect(),
         first: pending(leaf),
         may_be_early: false,
     }

@@ -15,7 +15,7 @@ pub(crate) struct CardAddresses {
     pub(crate) first: String,
     pub(crate) second: Option<String>,
     /// The address that setup passes to each [`ReadersFlag`].
-    pub(crate) readers: Option<String>,
+    pub(crate) readers_address: Option<String>,
     /// The number that setup passes to each [`ReportTelephoneFlag`].
     pub(crate) report_telephone: Option<String>,
 }
@@ -97,7 +97,7 @@ impl SecondPagesFlag {
         Ok(CardAddresses {
             first,
             second,
-            readers: None,
+            readers_address: None,
             report_telephone: None,
         })
     }

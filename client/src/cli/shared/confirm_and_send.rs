@@ -29,7 +29,7 @@ pub(crate) struct PendingAct {
 pub(crate) struct Acts {
     pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
-    pub(crate) narrower: Vec<PendingAct>,
+    pub(crate) alternatives: Vec<PendingAct>,
     /// Whether `--yes` also confirms a publication before the planned time.
     pub(crate) may_be_early: bool,
 }
@@ -43,7 +43,7 @@ impl From<Leaf> for PendingAct {
 
 impl Acts {
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
-        std::iter::once(&self.first).chain(&self.narrower)
+        std::iter::once(&self.first).chain(&self.alternatives)
     }
 }
 
@@ -72,7 +72,7 @@ impl SigningSession {
             is_embargoed
                 && matches!(leaf, Leaf::Publish(_))
                 && it.refusal.is_empty()
-                && warnings::blocking(it).is_none()
+                && warnings::blocking_warning(it).is_none()
         };
         if !answer.as_ref().is_some_and(hides_totals) {
             return Ok(answer);
@@ -95,7 +95,7 @@ impl SigningSession {
     ) -> CliResult {
         let leaf = &acts.first.leaf;
         let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
-        for act in &acts.narrower {
+        for act in &acts.alternatives {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
         let required_signers = answer.and_then(|it| usize::try_from(it.signers).ok());
@@ -144,7 +144,7 @@ impl SigningSession {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
         let narrower = acts
-            .narrower
+            .alternatives
             .iter()
             .filter_map(|act| effect::as_publish_or_hold(&act.leaf));
         let names = narrower.map(|act| describe::scope(&self.election, &act.scope, wording));
@@ -189,7 +189,7 @@ impl SigningSession {
         signers: &NoteSigners,
         wording: &Wording,
     ) -> CliResult<()> {
-        if let Some(warning) = warnings::blocking(answer) {
+        if let Some(warning) = warnings::blocking_warning(answer) {
             return Err(warnings::failure(warning, wording));
         }
         let options = &self.options;

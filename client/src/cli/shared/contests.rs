@@ -26,7 +26,7 @@ pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
     let contests = rules.parts().filter(|contest_rules| {
         rules.has_contests()
             || contest_rules.method() != Method::default()
-            || contest_rules.count_delegate_rule().is_some()
+            || contest_rules.delegate_rule_of_count().is_some()
             || non_candidate_remarks(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
@@ -56,7 +56,7 @@ pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         };
         let split = split.unwrap_or_default();
         let line_remarks: String = non_candidate_remarks(contest_rules).collect();
-        match contest_rules.count_delegate_rule() {
+        match contest_rules.delegate_rule_of_count() {
             Some(it) => format!(
                 "{name}: {} The votes are those of {precincts}{split}{line_remarks}.",
                 it.in_words()

@@ -31,7 +31,11 @@ pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<Stri
             .map_or_else(String::new, |it| format!(" for {}", it.name));
         Some(format!(
             "the delegates{name}:\n{}",
-            delegate_plan(part.count_delegate_rule()?, part, &roster.part(rules, part))
+            delegate_plan(
+                part.delegate_rule_of_count()?,
+                part,
+                &roster.part(rules, part)
+            )
         ))
     });
     plans.collect()

@@ -173,7 +173,7 @@ fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wordi
     let contests = rules.parts();
     for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.part(it)?))) {
         lines.extend(contest_rules.contest().map(|contest| contest.name.clone()));
-        lines.extend(form.columns().iter().map(|column| {
+        lines.extend(form.group_columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
             let cells = cells.filter(|(_, number)| *number != Some(0));
             let cells = cells.filter_map(|(cell, number)| {

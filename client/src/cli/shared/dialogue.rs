@@ -79,8 +79,8 @@ impl Dialogue {
 
     /// Asks what Tally must not guess. Without an answer it fails, and lists the option for each choice.
     pub(crate) fn choose<T>(self, question: &str, choices: Vec<Alternative<T>>) -> CliResult<T> {
-        let width = choices.iter().map(|it| it.option.len()).max().unwrap_or(0);
-        let line = |it: &Alternative<T>| format!("{:width$}  {}", it.option, it.meaning);
+        let width = choices.iter().map(|it| it.flag.len()).max().unwrap_or(0);
+        let line = |it: &Alternative<T>| format!("{:width$}  {}", it.flag, it.meaning);
         let lines: Vec<String> = choices.iter().map(line).collect();
         let numbered = (1_u32..)
             .zip(&lines)
@@ -110,7 +110,7 @@ impl Dialogue {
 pub(crate) struct Alternative<T> {
     pub(crate) value: T,
     /// The option that gives this answer, such as `--night vote`.
-    pub(crate) option: String,
+    pub(crate) flag: String,
     pub(crate) meaning: String,
 }
 

@@ -57,7 +57,7 @@ impl Output {
     }
 
     /// Prints facts as a result; people also see the headline.
-    pub(crate) fn facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
+    pub(crate) fn print_facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
         let headline = Some(headline.to_owned()).filter(|line| !line.is_empty());
         self.result(schema, facts, || {
             let lines: Vec<String> = headline.into_iter().chain(facts.lines()).collect();

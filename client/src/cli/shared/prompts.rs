@@ -49,8 +49,11 @@ pub(crate) fn ask_sheet(
     }
     // The delegates are asked for last, after the award has been calculated from the counts.
     let is_award =
-        |column: &&Column| rules.award().is_some() && form.result().columns().eq([column.id]);
-    let count_columns = form.columns().iter().filter(|column| !is_award(column));
+        |column: &&Column| rules.award().is_some() && form.result_sum().columns().eq([column.id]);
+    let count_columns = form
+        .group_columns()
+        .iter()
+        .filter(|column| !is_award(column));
     for (index, column) in count_columns.enumerate() {
         if index == 1
             && let Some(threshold) = threshold(unit, rules, &raw)
@@ -68,7 +71,7 @@ pub(crate) fn ask_sheet(
     ask_games(prompter, unit, rules, &mut raw, &mut save)?;
     let final_counts = counts_so_far(&raw, unit, rules);
     let final_counts = final_counts.map(|sheet| Alignments::of(rules, &sheet).last);
-    for column in form.columns().iter().filter(is_award) {
+    for column in form.group_columns().iter().filter(is_award) {
         for group in rules.groups() {
             let is_empty = final_counts
                 .as_ref()
@@ -96,7 +99,7 @@ fn ask_contests(
             continue;
         };
         prompter.say(&contest.name);
-        for column in rules.form().columns() {
+        for column in rules.form().group_columns() {
             for group in contest_rules.groups() {
                 let qualified_id = contest_rules.whole_group(&group.id);
                 let id = qualified_id;
@@ -197,10 +200,10 @@ fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &ElectionRules) -> Opti
     let mut counts = raw.clone();
     for group in rules.groups() {
         let cells = row_mut(&mut counts, group);
-        for column in rules.form().columns() {
+        for column in rules.form().group_columns() {
             cells.entry(column.id.to_string()).or_insert(0);
         }
-        for result in rules.form().result().columns() {
+        for result in rules.form().result_sum().columns() {
             cells.insert(result.to_string(), 0);
         }
     }
@@ -264,8 +267,13 @@ pub(crate) fn ask_second_entry(
             prompter.say(&contest.name);
         }
         let groups = contest_rules.groups().iter();
-        let qualified_groups =
-            groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
+        let qualified_groups = groups.map(|it| {
+            (
+                contest_rules.whole_group(&it.id),
+                &it.name,
+                form.group_columns(),
+            )
+        });
         let contest_row = contest_rules.contest().map(|it| {
             (
                 it.id.row_id(),

@@ -57,7 +57,7 @@ impl ReadKeyFlag {
     }
 
     /// Whether files that were fetched with this key must stay secret. If no node says otherwise, they must.
-    pub(crate) async fn reads_embargoed(&self, network: &NetworkFlags) -> bool {
+    pub(crate) async fn is_under_embargo(&self, network: &NetworkFlags) -> bool {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };

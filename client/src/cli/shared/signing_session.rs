@@ -196,7 +196,7 @@ impl SigningSession {
     /// The election's names on a screen; with `--json`, the released wording.
     pub(crate) fn wording(&self) -> Wording {
         if self.output.json {
-            Wording::json()
+            Wording::for_json()
         } else {
             Wording::from_rules(self.rules())
         }

@@ -163,7 +163,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
     let connection::Error::AllFailed(errors) = error else {
         return CliError::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
     };
-    if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
+    if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo_notice()) {
         return embargo_failure(action, notice);
     }
     let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));

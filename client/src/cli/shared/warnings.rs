@@ -30,8 +30,8 @@ pub(crate) fn describe(warning: &Warning, wording: &Wording) -> String {
 }
 
 /// The reason why an act must not be signed, also with `--yes`.
-pub(crate) fn blocking(answer: &ActEffect) -> Option<&Warning> {
-    answer.warnings.iter().find(|it| it.stops())
+pub(crate) fn blocking_warning(answer: &ActEffect) -> Option<&Warning> {
+    answer.warnings.iter().find(|it| it.forbids_signing())
 }
 
 /// A warning as the reason why nothing was signed.
@@ -156,11 +156,11 @@ mod tests {
             }],
             ..ActEffect::default()
         };
-        assert!(blocking(&answer("confirm")).is_none());
+        assert!(blocking_warning(&answer("confirm")).is_none());
         let wording = Wording::default();
         let note = describe(&answer("note").warnings[0], &wording);
         assert_eq!(note, "the nodes' own words");
-        let failure = failure(blocking(&answer("stop")).unwrap(), &wording);
+        let failure = failure(blocking_warning(&answer("stop")).unwrap(), &wording);
         assert!(failure.to_string().contains("the nodes' own words"));
     }
 }

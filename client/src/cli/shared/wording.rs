@@ -26,7 +26,7 @@ pub(crate) struct Wording {
 
 impl Wording {
     /// For texts inside JSON.
-    pub(crate) fn json() -> Self {
+    pub(crate) fn for_json() -> Self {
         Self {
             is_json: true,
             ..Self::default()
@@ -43,7 +43,11 @@ impl Wording {
         let rows = qualified_ids.chain(contests.map(|contest| contest.id.row_id()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
-        let columns = form.room().iter().chain(form.columns()).chain(form.each());
+        let columns = form
+            .room()
+            .iter()
+            .chain(form.group_columns())
+            .chain(form.each());
         Self {
             rows: rows.collect(),
             columns: columns
@@ -149,6 +153,6 @@ mod tests {
         let expected = "Monday, January 31, 2028, 7:00 PM (America/Chicago)";
         assert_eq!(in_chicago.time(moment), expected);
         assert!(Wording::default().time(moment).ends_with("1:00 AM (UTC)"));
-        assert_eq!(Wording::json().time(moment), "2028-02-01T01:00:00Z");
+        assert_eq!(Wording::for_json().time(moment), "2028-02-01T01:00:00Z");
     }
 }

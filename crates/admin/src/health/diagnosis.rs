@@ -158,7 +158,7 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         headquarters,
         charts: ChartData {
             minutes: history.minutes.iter().cloned().collect(),
-            labels: [CHART_MINUTES, CHART_MINUTES / 2].map(time_ago),
+            time_labels: [CHART_MINUTES, CHART_MINUTES / 2].map(time_ago),
         },
     }
 }

@@ -57,7 +57,7 @@ pub(crate) struct ChartData {
     /// The oldest first; the last one is now.
     pub(crate) minutes: Vec<ChartMinute>,
     /// The times of day an hour and half an hour ago.
-    pub(crate) labels: [String; 2],
+    pub(crate) time_labels: [String; 2],
 }
 
 /// The 60 seconds before the last poll in a minute. A figure is `None` if it is unknown.

@@ -66,7 +66,7 @@ impl Check {
 
     /// Replaces this result if there are problems.
     #[must_use]
-    pub fn unless(
+    pub fn unless_problems(
         self,
         verdict: Verdict,
         problems: impl IntoIterator<Item = String>,
@@ -138,7 +138,7 @@ fn check_embargo(view: &View) -> Option<Check> {
     };
     let late = (embargo.overdue_seconds > 0).then(|| format!("{message}, which has passed"));
     let remedy = "ask the publishers whether the delay is intended; two of them end the embargo with `tally publish --all`";
-    Some(Check::passed("embargo", message).unless(Verdict::Warning, late, remedy))
+    Some(Check::passed("embargo", message).unless_problems(Verdict::Warning, late, remedy))
 }
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
@@ -187,7 +187,7 @@ fn check_nodes(view: &View) -> Check {
     let passed = format!("all {} nodes answer", view.nodes.len());
     let remedy = "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
          If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network";
-    Check::passed("nodes", passed).unless(
+    Check::passed("nodes", passed).unless_problems(
         Verdict::Failed,
         health::unreachable_messages(view),
         remedy,
@@ -212,7 +212,7 @@ fn check_leader(view: &View) -> Check {
     };
     let problem = fault.or_else(|| health::why_leaderless(view));
     let passed = format!("{leader_id} leads and has a majority");
-    Check::passed("leader", passed).unless(Verdict::Failed, problem, remedy)
+    Check::passed("leader", passed).unless_problems(Verdict::Failed, problem, remedy)
 }
 
 /// Whether one more node may fail.
@@ -220,7 +220,11 @@ fn check_margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
         let problem = "no leader answers, so it is unknown whether one more node may fail";
         let remedy = "fix the problems above first, and give the addresses of all nodes";
-        return Check::passed("margin", "").unless(Verdict::Failed, [problem.to_owned()], remedy);
+        return Check::passed("margin", "").unless_problems(
+            Verdict::Failed,
+            [problem.to_owned()],
+            remedy,
+        );
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
     let responding_ids =
@@ -240,13 +244,17 @@ fn check_margin(view: &View) -> Check {
     let count = format!("{responding} of {total} voters answer, and {needed} are needed");
     let problem = (linked <= needed).then(|| format!("{count}: {impact}"));
     let remedy = "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then";
-    Check::passed("margin", count).unless(Verdict::Failed, problem, remedy)
+    Check::passed("margin", count).unless_problems(Verdict::Failed, problem, remedy)
 }
 
 fn check_agreement(view: &View) -> Check {
     let passed = "nodes with as many leaves have the same root";
     let remedy = "ops/runbooks/TallyRootMismatch.md says whom to inform and what to keep";
-    Check::passed("agreement", passed).unless(Verdict::Failed, health::disagreements(view), remedy)
+    Check::passed("agreement", passed).unless_problems(
+        Verdict::Failed,
+        health::disagreements(view),
+        remedy,
+    )
 }
 
 fn check_faults(view: &View) -> Check {
@@ -257,7 +265,7 @@ fn check_faults(view: &View) -> Check {
     });
     let passed = "no node reports a fault";
     let remedy = "ops/runbooks/TallyNodeUnwell.md explains each of them";
-    Check::passed("self", passed).unless(Verdict::Failed, faults, remedy)
+    Check::passed("self", passed).unless_problems(Verdict::Failed, faults, remedy)
 }
 
 fn check_clocks(view: &View, now: UnixSeconds) -> Check {
@@ -274,24 +282,24 @@ fn check_clocks(view: &View, now: UnixSeconds) -> Check {
     });
     let passed = "the nodes' clocks agree with this machine's";
     let remedy = "set the clock that is wrong, which may be this machine's: `timedatectl`, `chronyc tracking`";
-    Check::passed("clocks", passed).unless(Verdict::Failed, problems, remedy)
+    Check::passed("clocks", passed).unless_problems(Verdict::Failed, problems, remedy)
 }
 
 fn check_disks(view: &View) -> Check {
     let problems = view.statuses().filter_map(|status| {
         let free = status.free_bytes?;
-        (free < limits::FREE_BYTES)
+        (free < limits::MIN_FREE_BYTES)
             .then(|| format!("{} has {} MiB left on its disk", status.node, free >> 20))
     });
     let passed = format!("{} has room on its disk", coverage_text(view));
     let remedy = "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not";
-    Check::passed("room", passed).unless(Verdict::Failed, problems, remedy)
+    Check::passed("room", passed).unless_problems(Verdict::Failed, problems, remedy)
 }
 
 /// Certificates must be valid for two more weeks, and until the election has closed.
 fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
     let closes = closes.map_or(0, UnixSeconds::get);
-    let min_expiry = now.get().saturating_add(limits::CERTIFICATE_SECONDS);
+    let min_expiry = now.get().saturating_add(limits::MIN_VALIDITY_SECONDS);
     let problems = view.statuses().filter_map(|status| {
         let expiry = status.certificate_expires?;
         let node = &status.node;
@@ -313,7 +321,7 @@ fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>
         None => "the nodes do not report when their certificates end".to_owned(),
     };
     let remedy = "make new ones with `tally cert issue` or at your public authority; install them with `tally node renew`";
-    Check::passed("certificates", passed).unless(Verdict::Warning, problems, remedy)
+    Check::passed("certificates", passed).unless_problems(Verdict::Warning, problems, remedy)
 }
 
 fn format_day(seconds: u64) -> String {
@@ -328,7 +336,7 @@ fn check_versions(view: &View) -> Check {
         (versions.len() > 1).then(|| format!("the nodes run different versions: {names}"));
     let passed = format!("{} runs version {names}", coverage_text(view));
     let remedy = "finish the upgrade, or undo it, before the night: `tally cluster restart`";
-    Check::passed("versions", passed).unless(Verdict::Warning, problems, remedy)
+    Check::passed("versions", passed).unless_problems(Verdict::Warning, problems, remedy)
 }
 
 /// Whether an installed build waits for a restart, or for the end of a freeze.
@@ -350,7 +358,7 @@ fn check_upgrades(view: &View) -> Check {
     });
     let passed = "no node waits for an installed upgrade";
     let remedy = "to upgrade a frozen cluster, first run `tally cluster upgrade --to BUILD`; then `tally cluster restart`";
-    Check::passed("installed", passed).unless(Verdict::Warning, problems, remedy)
+    Check::passed("installed", passed).unless_problems(Verdict::Warning, problems, remedy)
 }
 
 #[cfg(test)]
@@ -385,7 +393,7 @@ mod tests {
             members: (1..=3).map(member).collect(),
             version: "1.0.0".to_owned(),
             time: Some(NOW.get()),
-            free_bytes: Some(limits::FREE_BYTES),
+            free_bytes: Some(limits::MIN_FREE_BYTES),
             certificate_expires: Some(NOW.get() + 90 * DAY_SECONDS),
             ..NodeStatus::default()
         };

@@ -149,7 +149,7 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
         Some("is drained")
     } else if let Some(problem) = status.and_then(own_problem) {
         Some(problem)
-    } else if has(super::signing::refuses) {
+    } else if has(super::signing::refuses_to_sign) {
         Some("does not cosign")
     } else {
         has(|node| node.path_works == Some(false)).then_some("fails the test of a report's path")

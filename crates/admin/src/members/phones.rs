@@ -58,7 +58,7 @@ pub async fn check_pages(servers: &[NodeAddress], are_page_servers: bool) -> Opt
         "phones accept the certificates of the nodes that respond; --page checks an address on the cards"
     };
     let remedy = "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how";
-    Some(Check::passed("phones", passed).unless(Verdict::Warning, problems, remedy))
+    Some(Check::passed("phones", passed).unless_problems(Verdict::Warning, problems, remedy))
 }
 
 /// Reads when the certificates of servers end.

@@ -180,7 +180,7 @@ impl Controls<'_> {
         }
         let mut successors = replacement.successors.iter();
         let successor = successors.find(|next| {
-            next.manifest.previous == Some(*current.hash()) && is_swap(&next.manifest)
+            next.manifest.previous_hash == Some(*current.hash()) && is_swap(&next.manifest)
         });
         let successor = successor.ok_or_else(|| Error::NoSuccessor {
             old_node: old_node.clone(),

@@ -21,7 +21,7 @@ pub struct Restart {
     /// that was given for it, and `{host}` by that address without its port. Each becomes one word of the command.
     pub command: String,
     /// The ids of the nodes; if there are none, all voters.
-    pub only: Vec<String>,
+    pub only_nodes: Vec<String>,
     /// How long a node may take until it is healthy again.
     pub timeout: Duration,
     pub other_nodes: OtherNodes,
@@ -30,7 +30,7 @@ pub struct Restart {
 impl Restart {
     /// Whether it restarts only the one node that may be restarted. That node need not be healthy first.
     pub fn is_only_safe_node(&self, view: &View) -> bool {
-        self.only.len() == 1 && checkup::restartable(view) == self.only
+        self.only_nodes.len() == 1 && checkup::restartable(view) == self.only_nodes
     }
 }
 
@@ -74,11 +74,11 @@ impl Controls<'_> {
         }
         let view = self.wait_for_leader().await?;
         let members = view.leader()?.status.members.iter();
-        let mut remaining: BTreeSet<String> = if restart.only.is_empty() {
+        let mut remaining: BTreeSet<String> = if restart.only_nodes.is_empty() {
             let voters = members.filter(|member| member.voter && view.node(&member.name).is_ok());
             voters.map(|member| member.name.clone()).collect()
         } else {
-            restart.only.iter().cloned().collect()
+            restart.only_nodes.iter().cloned().collect()
         };
         // Find a node with a false name before any other is touched.
         for id in &remaining {

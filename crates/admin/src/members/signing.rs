@@ -70,7 +70,7 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
 }
 
 /// Whether a node refuses every request to sign. A node that is only slow does not.
-pub fn refuses(status: &NodeStatus) -> bool {
+pub fn refuses_to_sign(status: &NodeStatus) -> bool {
     let is_refusal = |it: &Fault<'_>| it.name == COSIGNING_CHECK && it.severity == Severity::Failed;
     faults::list(status).iter().any(is_refusal)
 }
@@ -117,8 +117,12 @@ mod tests {
     #[test]
     fn refuses_ignores_a_slow_node() {
         let sentence = "cosigning: has signed nothing for 6 s";
-        assert!(refuses(&node(Cause::SignsLate, Severity::Failed, sentence)));
-        assert!(!refuses(&node(
+        assert!(refuses_to_sign(&node(
+            Cause::SignsLate,
+            Severity::Failed,
+            sentence
+        )));
+        assert!(!refuses_to_sign(&node(
             Cause::SignsLate,
             Severity::Warning,
             sentence

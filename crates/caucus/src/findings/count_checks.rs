@@ -21,7 +21,7 @@ pub(super) fn plain_vote_findings(
     worksheet: &Worksheet,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
-    let result_columns = rules.form().result();
+    let result_columns = rules.form().result_sum();
     let votes = worksheet.total(result_columns);
     let min = rules.min_ballots(worksheet, result_columns);
     let cells = || result_columns.columns().map(Cell::total).collect();
@@ -72,7 +72,7 @@ pub(super) fn check_form(
 ) {
     for check in rules.form().checks() {
         let check_columns = || check.left.columns().chain(check.right.columns());
-        let columns = rules.form().columns();
+        let columns = rules.form().group_columns();
         // A check that names only columns of the groups applies to each group.
         if check_columns().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
@@ -115,7 +115,7 @@ impl CheckSide {
         if rules.method().marks() == 1 && !is_split {
             return Self::exactly(total);
         }
-        let is_vote = |id: &ColumnId| rules.form().result().columns().any(|it| it == *id);
+        let is_vote = |id: &ColumnId| rules.form().result_sum().columns().any(|it| it == *id);
         let votes = Sum(sum.columns().filter(is_vote).collect());
         if votes.0.is_empty() {
             return Self::exactly(total);

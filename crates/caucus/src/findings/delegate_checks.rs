@@ -55,7 +55,7 @@ impl SheetFacts<'_> {
         }
         let are_groups_right = findings.len() == before;
         self.check_inversions(needed, findings);
-        if self.computed_award.permits(&self.counts.reported) {
+        if self.computed_award.permits(&self.counts.reported_delegates) {
             return;
         }
         if are_groups_right && self.reported_total == self.seats {
@@ -107,7 +107,7 @@ impl SheetFacts<'_> {
 
     /// The reported award and that of the rules, as text.
     fn award_diff(&self) -> String {
-        let reported = format_counts(self.counts.reported.iter());
+        let reported = format_counts(self.counts.reported_delegates.iter());
         let describe = |awards: &BTreeMap<GroupId, Delegates>| {
             format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };

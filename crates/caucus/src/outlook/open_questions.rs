@@ -21,7 +21,7 @@ pub struct Claims {
     pub lowest: Worksheet,
     pub highest: Worksheet,
     /// Whether nothing else about the unit is open.
-    pub is_complete: bool,
+    pub covers_all_open: bool,
 }
 
 pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
@@ -35,7 +35,7 @@ impl Claims {
                 && unit.section().is_some()
                 && tie_ranges(rules, unit, &self.lowest).is_none()
         });
-        self.is_complete && keeps_award
+        self.covers_all_open && keeps_award
     }
 }
 
@@ -58,7 +58,7 @@ pub(super) struct OpenPool<'a> {
     pub(super) pool: &'a Pool,
     pub(super) rows: Option<&'a [ResultRow]>,
     /// The most that one group can have of the pool, if a site's attendance is open.
-    pub(super) max: Score,
+    pub(super) max_worth: Score,
     pub(super) units: Vec<OpenUnit<'a>>,
 }
 
@@ -71,15 +71,18 @@ impl<'a> OpenUnit<'a> {
         let unit = input.unit;
         let worksheet = input.worksheet;
         let claims = claims.get(&input.unit.id);
-        let result_columns = rules.form().result();
+        let result_columns = rules.form().result_sum();
         let results = |sheet: Option<&Worksheet>| -> Vec<u64> {
             let result = |id| sheet.map_or(0, |it| it.sum_of_group(result_columns, id));
             rules.groups().iter().map(|it| result(&it.id)).collect()
         };
-        let (kind, mut ranges) = match (input.open, worksheet) {
+        let (kind, mut ranges) = match (input.open_reason, worksheet) {
             (_, None) => (OpenReason::Missing, None),
             (Some(reason), Some(_)) => (reason, None),
-            (None, Some(sheet)) => (OpenReason::Chance, Some(tie_ranges(rules, unit, sheet)?)),
+            (None, Some(sheet)) => (
+                OpenReason::UnrecordedChance,
+                Some(tie_ranges(rules, unit, sheet)?),
+            ),
         };
         let mut base_range = [BaseTerms::default(); 2];
         if let Some(Claims {
@@ -171,7 +174,7 @@ impl OpenPool<'_> {
     /// sheet last.
     pub(super) fn why_attendance_is_open(&self) -> Option<OpenReason> {
         let kinds = self.units.iter().map(|unit| unit.reason);
-        let kinds = kinds.filter(|kind| *kind != OpenReason::Chance);
+        let kinds = kinds.filter(|kind| *kind != OpenReason::UnrecordedChance);
         kinds.min_by_key(|kind| {
             (
                 *kind != OpenReason::UnderReview,
@@ -186,7 +189,7 @@ impl OpenPool<'_> {
             let row = self.rows.and_then(|rows| rows.get(index));
             row.map_or_default(|row| row.sde.clone())
         };
-        let max = self.max.minus(&sde_of(rival)).unwrap_or_default();
+        let max = self.max_worth.minus(&sde_of(rival)).unwrap_or_default();
         max.plus(&sde_of(leader))
     }
 }
@@ -198,7 +201,7 @@ pub(super) fn max_pool_worth(rules: &SheetRules, pool: &Pool, input: &UnitInput<
         return Score::zero();
     };
     let to_elect = delegates_to_elect(rules, input.unit, rules.attendees(worksheet));
-    let current = Delegates::of_sum(worksheet.total(rules.form().result()));
+    let current = Delegates::of_sum(worksheet.total(rules.form().result_sum()));
     Score::precinct(current, pool.worth, to_elect)
 }
 

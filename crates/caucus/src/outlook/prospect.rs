@@ -65,7 +65,7 @@ impl OutlookInput<'_> {
         let can_end_tie = !outlook.tied().is_empty() && self.can_overtake(&area, &ranking);
         if self.rules.award().is_some() {
             let is_open = |it: &super::Rival| {
-                it.decision != Decision::Decided && it.open.total() > Score::zero()
+                it.decision != Decision::Decided && it.open_sizes.total() > Score::zero()
             };
             let is_decided = outlook.lead_decision == Decision::Decided && !delegates_can_change;
             return Outlook {
@@ -73,7 +73,7 @@ impl OutlookInput<'_> {
                     || can_end_tie
                     || outlook.unbounded_count > 0
                     || outlook.rivals.iter().any(is_open),
-                outcome: national
+                whole_decision: national
                     .map(|it| Decision::decided_if(is_decided && it.open_seats().get() == 0)),
                 ..outlook
             };
@@ -103,7 +103,7 @@ impl OutlookInput<'_> {
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
         Outlook {
-            outcome: (!is_simple_plurality || national.is_some()).then_some(outcome),
+            whole_decision: (!is_simple_plurality || national.is_some()).then_some(outcome),
             can_change,
             ..outlook
         }

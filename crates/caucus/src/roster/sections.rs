@@ -106,7 +106,7 @@ impl Roster {
     }
 
     /// The district of a precinct whose county lies in several.
-    pub fn district_in_county(&self, unit: &Unit) -> Option<&DistrictId> {
+    pub fn district_if_divided(&self, unit: &Unit) -> Option<&DistrictId> {
         let id = unit.section()?;
         let spans_districts = self.county(id)?.district.is_none();
         self.section(id)?

@@ -51,7 +51,7 @@ impl ContestRules {
     }
 
     /// How this contest divides national delegates. An award has [`SheetRules::national`] instead.
-    pub const fn count_delegate_rule(&self) -> Option<&DelegateRule> {
+    pub const fn delegate_rule_of_count(&self) -> Option<&DelegateRule> {
         self.settings.delegate_rule.as_ref()
     }
 

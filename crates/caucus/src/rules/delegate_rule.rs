@@ -24,7 +24,7 @@ pub struct DelegateRule {
     /// The share of a part's votes that a candidate needs for any of its delegates.
     pub threshold: Option<RequiredShare>,
     /// The share of all votes that takes every delegate.
-    pub takes_all: Option<RequiredShare>,
+    pub takes_all_share: Option<RequiredShare>,
     /// How shares become whole delegates.
     pub rounding: DelegateRounding,
     /// The lines whose votes count, but win no delegate. [`ContestRules::national_rule`](super::ContestRules::national_rule) fills it.
@@ -127,9 +127,9 @@ impl DelegateRule {
             "the"
         };
         let location = if is_separate { " there" } else { "" };
-        let start = self.takes_all.map_or("The", |_| "Otherwise the");
+        let start = self.takes_all_share.map_or("The", |_| "Otherwise the");
         let [takes_all, threshold] =
-            [self.takes_all, self.threshold].map(|it| it.map(RequiredShare::in_words));
+            [self.takes_all_share, self.threshold].map(|it| it.map(RequiredShare::in_words));
         let condition = threshold.map(|it| format!(" with {it} of the votes{location}"));
         let who = condition.unwrap_or_default();
         let proportion = "share them in proportion to their votes";
@@ -154,7 +154,7 @@ impl DelegateRule {
             takes_all.map(|it| format!("A candidate with {it} of {owner} votes takes all")),
             Some(division),
             lacks(self.threshold).then(|| "There is no threshold".into()),
-            lacks(self.takes_all).then(|| "No share of the votes takes all".into()),
+            lacks(self.takes_all_share).then(|| "No share of the votes takes all".into()),
         ];
         sentences.into_iter().flatten().collect()
     }
@@ -170,7 +170,7 @@ impl fmt::Display for DelegateRule {
         if self.party_leaders > Delegates::ZERO {
             writeln!(f, "delegates leaders {}", self.party_leaders)?;
         }
-        for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all)] {
+        for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all_share)] {
             if let Some(rule) = rule {
                 writeln!(
                     f,

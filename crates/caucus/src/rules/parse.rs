@@ -115,7 +115,7 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
     let mut delegate_lines = line_numbers("delegates at-large ").zip(
         rules
             .parts()
-            .filter(|it| it.count_delegate_rule().is_some()),
+            .filter(|it| it.delegate_rule_of_count().is_some()),
     );
     let error = delegate_lines
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
@@ -403,7 +403,7 @@ fn read_national(lines: &mut Lines<'_>) -> Result<Option<NationalRules>, LineErr
         districts,
         at_large: required(lines, "national at-large", what, Delegates::parse)?,
         party_leaders: required(lines, "national leaders", what, Delegates::parse)?,
-        share: required(lines, "national share", "a share", Share::parse)?,
+        threshold: required(lines, "national share", "a share", Share::parse)?,
     }))
 }
 

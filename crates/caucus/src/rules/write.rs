@@ -45,7 +45,7 @@ impl fmt::Display for ElectionRules {
         }
         writeln!(f, "national at-large {}", national.at_large)?;
         writeln!(f, "national leaders {}", national.party_leaders)?;
-        writeln!(f, "national share {}", national.share)
+        writeln!(f, "national share {}", national.threshold)
     }
 }
 
@@ -60,7 +60,7 @@ impl ElectionRules {
                 }
             }
             write!(f, "{}", part.method())?;
-            if let Some(delegate_rule) = part.count_delegate_rule() {
+            if let Some(delegate_rule) = part.delegate_rule_of_count() {
                 write!(f, "{delegate_rule}")?;
             }
             for (id, kind) in &part.settings.line_kinds {

@@ -45,7 +45,7 @@ impl NodeFailure {
     pub(crate) const NO_ELECTION: &str = "this node has no election yet";
 
     /// What the node says, if it has refused a read because the figures are under embargo.
-    pub fn embargo(&self) -> Option<&str> {
+    pub fn embargo_notice(&self) -> Option<&str> {
         let Self::Unavailable(why) = self else {
             return None;
         };

@@ -37,7 +37,7 @@ impl ReadKey {
             election: ElectionId::parse(&notice.election).ok()?,
             genesis: Some(notice.genesis),
             id: SubmissionId::from_bytes(SystemRandom.id()),
-            time: notice.time,
+            time: notice.node_time,
         };
         let note = super::chair::sign_read_request(header, &self.key).ok()?;
         let mut value: AsciiMetadataValue =

@@ -228,7 +228,7 @@ impl Sheet {
 /// The empty table of one contest, with its `each` numbers.
 fn blank_table(contest_rules: &ContestRules) -> String {
     let contest_columns = contest_rules.per_contest_columns();
-    let columns = contest_rules.form().columns().iter();
+    let columns = contest_rules.form().group_columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();
     let heading = match contest_rules.contest() {

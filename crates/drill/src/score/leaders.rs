@@ -44,7 +44,7 @@ pub(super) fn leaders(
     sheets: &[(&Unit, &Worksheet)],
 ) -> Vec<String> {
     let ranking = ranking(records, rules, sheets);
-    let seated = ranking.iter().flat_map(Ranking::seated);
+    let seated = ranking.iter().flat_map(Ranking::seat_claimants);
     let name = |line: &Line| {
         if line.seat == Seat::BelowThreshold {
             format!("{} (not enough)", line.name)
@@ -75,7 +75,7 @@ impl ContestDelegates {
         let parts = records
             .rules
             .parts()
-            .filter(|it| it.count_delegate_rule().is_some());
+            .filter(|it| it.delegate_rule_of_count().is_some());
         let describe = |part, sheets| {
             let ranking = ranking(records, part, sheets);
             with_full_stops(ranking.iter().flat_map(|it| it.national_sentences(true)))

@@ -33,7 +33,7 @@ pub struct UnitVersion {
 
 impl UnitRecord {
     /// The figures that count now.
-    pub fn current(&self) -> Option<&Worksheet> {
+    pub fn current_figures(&self) -> Option<&Worksheet> {
         self.versions.last()?.figures.as_ref()
     }
 }

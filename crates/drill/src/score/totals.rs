@@ -68,7 +68,7 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
     let mut sums = Sums::new();
     for unit in records.roster.units() {
         let record = records.units.get(&unit.id).filter(|it| it.is_published);
-        let Some(sheet) = record.and_then(|record| record.current()) else {
+        let Some(sheet) = record.and_then(|record| record.current_figures()) else {
             continue;
         };
         let is_real = !records.roster.is_test_line(unit);

@@ -95,7 +95,10 @@ impl StartedUnit<'_> {
     }
 
     pub(super) fn miss(&self) -> Option<Miss> {
-        let cells = self.record.current().map(|sheet| self.wrong_cells(sheet));
+        let cells = self
+            .record
+            .current_figures()
+            .map(|sheet| self.wrong_cells(sheet));
         let state = match &cells {
             None => MissState::Missing,
             Some(cells) if cells.is_empty() => return None,

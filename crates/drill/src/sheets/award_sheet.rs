@@ -35,8 +35,8 @@ pub fn to_worksheet(
     for (group, size) in counts.last.iter() {
         write_cell(&inputs.last, Some(group), size.get());
     }
-    for (group, count) in counts.reported.iter() {
-        write_cell(rules.form().result(), Some(group), count.get());
+    for (group, count) in counts.reported_delegates.iter() {
+        write_cell(rules.form().result_sum(), Some(group), count.get());
     }
     write_cell(&inputs.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.

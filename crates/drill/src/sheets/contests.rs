@@ -25,7 +25,7 @@ pub(super) fn derive_sheet(part: &ContestRules, model: &Worksheet) -> Worksheet 
         (cell, number.copied().unwrap_or_default())
     });
     let mut cells: BTreeMap<Cell, u64> = initial_cells.collect();
-    for column in part.form().columns() {
+    for column in part.form().group_columns() {
         let groups = part.groups().iter().cycle();
         for ((_, number), group) in model.column(column.id).iter().zip(groups) {
             *cells.entry(Cell::of(column.id, &group.id)).or_default() += number;

@@ -26,7 +26,7 @@ pub(super) fn apply_marks(
         }
         sheet = sheet.with(scaled);
     }
-    let column = part.form().result().columns().next();
+    let column = part.form().result_sum().columns().next();
     let Some(column) = column.filter(|_| part.method().marks() > 1) else {
         return sheet;
     };
@@ -54,7 +54,7 @@ fn extra_marks(
     let mut extra = vec![0; strengths.len()];
     let groups = part.groups().iter().enumerate();
     for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
-        for _ in 0..sheet.sum_of_group(part.form().result(), &group.id) {
+        for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
             let mut weights = strengths.clone();
             let mut marked = first_mark;
             for _ in 1..random.between(1, part.method().marks().into()) {

@@ -40,7 +40,7 @@ impl<'r> SeatRace<'r> {
 
     /// The sheet with the rows of the two exchanged. It passes the same checks. A sheet without this contest stays as it is.
     pub(crate) fn swapped(&self, sheet: &Worksheet) -> Worksheet {
-        let cells = self.rules.form().columns().iter().flat_map(|column| {
+        let cells = self.rules.form().group_columns().iter().flat_map(|column| {
             [(&self.ahead, &self.behind), (&self.behind, &self.ahead)]
                 .map(|(to, from)| (Cell::of(column.id, to), sheet.number(column.id, Some(from))))
         });
@@ -71,7 +71,7 @@ impl<'r> SeatRace<'r> {
     pub(super) fn approach_threshold(&self, sheets: &mut [(Unit, Worksheet)]) {
         let rules = self.rules;
         let method = self.rules.method();
-        let column = rules.form().result().columns().next();
+        let column = rules.form().result_sum().columns().next();
         let (Some(threshold), 1, Some(column)) = (method.threshold(), method.marks(), column)
         else {
             return;
@@ -88,7 +88,7 @@ impl<'r> SeatRace<'r> {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             let both = votes + other;
             base_votes += rules.base_of(&part);
-            tested_group_votes += sheet.sum_of_group(rules.form().result(), pair[0]) - votes;
+            tested_group_votes += sheet.sum_of_group(rules.form().result_sum(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
             let wanted = threshold
                 .votes_needed(base_votes)
@@ -108,6 +108,7 @@ fn votes<'s>(
     sheets: impl IntoIterator<Item = &'s Worksheet>,
     group: &GroupId,
 ) -> i128 {
-    let on_sheet = |sheet: &Worksheet| i128::from(sheet.sum_of_group(rules.form().result(), group));
+    let on_sheet =
+        |sheet: &Worksheet| i128::from(sheet.sum_of_group(rules.form().result_sum(), group));
     sheets.into_iter().map(on_sheet).sum()
 }

@@ -40,13 +40,13 @@ pub fn simulate_caucus(
         attendees,
         first: first.into_iter().map(to_people).collect(),
         last: room.sizes.into_iter().map(to_people).collect(),
-        reported: Reported::default(),
+        reported_delegates: Reported::default(),
         ties: Vec::new(),
     };
     let awards = award_delegates(random, rules, unit, &mut counts);
     let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
     let groups = rules.groups().iter();
-    counts.reported = groups.map(|it| (it.id.clone(), awarded(&it.id))).collect();
+    counts.reported_delegates = groups.map(|it| (it.id.clone(), awarded(&it.id))).collect();
     counts
 }
 

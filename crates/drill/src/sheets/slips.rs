@@ -82,7 +82,7 @@ fn plant_slip_without_alignments(
     worksheet: &mut Worksheet,
 ) -> Option<Slip> {
     let (slip, cell, number) = if rules.award().is_some() {
-        let delegates = rules.form().result().columns().next()?;
+        let delegates = rules.form().result_sum().columns().next()?;
         let awarded = worksheet.column(delegates).iter();
         let awarded: Vec<_> = awarded.filter(|(_, number)| *number > 0).cloned().collect();
         let (cell, number) = random.pick(&awarded)?.clone();

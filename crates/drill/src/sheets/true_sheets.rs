@@ -241,7 +241,7 @@ impl Generator<'_> {
     ) -> Worksheet {
         let mut cells = Vec::new();
         for (group, mut rest) in cast_votes(&mut self.random, rules, strengths, people) {
-            let mut columns = rules.form().result().columns().peekable();
+            let mut columns = rules.form().result_sum().columns().peekable();
             while let Some(column) = columns.next() {
                 let share = columns.peek().map_or(rest, |_| self.random.below(rest));
                 rest -= share;

@@ -45,11 +45,11 @@ struct TakenCall {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct CallStatistics {
     /// How many calls were taken.
-    pub turns: u32,
+    pub taken_calls: u32,
     /// How many calls of chairs have ended, and how long they took in total.
-    pub chairs: (u32, Duration),
+    pub chair_calls: (u32, Duration),
     /// The same for other callers.
-    pub others: (u32, Duration),
+    pub other_calls: (u32, Duration),
 }
 
 /// All calls that wait or are being answered.
@@ -66,11 +66,11 @@ impl CallQueue {
     /// An empty queue that continues after earlier calls.
     pub fn restore(history: CallStatistics) -> Self {
         let mut queue = Self {
-            turns: history.turns,
+            turns: history.taken_calls,
             ..Self::default()
         };
-        (queue.chairs.ended_calls, queue.chairs.total_time) = history.chairs;
-        (queue.others.ended_calls, queue.others.total_time) = history.others;
+        (queue.chairs.ended_calls, queue.chairs.total_time) = history.chair_calls;
+        (queue.others.ended_calls, queue.others.total_time) = history.other_calls;
         queue
     }
 
@@ -263,7 +263,7 @@ mod tests {
         let mut original = queue(calls.clone());
         let taken: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
         let history = CallStatistics {
-            turns: 12,
+            taken_calls: 12,
             ..CallStatistics::default()
         };
         let mut after = CallQueue::restore(history);

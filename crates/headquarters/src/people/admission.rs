@@ -9,7 +9,7 @@ use crate::people::staff::{
     Actor, FIRST_GUEST_NUMBER, check_printable, check_short_text, parse_key,
 };
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
-use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
+use crate::state::rows::{ADMISSION_REQUESTS, OWNERS_BY_CARD_KEY, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
 
 /// Most desks that may wait at the same time. This is enough for a whole second site.
@@ -67,10 +67,10 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         let mut person = self.person.clone();
         parse_key(&key)?;
-        if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
+        if person.has_card() || self.rows.get(OWNERS_BY_CARD_KEY, &key)?.is_some() {
             return Err(Refusal::NotYours.into());
         }
-        self.rows.put(CARD_KEYS, &key, &person.number);
+        self.rows.put(OWNERS_BY_CARD_KEY, &key, &person.number);
         person.card_key = Some(key);
         person.pin = Some(pin);
         self.rows.put_person(&person);

@@ -10,7 +10,7 @@ use crate::old_rules;
 use crate::people::pin;
 use crate::people::staff::{Actor, check_short_text};
 use crate::state::person::{Person, PersonNumber, Role, Session};
-use crate::state::rows::{CARDS, Rows, SESSIONS};
+use crate::state::rows::{OWNERS_BY_CARD, Rows, SESSIONS};
 use crate::state::secret::SecretHash;
 
 impl<T: Tables> Actor<'_, '_, T> {
@@ -56,7 +56,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         session: &SecretHash,
         station: String,
     ) -> Result<DeskReply, CommandError> {
-        let number = self.get(CARDS, card.as_str())?;
+        let number = self.get(OWNERS_BY_CARD, card.as_str())?;
         let number = number.ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         let old_person = person.clone();

@@ -11,7 +11,7 @@ use crate::failure::CommandError;
 use crate::people::proof::DeskKey;
 use crate::signed_requests::{ListedCard, Staff};
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
-use crate::state::rows::{CARD_KEYS, CARDS, Rows};
+use crate::state::rows::{OWNERS_BY_CARD, OWNERS_BY_CARD_KEY, Rows};
 use crate::state::secret::SecretHash;
 
 /// The longest name of a person, a desk or anything else that is displayed on one line, in bytes.
@@ -99,10 +99,10 @@ impl<T: Tables> Rows<'_, T> {
                 self.add_signing_key(&mut person, vkey, Some(note))?;
             }
             if let Some(card) = &person.card {
-                self.put(CARDS, card.as_str(), &entry.number);
+                self.put(OWNERS_BY_CARD, card.as_str(), &entry.number);
             }
             if let Some(key) = &person.card_key {
-                self.put(CARD_KEYS, key, &entry.number);
+                self.put(OWNERS_BY_CARD_KEY, key, &entry.number);
             }
             self.put_person(&person);
         }
@@ -164,10 +164,10 @@ impl<T: Tables> Rows<'_, T> {
     /// Removes a person's card and ends all of the person's sessions.
     pub(crate) fn retire_card(&mut self, person: &Person) -> Result<(), Fault> {
         if let Some(old_card) = &person.card {
-            self.remove(CARDS, old_card.as_str());
+            self.remove(OWNERS_BY_CARD, old_card.as_str());
         }
         if let Some(old_card) = &person.card_key {
-            self.remove(CARD_KEYS, old_card);
+            self.remove(OWNERS_BY_CARD_KEY, old_card);
         }
         self.remove_sessions_of(person.number)
     }

@@ -10,7 +10,7 @@ use crate::people::proof::{NewSession, SessionAct, SignInWith};
 use crate::people::staff::{MAX_CLOCK_SKEW_MS, parse_key};
 use crate::signed_requests::parse_signed_text;
 use crate::state::person::Person;
-use crate::state::rows::{CARD_KEYS, Rows};
+use crate::state::rows::{OWNERS_BY_CARD_KEY, Rows};
 use crate::state::security_key::KeyAssertion;
 
 impl<T: Tables> Rows<'_, T> {
@@ -22,7 +22,7 @@ impl<T: Tables> Rows<'_, T> {
                 let SignInWith::Card { key, .. } = &login.with else {
                     return Ok(Vec::new());
                 };
-                card_owner = self.get(CARD_KEYS, key)?;
+                card_owner = self.get(OWNERS_BY_CARD_KEY, key)?;
                 Ok(card_owner.map(|_| key.clone()).into_iter().collect())
             }))?;
         let number = card_owner.ok_or(Refusal::UnknownCard)?;

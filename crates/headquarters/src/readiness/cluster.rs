@@ -16,7 +16,7 @@ pub struct ClusterFacts {
     /// The builds that the freeze allows; empty without a freeze.
     pub allowed_builds: Vec<String>,
     /// The members that run another build.
-    pub excluded_members: Vec<String>,
+    pub other_build_members: Vec<String>,
     pub canary: CanaryReports,
 }
 
@@ -61,7 +61,7 @@ impl ClusterFacts {
                 "the build is not frozen",
                 format!("on the eve, {FREEZE_ADVICE}"),
             ),
-            [build] if self.excluded_members.is_empty() => Check::proven(
+            [build] if self.other_build_members.is_empty() => Check::proven(
                 Topic::Build,
                 format!("only build {build} may take part"),
                 "that you rehearsed with this build",
@@ -70,7 +70,7 @@ impl ClusterFacts {
                 Topic::Build,
                 format!(
                     "build {build} is frozen, but another runs on {}",
-                    self.excluded_members.join(", ")
+                    self.other_build_members.join(", ")
                 ),
                 "install the frozen build there, as ops/runbooks/TallyBuildExcluded.md says",
             ),

@@ -21,9 +21,9 @@ pub(crate) fn queue<'a>(
 ) -> hotline::CallQueue {
     let [chair_calls, other_calls, ..] = counts.ended;
     let mut queue = hotline::CallQueue::restore(CallStatistics {
-        turns: counts.turns,
-        chairs: count_and_duration(chair_calls),
-        others: count_and_duration(other_calls),
+        taken_calls: counts.turns,
+        chair_calls: count_and_duration(chair_calls),
+        other_calls: count_and_duration(other_calls),
     });
     for item in items {
         let ItemContent::Call { lane, .. } = &item.content else {

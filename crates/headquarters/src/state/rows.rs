@@ -37,9 +37,9 @@ impl<V> Copy for RowKind<V> {}
 
 pub(crate) const PEOPLE: RowKind<Person> = RowKind::new("work/person/");
 /// The number of a card's owner, by the hash of the card's code.
-pub(crate) const CARDS: RowKind<PersonNumber> = RowKind::new("work/card/");
+pub(crate) const OWNERS_BY_CARD: RowKind<PersonNumber> = RowKind::new("work/card/");
 /// The number of a card's owner, by the card's public key.
-pub(crate) const CARD_KEYS: RowKind<PersonNumber> = RowKind::new("work/card-key/");
+pub(crate) const OWNERS_BY_CARD_KEY: RowKind<PersonNumber> = RowKind::new("work/card-key/");
 pub(crate) const SESSIONS: RowKind<Session> = RowKind::new("work/session/");
 pub(crate) const ADMISSION_REQUESTS: RowKind<AdmissionRequest> = RowKind::new("work/door/");
 pub(crate) const OPEN_ITEMS: RowKind<Item> = RowKind::new("work/open/");

@@ -21,7 +21,7 @@ const MIN_PAUSE: Duration = Duration::from_mins(2);
 pub struct Pace {
     pub reported: u64,
     /// Precincts that meet.
-    pub expected: u64,
+    pub expected_reports: u64,
     /// How many precincts have reported recently, within the time [`Pace::recent_period`].
     pub recent_reports: u64,
     /// How long ago "recently" begins.
@@ -66,7 +66,7 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
         let [chair_calls, other_calls, ..] = self.rows.item_counts()?.ended;
         let missing_reports = MissingReports {
-            missing: pace.expected.saturating_sub(pace.reported),
+            missing: pace.expected_reports.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() {
                 0
             } else {
@@ -83,7 +83,7 @@ impl<T: Tables> Headquarters<'_, T> {
         };
         Ok(Forecast {
             reported: pace.reported,
-            expected: pace.expected,
+            expected: pace.expected_reports,
             last_in_seconds: seconds_with_extra(0),
             free_people,
             last_with_them_seconds: (free_people > 0)

@@ -31,7 +31,7 @@ pub struct ItemOfUnit {
 
 impl<T: Tables> Headquarters<'_, T> {
     /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
-    pub fn history_of(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
+    pub fn items_of_unit(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
         let open_items = self.rows.all(OPEN_ITEMS)?;
         let ended = self.rows.all(ENDED_ITEMS)?;
         let items = open_items.into_iter().chain(ended);

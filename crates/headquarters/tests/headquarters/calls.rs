@@ -228,7 +228,7 @@ fn a_chair_knows_her_place_and_may_change_her_mind() {
     room.take_next(1, Queue::Calls).unwrap();
     let progress_of = |room: &Room, unit_index: usize| {
         let unit = room.unit(unit_index).to_string();
-        room.view().calls().unwrap().remove(&unit)
+        room.view().call_progress_by_unit().unwrap().remove(&unit)
     };
     assert_eq!(progress_of(&room, 0).unwrap().ahead, None);
     assert_eq!(progress_of(&room, 1).unwrap().ahead, Some(0));
@@ -261,7 +261,10 @@ fn a_chair_learns_that_her_figures_are_signed() {
                 note,
             },
         );
-        assert_eq!(room.view().calls().unwrap()[&unit].signatures, signatures);
+        assert_eq!(
+            room.view().call_progress_by_unit().unwrap()[&unit].signatures,
+            signatures
+        );
     }
 }
 

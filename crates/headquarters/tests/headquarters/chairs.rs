@@ -362,7 +362,7 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     ));
     let unit = room.unit(0).to_string();
     assert_eq!(
-        room.view().calls().unwrap()[&unit].asked,
+        room.view().call_progress_by_unit().unwrap()[&unit].asked,
         [question.as_str()]
     );
 
@@ -432,7 +432,11 @@ fn ask(room: &mut Room, question: &str) {
 
 /// The chair's unanswered questions, as her page shows them.
 fn waiting_questions(room: &Room) -> Vec<String> {
-    let call = room.view().calls().unwrap().remove(room.unit(0).as_str());
+    let call = room
+        .view()
+        .call_progress_by_unit()
+        .unwrap()
+        .remove(room.unit(0).as_str());
     call.map_or_default(|call| call.asked)
 }
 
@@ -462,8 +466,8 @@ fn question_outlasts_a_cancelled_call() {
     room.request_call(0);
     ask(&mut room, "Is my sheet valid?");
     let unit = room.unit(0).to_string();
-    assert!(!room.view().calls().unwrap()[&unit].only_written);
+    assert!(!room.view().call_progress_by_unit().unwrap()[&unit].only_written);
     room.send_wish(0, ChairRequestKind::NoCall);
     assert_eq!(waiting_questions(&room), ["Is my sheet valid?"]);
-    assert!(room.view().calls().unwrap()[&unit].only_written);
+    assert!(room.view().call_progress_by_unit().unwrap()[&unit].only_written);
 }

@@ -236,7 +236,12 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
     );
     assert!(matches!(reply, DeskReply::Done { item: Some(_) }));
     let unit = room.unit(0).to_string();
-    let progress = room.view().calls().unwrap().remove(&unit).unwrap();
+    let progress = room
+        .view()
+        .call_progress_by_unit()
+        .unwrap()
+        .remove(&unit)
+        .unwrap();
     assert_eq!(progress.questions, std::slice::from_ref(&question));
     assert_eq!(
         room.take_next(2, Queue::Calls).unwrap().remarks[0].text,

@@ -21,7 +21,7 @@ fn healthy_cluster() -> ClusterFacts {
         },
         faults: Vec::new(),
         allowed_builds: vec!["1.0".to_owned()],
-        excluded_members: Vec::new(),
+        other_build_members: Vec::new(),
         canary: CanaryReports::Ages(vec![240, 300]),
     }
 }
@@ -82,7 +82,10 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
         (|it| it.faults.push("drained".to_owned()), Topic::Nodes),
         (|it| it.allowed_builds.clear(), Topic::Build),
         (|it| it.allowed_builds.push("1.1".to_owned()), Topic::Build),
-        (|it| it.excluded_members.push("n2".to_owned()), Topic::Build),
+        (
+            |it| it.other_build_members.push("n2".to_owned()),
+            Topic::Build,
+        ),
         (|it| it.canary = CanaryReports::NoUnit, Topic::Canary),
         (|it| it.canary = CanaryReports::Ages(vec![]), Topic::Canary),
         (|it| it.canary = CanaryReports::Ages(vec![1]), Topic::Canary),

@@ -103,7 +103,12 @@ fn hold_and_ask_chair(room: &mut Room) -> String {
             waits: true,
         },
     );
-    assert_eq!(room.view().calls().unwrap()[&unit].questions.len(), 1);
+    assert_eq!(
+        room.view().call_progress_by_unit().unwrap()[&unit]
+            .questions
+            .len(),
+        1
+    );
     unit
 }
 
@@ -113,7 +118,7 @@ fn a_correction_ends_its_question_call_and_review() {
     hold_and_ask_chair(&mut room);
     assert_eq!(room.view().open_items().unwrap().len(), 2);
     correct_report(&mut room);
-    assert!(room.view().calls().unwrap().is_empty());
+    assert!(room.view().call_progress_by_unit().unwrap().is_empty());
     assert!(room.view().open_items().unwrap().is_empty());
     assert_eq!(room.take_next(2, Queue::Calls), None);
     assert_eq!(room.ended_items().len(), 2);
@@ -125,7 +130,11 @@ fn a_correction_leaves_the_call_that_the_chair_wants() {
     let unit = hold_and_ask_chair(&mut room);
     room.request_call(0);
     correct_report(&mut room);
-    assert!(room.view().calls().unwrap()[&unit].questions.is_empty());
+    assert!(
+        room.view().call_progress_by_unit().unwrap()[&unit]
+            .questions
+            .is_empty()
+    );
 }
 
 #[test]

@@ -267,7 +267,7 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
     let room = room(2);
     let pace = Pace {
         reported: 1_204,
-        expected: 1_765,
+        expected_reports: 1_765,
         recent_reports: 130,
         recent_period: Duration::from_mins(30),
         since_last_report: Some(Duration::from_mins(1)),

@@ -355,7 +355,7 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
     );
     answer_call(&mut room, 1, 0);
     answer_call(&mut room, 1, 1);
-    let history = room.view().history_of(room.unit(0).as_str()).unwrap();
+    let history = room.view().items_of_unit(room.unit(0).as_str()).unwrap();
     let ends: Vec<_> = history.iter().map(|item| item.how.clone()).collect();
     assert_eq!(ends, [Some(Ending::Settled), None]);
     assert_eq!(history[0].by.as_deref(), Some("Person 1"));

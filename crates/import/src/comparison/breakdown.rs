@@ -35,7 +35,7 @@ const MAX_UNCLASSIFIED_COLUMNS: usize = 32;
 #[derive(Debug, Default)]
 pub(super) struct BreakdownColumns {
     /// They name a way of voting.
-    pub(super) modes: Vec<usize>,
+    pub(super) voting_modes: Vec<usize>,
     /// They name a party.
     pub(super) parties: Vec<usize>,
     /// Rows that differ in them may be parts or copies.
@@ -73,8 +73,8 @@ impl BreakdownColumns {
                 can_split && (has_listed_word(&name, MODE_WORDS) || most_values_have(MODE_NAMES));
             if is_party && splits.parties.len() < MAX_SPLIT_COLUMNS {
                 splits.parties.push(index);
-            } else if is_mode && splits.modes.len() < MAX_SPLIT_COLUMNS {
-                splits.modes.push(index);
+            } else if is_mode && splits.voting_modes.len() < MAX_SPLIT_COLUMNS {
+                splits.voting_modes.push(index);
             } else if splits.unclassified.len() < MAX_UNCLASSIFIED_COLUMNS {
                 splits.unclassified.push(index);
             }
@@ -83,7 +83,11 @@ impl BreakdownColumns {
     }
 
     pub(super) fn columns(&self) -> Vec<usize> {
-        self.parties.iter().chain(&self.modes).copied().collect()
+        self.parties
+            .iter()
+            .chain(&self.voting_modes)
+            .copied()
+            .collect()
     }
 }
 

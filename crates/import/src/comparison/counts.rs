@@ -65,7 +65,7 @@ impl ClaimedFigures {
             } else {
                 finder.find(row)
             };
-            let mut figures = layout.figures.iter();
+            let mut figures = layout.figure_columns.iter();
             let is_empty = figures.all(|(index, _)| is_blank(row.cell(*index)));
             match subject {
                 RowSubject::Unit(unit) if !unit.is_canary() => reader.read_row(&unit, row),
@@ -120,7 +120,7 @@ impl ClaimedFigures {
 
 impl<'a> FiguresReader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
-        for &(index, heading) in &self.layout.figures {
+        for &(index, heading) in &self.layout.figure_columns {
             let cell = self.cells.find(row, index, heading);
             let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
             let figure = row.count_at(index);
@@ -194,7 +194,9 @@ impl<'a> FiguresReader<'a> {
                 };
                 later.iter().any(differs)
             };
-            if self.is_shared_figure(cell) && self.layout.breakdown.modes.iter().any(has_splits) {
+            if self.is_shared_figure(cell)
+                && self.layout.breakdown.voting_modes.iter().any(has_splits)
+            {
                 let margin = split_margins.entry(cell.column).or_default();
                 if later.iter().any(|it| it.figure != first.figure) {
                     *margin += 1;
@@ -223,7 +225,7 @@ impl<'a> FiguresReader<'a> {
     }
 
     fn modes_in(&self, occurrences: &[Occurrence<'_>]) -> BTreeSet<VotingMode> {
-        let columns = self.layout.breakdown.modes.iter();
+        let columns = self.layout.breakdown.voting_modes.iter();
         let modes = columns.flat_map(|&column| {
             let values = occurrences.iter().map(move |it| it.row.cell(column));
             values.map(move |value| (column, breakdown_label(value)))
@@ -263,7 +265,7 @@ impl<'a> FiguresReader<'a> {
     ) -> bool {
         let splits = &self.layout.breakdown;
         let columns = if is_shared_figure {
-            splits.modes.clone()
+            splits.voting_modes.clone()
         } else {
             splits.columns()
         };
@@ -324,7 +326,7 @@ impl<'a> FiguresReader<'a> {
             let is_split_by_mode = shared_columns_by_mode.contains(&cell.column);
             let columns: &[usize] = match (is_shared_figure, is_split_by_mode) {
                 (false, _) => &split_columns,
-                (true, true) => &layout.breakdown.modes,
+                (true, true) => &layout.breakdown.voting_modes,
                 (true, false) => &[],
             };
             let resolver = FigureResolver {
@@ -351,7 +353,10 @@ impl<'a> FiguresReader<'a> {
             }
         }
         let layout = self.layout;
-        let RowRemarks { left_out, added } = self.remarks;
+        let RowRemarks {
+            left_out,
+            added_rows: added,
+        } = self.remarks;
         let entry = |(why, lines)| LeftOut { lines, why };
         let mut left_out: Vec<_> = left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());

@@ -13,9 +13,9 @@ use super::published::PublishedSheets;
 #[derive(Debug)]
 pub struct Comparison<'a> {
     /// How many units were compared.
-    pub units: usize,
+    pub unit_count: usize,
     /// How many cells were compared.
-    pub cells: usize,
+    pub cell_count: usize,
     /// The units that differ: the largest effect first, then the largest difference.
     pub differing: Vec<DifferingUnit<'a>>,
     /// The campaign's units that have reported and are not published.
@@ -70,8 +70,8 @@ impl<'a> Comparison<'a> {
             ))
         });
         Ok(Self {
-            units: cell_counts.len(),
-            cells: cell_counts.iter().sum(),
+            unit_count: cell_counts.len(),
+            cell_count: cell_counts.iter().sum(),
             rankings,
             differing,
             withheld,
@@ -100,7 +100,9 @@ fn rankings(
     published: &PublishedSheets,
     differing: &[DifferingUnit<'_>],
 ) -> Result<[Option<Ranking>; 2], TotalsError> {
-    let claimed = differing.iter().map(|it| (&it.unit.id, &it.effect.sheet));
+    let claimed = differing
+        .iter()
+        .map(|it| (&it.unit.id, &it.effect.resulting_sheet));
     let claimed: BTreeMap<_, _> = claimed.collect();
     let mut sheets: Vec<_> = published.unit_sheets().collect();
     let published_ranking = ranking(published, &sheets)?;
@@ -129,7 +131,7 @@ impl<'a> DifferingUnit<'a> {
         if cells.is_empty() {
             return Ok(None);
         }
-        let result_columns = published.rules.form().result();
+        let result_columns = published.rules.form().result_sum();
         let is_ranking_cell = |cell: &Cell| result_columns.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
         let claimed = cells.iter().map(|it| (it.cell.clone(), it.other_figure));

@@ -18,11 +18,11 @@ pub struct UnitImpact {
     /// The largest change of the margin between any two candidates.
     pub margin_change: Score,
     /// Delegates that the rules would leave to a game of chance or to the room. They count for no candidate.
-    pub undecided: u64,
+    pub undecided_delegates: u64,
     /// The unit's delegates as published and as claimed, if these sums differ.
     pub delegate_sums: Option<(u64, u64)>,
     /// The sheet that would count.
-    pub(super) sheet: Worksheet,
+    pub(super) resulting_sheet: Worksheet,
 }
 
 /// The change of one candidate's total.
@@ -66,15 +66,15 @@ impl UnitImpact {
                 shifts.push((group, Shift::Loss(decrease)));
             }
         }
-        let result_columns = published.rules.form().result();
+        let result_columns = published.rules.form().result_sum();
         let claimed_sum = sheet.total(result_columns).saturating_add(undecided);
         let sums = (current.total(result_columns), claimed_sum);
         Ok(Self {
             delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
             margin_change: gain.plus(&loss),
-            undecided,
-            sheet,
+            undecided_delegates: undecided,
+            resulting_sheet: sheet,
         })
     }
 }
@@ -88,7 +88,7 @@ fn apply_award(
     current: &Worksheet,
     claimed: Worksheet,
 ) -> (Worksheet, u64) {
-    let result_columns = rules.form().result();
+    let result_columns = rules.form().result_sum();
     let Some(column) = rules.award().and_then(|_| result_columns.columns().next()) else {
         return (claimed, 0);
     };

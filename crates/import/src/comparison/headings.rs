@@ -187,7 +187,10 @@ impl Headings {
             .add(cells.map(|cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell))));
         let shared_headings = form.room().iter();
         let shared_headings = shared_headings.map(|it| (it, Heading::Cell(Cell::total(it.id))));
-        let columns = form.columns().iter().map(|it| (it, Heading::Column(it.id)));
+        let columns = form
+            .group_columns()
+            .iter()
+            .map(|it| (it, Heading::Column(it.id)));
         headings.add(
             shared_headings
                 .chain(columns)
@@ -355,7 +358,7 @@ pub fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
 /// One name of a candidate: alone, before each column and after it.
 fn group_headings(rules: &SheetRules, group: &Group, name: &str) -> Vec<(String, Heading)> {
     let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
-    for column in rules.form().columns() {
+    for column in rules.form().group_columns() {
         let combined =
             column_keys(column).flat_map(|key| [format!("{name}{key}"), format!("{key}{name}")]);
         names.extend(combined.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));

@@ -36,7 +36,7 @@ pub struct Layout<'a> {
     pub(super) headings: &'a Headings,
     pub(super) precinct_columns: Columns,
     /// The columns with figures, each with its index.
-    pub(super) figures: Vec<(usize, &'a Heading)>,
+    pub(super) figure_columns: Vec<(usize, &'a Heading)>,
     pub(super) group_column: Option<usize>,
     /// Its cells name a column of the sheet, such as `final`.
     pub(super) column_name_column: Option<usize>,
@@ -87,7 +87,7 @@ impl<'a> Layout<'a> {
             table,
             headings,
             precinct_columns,
-            figures: Vec::new(),
+            figure_columns: Vec::new(),
             group_column: index_of(Heading::GroupNames),
             column_name_column: index_of(Heading::ColumnNames),
             contest_column: index_of(Heading::ContestNames),
@@ -95,14 +95,14 @@ impl<'a> Layout<'a> {
             district_column: None,
             breakdown: BreakdownColumns::default(),
             default_sheet_column: default_sheet_column(headings, rules, choices)?,
-            form_has_one_column: rules.form().columns().len() == 1,
+            form_has_one_column: rules.form().group_columns().len() == 1,
             is_export: export.is_some(),
             labels: labels(table),
         };
         let figures = column_headings
             .iter()
             .filter(|(_, it)| layout.can_name_cell(it));
-        layout.figures = figures.copied().collect();
+        layout.figure_columns = figures.copied().collect();
         layout.check_figures(rules, &column_headings)?;
         layout.find_other_columns();
         Ok(layout)
@@ -133,7 +133,7 @@ impl<'a> Layout<'a> {
             self.district_column,
         ];
         let mut read_indexes: BTreeSet<usize> = label_columns.into_iter().flatten().collect();
-        read_indexes.extend(self.figures.iter().map(|(index, _)| *index));
+        read_indexes.extend(self.figure_columns.iter().map(|(index, _)| *index));
         read_indexes.extend(self.breakdown.columns());
         let is_read =
             |index: usize| self.precinct_columns.uses(index) || read_indexes.contains(&index);
@@ -149,7 +149,7 @@ impl<'a> Layout<'a> {
             self.column_name_column,
             self.contest_column,
         ];
-        label_columns.iter().any(Option::is_some) || !self.breakdown.modes.is_empty()
+        label_columns.iter().any(Option::is_some) || !self.breakdown.voting_modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -176,7 +176,7 @@ impl<'a> Layout<'a> {
             has_group && !self.can_name_cell(heading)
         };
         let is_shared = |it: &Heading| matches!(it, Heading::Cell(cell) if cell.group.is_none());
-        let has_only_shared = self.figures.iter().all(|(_, it)| is_shared(it));
+        let has_only_shared = self.figure_columns.iter().all(|(_, it)| is_shared(it));
         if has_only_shared
             && let Some((index, _)) = column_headings.iter().find(|(_, it)| lacks_column(it))
         {
@@ -187,7 +187,7 @@ impl<'a> Layout<'a> {
             ));
         }
         match rules.cells().find(|cell| cell.group.is_some()) {
-            Some(cell) if self.figures.is_empty() => Err(format!(
+            Some(cell) if self.figure_columns.is_empty() => Err(format!(
                 "no heading names figures of this election; write headings such as `{}`",
                 cell_name(rules, &cell)
             )),
@@ -294,7 +294,7 @@ fn default_sheet_column(
     rules: &SheetRules,
     choices: &Choices,
 ) -> Result<Option<ColumnId>, String> {
-    match (&choices.sheet_column, rules.form().columns()) {
+    match (&choices.sheet_column, rules.form().group_columns()) {
         (Some(name), _) => match headings.find(name) {
             Some(Heading::Column(id)) => Ok(Some(*id)),
             _ => Err(format!(
@@ -308,7 +308,7 @@ fn default_sheet_column(
 }
 
 fn figures_advice(rules: &SheetRules) -> String {
-    let columns = rules.form().columns();
+    let columns = rules.form().group_columns();
     let ids: Vec<&str> = columns.iter().map(|it| it.id.as_str()).collect();
     format!("give --figures with one of {}", ids.join(", "))
 }

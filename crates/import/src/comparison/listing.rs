@@ -203,8 +203,8 @@ impl<'a> ContestListing<'a> {
         });
         let differences = self.listed_units.iter().map(|it| self.unit_json(it));
         contest.chain([
-            ("units_compared", json!(comparison.units)),
-            ("cells_compared", json!(comparison.cells)),
+            ("units_compared", json!(comparison.unit_count)),
+            ("cells_compared", json!(comparison.cell_count)),
             ("units_differing", json!(comparison.differing.len())),
             ("measure", json!(self.measure_name())),
             ("lead", lead),
@@ -232,7 +232,7 @@ impl<'a> ContestListing<'a> {
             "effect": self.amount_text(&effect.margin_change),
             "shifts": shifts.collect::<Value>(),
             "delegate_sums": effect.delegate_sums,
-            "undecided": effect.undecided,
+            "undecided": effect.undecided_delegates,
             "cells": cells.collect::<Value>(),
         })
     }
@@ -273,8 +273,9 @@ impl<'a> ContestListing<'a> {
             let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
             format!("{name} {}", self.shift_text(shift))
         });
-        let undecided = (effect.undecided > 0)
-            .then(|| counted(effect.undecided, "delegate") + " left to chance or to the room");
+        let undecided = (effect.undecided_delegates > 0).then(|| {
+            counted(effect.undecided_delegates, "delegate") + " left to chance or to the room"
+        });
         let phrases: Vec<String> = shifts.chain(undecided).collect();
         if phrases.is_empty() {
             "none".to_owned()
@@ -294,7 +295,7 @@ impl<'a> ContestListing<'a> {
     fn summary_lines(&self, key_columns: &str) -> Vec<String> {
         let comparison = self.comparison;
         let differing = &self.comparison.differing;
-        if comparison.units == 0 {
+        if comparison.unit_count == 0 {
             return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
         }
         let figures_text = |cells: usize, units: usize| {
@@ -302,7 +303,7 @@ impl<'a> ContestListing<'a> {
             let units = counted(units, "precinct");
             format!("{cells} in {units}")
         };
-        let compared = figures_text(comparison.cells, comparison.units);
+        let compared = figures_text(comparison.cell_count, comparison.unit_count);
         let compared_line = format!("Compared: {compared}, found by `{key_columns}`.");
         if differing.is_empty() {
             return vec![compared_line, "None of them differs.".to_owned()];

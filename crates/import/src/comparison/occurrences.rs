@@ -35,7 +35,7 @@ pub(super) struct RowRemarks {
     /// The line numbers for each cause.
     pub(super) left_out: BTreeMap<String, BTreeSet<u64>>,
     /// By the index of the column.
-    pub(super) added: BTreeMap<usize, AddedRows>,
+    pub(super) added_rows: BTreeMap<usize, AddedRows>,
 }
 
 /// The occurrences of one cell are judged together.
@@ -85,7 +85,7 @@ impl FigureResolver<'_> {
             return None;
         }
         for (column, line, is_total) in addends {
-            let added = self.remarks.added.entry(column).or_default();
+            let added = self.remarks.added_rows.entry(column).or_default();
             if is_total {
                 added.totals.insert(line);
             } else {

@@ -26,7 +26,7 @@ pub struct EndTimeReader {
     pub opens: Timestamp,
     pub closes: Timestamp,
     /// Whether a later time is refused. A rehearsal may use the list of the real night.
-    pub is_live: bool,
+    pub refuses_late_times: bool,
     /// When caucuses end if the list has no time for them.
     pub default_end: Option<String>,
 }
@@ -161,7 +161,8 @@ impl EndTimeReader {
             let what = "may be morning or evening; write it as 8:00 PM or 20:00";
             Some(moment.ok_or_else(|| format!("`{text}` {what}"))?)
         };
-        if let Some(late) = moment.filter(|moment| self.is_live && *moment > self.closes) {
+        if let Some(late) = moment.filter(|moment| self.refuses_late_times && *moment > self.closes)
+        {
             let late = self.format_time(late);
             let closes = self.format_time(self.closes);
             return Err(format!(
@@ -321,7 +322,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             // 6 p.m. in Iowa.
             opens: "2028-02-01T00:00:00Z".parse().unwrap(),
             closes: "2028-02-01T07:00:00Z".parse().unwrap(),
-            is_live: true,
+            refuses_late_times: true,
             default_end: None,
         }
     }

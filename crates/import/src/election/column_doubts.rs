@@ -81,7 +81,10 @@ impl Columns {
         let parsed = super::read_precincts(table, &columns, night_kind, None, |_| None).ok();
         let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
         if let Some(parsed) = parsed.filter(|_| is_of_precinct) {
-            let sizes = parsed.precincts.iter().filter_map(|it| it.size);
+            let sizes = parsed
+                .precincts
+                .iter()
+                .filter_map(|it| it.delegates_or_voters);
             return format!("{} in all", sizes.fold(0, u64::saturating_add));
         }
         let first = table.rows().next().map_or("", |row| row.cell(index));
@@ -89,7 +92,7 @@ impl Columns {
     }
 
     /// The names of all columns that could have the congressional districts, if there are several.
-    pub(crate) fn district_options(table: &Table) -> Vec<String> {
+    pub(crate) fn ambiguous_districts(table: &Table) -> Vec<String> {
         let columns = table.header().iter().zip(ColumnProfile::all(table));
         let rivals = columns.filter(|(name, it)| {
             let has_heading =

@@ -19,15 +19,15 @@ pub struct Contest {
     /// In the order of the table, also lines such as `Under Votes`.
     pub candidates: Vec<String>,
     /// What the table says about seats, marks and threshold.
-    pub winning: WinningRule,
+    pub winning_rule: WinningRule,
     /// What the table says about national delegates.
-    pub delegates: DelegateSettings,
+    pub delegate_settings: DelegateSettings,
     /// Whether it has a line for blank ballots. `None` leaves that to the options.
     pub has_blank: Option<bool>,
     /// The counties that hold it, as keys. Empty if the table names none.
     pub(super) counties: BTreeSet<Vec<String>>,
     /// The sheets on which only some voters have it.
-    pub split_on: BTreeSet<SheetId>,
+    pub split_sheets: BTreeSet<SheetId>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,7 +38,7 @@ pub(super) struct SheetContest {
 }
 
 /// The contests on each kind of sheet, in the order of the paper. Empty if every voter has every contest.
-pub type Sheets = BTreeMap<SheetId, Vec<ContestId>>;
+pub type ContestsBySheet = BTreeMap<SheetId, Vec<ContestId>>;
 
 impl Contest {
     pub fn is_question(&self) -> bool {
@@ -46,12 +46,12 @@ impl Contest {
     }
 
     /// Whether the table gives it to some counties only.
-    pub fn is_local(&self) -> bool {
+    pub fn locates_contest(&self) -> bool {
         !self.counties.is_empty()
     }
 
     /// The contests and the sheets of existing rules, without the lines for write-ins.
-    pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, Sheets) {
+    pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, ContestsBySheet) {
         let contests = rules.parts().filter_map(|part| {
             let heading = part.contest()?;
             let split_on = rules
@@ -63,12 +63,12 @@ impl Contest {
                 code: String::new(),
                 name: heading.name.clone(),
                 candidates: Self::candidates_of(part),
-                winning: WinningRule::of_method(part.method()),
-                delegates: DelegateSettings::default(),
+                winning_rule: WinningRule::of_method(part.method()),
+                delegate_settings: DelegateSettings::default(),
                 // The only column that imported rules omit is that of blank ballots.
                 has_blank: part.omitted_column().map(|_| false),
                 counties: BTreeSet::new(),
-                split_on: split_on.map(|(id, _)| id.clone()).collect(),
+                split_sheets: split_on.map(|(id, _)| id.clone()).collect(),
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {

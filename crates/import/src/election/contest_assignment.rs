@@ -101,8 +101,10 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
     let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
     let mut matches: Vec<_> = districts.collect();
     matches.retain(|(_, district)| district.fits_heading(heading));
-    let statewide = matches.iter().filter(|(contest, _)| !contest.is_local());
-    let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.office).collect();
+    let statewide = matches
+        .iter()
+        .filter(|(contest, _)| !contest.locates_contest());
+    let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.shared_words).collect();
     let numbers = matches
         .iter()
         .map(|(contest, it)| (contest.id, it.number.clone()));

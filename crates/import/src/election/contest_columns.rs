@@ -9,7 +9,7 @@ use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest::Contest;
-use super::contest_counties::{county_key, has_local_contests, split_by_county};
+use super::contest_counties::{column_locates_contests, county_key, split_by_county};
 use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
@@ -126,7 +126,7 @@ impl ContestColumns {
             blank_ballots: column(BLANK_HEADINGS),
             ..Self::of_one_contest(table, candidate)
         };
-        if !has_local_contests(&columns.raw_rows(table)) {
+        if !column_locates_contests(&columns.raw_rows(table)) {
             columns.county = None;
         }
         Ok(columns)
@@ -177,20 +177,20 @@ impl ContestColumns {
     pub fn doubts(&self, table: &Table, contests: &[Contest]) -> TableDoubts {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
-        let races = races.map(|it| (it.name.as_str(), it.winning));
+        let races = races.map(|it| (it.name.as_str(), it.winning_rule));
         let methods = races
             .clone()
             .filter_map(|(name, _)| unsupported_method_warning(name));
         let mut warnings: Vec<String> = methods.collect();
         warnings.extend(seats_warning(races));
-        let later_contests = contests.iter().skip_while(|it| !it.is_local());
-        warnings.extend(later_contests.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
+        let later_contests = contests.iter().skip_while(|it| !it.locates_contest());
+        warnings.extend(later_contests.filter(|it| !it.locates_contest()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
         self.with_column_doubts(warnings, table, &rows, |row| {
             let name = row.display_name();
             let contest = contests.iter().find(|it| it.name == name);
-            let mut winning = contest.map_or_default(|it| it.winning);
+            let mut winning = contest.map_or_default(|it| it.winning_rule);
             if contest.is_some_and(Contest::is_question) {
                 winning.seats = Some(1);
             }
@@ -283,9 +283,9 @@ impl ContestColumns {
                 name: self.with_district(table, name, district),
                 inherits_district: has_name_only && !district.is_empty(),
                 county: county.clone(),
-                winning: self.winning.map(cell),
-                delegates: self.delegates.map(cell),
-                blank_ballots: cell(self.blank_ballots),
+                winning_cells: self.winning.map(cell),
+                delegate_cells: self.delegates.map(cell),
+                has_blank_cell: cell(self.blank_ballots),
                 candidate: self.candidate.name(row),
             }
         };

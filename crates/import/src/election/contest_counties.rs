@@ -18,7 +18,7 @@ pub(super) fn county_key(name: &str) -> Vec<String> {
 }
 
 /// Whether the column says where contests are held: some have no county, or a county's office or own field.
-pub(super) fn has_local_contests(rows: &[ContestRow]) -> bool {
+pub(super) fn column_locates_contests(rows: &[ContestRow]) -> bool {
     let contests = group_by_contest(rows);
     let has_county = |counties: &CandidatesByCounty| counties.keys().any(|it| !it.is_empty());
     let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {

@@ -14,21 +14,21 @@ pub(super) struct ContestRow {
     pub(super) inherits_district: bool,
     pub(super) county: String,
     /// Seats, marks and threshold.
-    pub(super) winning: [String; 3],
+    pub(super) winning_cells: [String; 3],
     /// Delegates, their threshold, the share that takes all, and the rounding.
-    pub(super) delegates: [String; 4],
+    pub(super) delegate_cells: [String; 4],
     /// Whether the contest has a line for blank ballots.
-    pub(super) blank_ballots: String,
+    pub(super) has_blank_cell: String,
     pub(super) candidate: String,
 }
 
 impl ContestRow {
     pub(super) fn parse_winning(&self) -> Result<WinningRule, String> {
-        WinningRule::from_cells(self.winning.each_ref().map(String::as_str))
+        WinningRule::from_cells(self.winning_cells.each_ref().map(String::as_str))
     }
 
     pub(super) fn parse_delegates(&self) -> Result<DelegateSettings, String> {
-        DelegateSettings::from_cells(self.delegates.each_ref().map(String::as_str))
+        DelegateSettings::from_cells(self.delegate_cells.each_ref().map(String::as_str))
     }
 
     /// The name, or the code in a table without names.

@@ -74,10 +74,10 @@ pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>,
         code: it.code,
         name: it.name,
         candidates: it.candidates.into_iter().map(|(_, name)| name).collect(),
-        winning: it.winning,
-        delegates: it.delegates,
+        winning_rule: it.winning,
+        delegate_settings: it.delegates,
         has_blank: it.has_blank,
-        split_on: BTreeSet::new(),
+        split_sheets: BTreeSet::new(),
         counties: if it.counties.contains(&Vec::new()) {
             BTreeSet::new()
         } else {
@@ -125,9 +125,9 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
             .clone()
             .merge(stated)
             .map_err(in_contest)?;
-        if !row.blank_ballots.is_empty() {
+        if !row.has_blank_cell.is_empty() {
             let stated =
-                parse_yes_no(&row.blank_ballots).filter(|it| contest.has_blank != Some(!it));
+                parse_yes_no(&row.has_blank_cell).filter(|it| contest.has_blank != Some(!it));
             let what = "write either `yes` or `no` under `blank ballots`, or rename that column";
             contest.has_blank = Some(stated.ok_or_else(|| in_contest(what.to_owned()))?);
         }

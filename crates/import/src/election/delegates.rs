@@ -153,9 +153,9 @@ impl DelegateSettings {
         rule.threshold = self
             .threshold
             .map_or(rule.threshold, Threshold::required_share);
-        rule.takes_all = self
+        rule.takes_all_share = self
             .takes_all
-            .map_or(rule.takes_all, Threshold::required_share);
+            .map_or(rule.takes_all_share, Threshold::required_share);
         // Another answer about who takes all replaces `most votes`.
         let old_rounding =
             Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());

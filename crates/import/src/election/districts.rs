@@ -19,7 +19,7 @@ const CONGRESS_WORDS: &str = "cd cg cong congdist congdistrict congressional con
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct District {
     /// The words that all districts of the office share.
-    pub(super) office: BTreeSet<String>,
+    pub(super) shared_words: BTreeSet<String>,
     pub(super) number: String,
 }
 
@@ -43,7 +43,10 @@ impl District {
         };
         let number = district_number(&words.remove(index))?;
         let office = office_words(&words);
-        Some(Self { office, number })
+        Some(Self {
+            shared_words: office,
+            number,
+        })
     }
 
     /// Whether a column with this heading may have the districts of this office.
@@ -51,11 +54,11 @@ impl District {
         let words = name_key(heading);
         let heading_office = office_words(&words);
         if heading_office.is_empty() {
-            return has_listed_word(&words, DISTRICT_NOUNS) && !self.office.contains("ward");
+            return has_listed_word(&words, DISTRICT_NOUNS) && !self.shared_words.contains("ward");
         }
         let chambers = ["house", "senate", "assembly"];
-        let is_chamber = chambers.iter().any(|it| self.office.contains(*it));
-        heading_office.is_subset(&self.office) || is_chamber && Self::is_legislative(heading)
+        let is_chamber = chambers.iter().any(|it| self.shared_words.contains(*it));
+        heading_office.is_subset(&self.shared_words) || is_chamber && Self::is_legislative(heading)
     }
 
     /// Whether a heading is such as `Leg. District`. Both chambers of such a state have the same districts.

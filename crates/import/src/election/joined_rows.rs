@@ -108,7 +108,7 @@ impl<'a> RowsByPrecinct<'a> {
         let mut precinct_rows = self.multi_row_sets().flatten();
         let are_splits = !self.columns.splits.is_empty()
             && !self.has_several_districts()
-            && precinct_rows.all(|precinct_row| precinct_row.size.is_none());
+            && precinct_rows.all(|precinct_row| precinct_row.delegates_or_voters.is_none());
         // Two precincts with one name would have the same candidates.
         let has_each_result_once = |row_set: &Vec<&'a Precinct>| {
             let mut results_seen = BTreeSet::new();
@@ -139,9 +139,9 @@ impl<'a> RowsByPrecinct<'a> {
                 continue;
             };
             match mode {
-                JoinRows::Add => precinct.size = self.summed_size(row_set),
+                JoinRows::Add => precinct.delegates_or_voters = self.summed_size(row_set),
                 JoinRows::Once => match repeated_size(row_set) {
-                    Ok(size) => precinct.size = size,
+                    Ok(size) => precinct.delegates_or_voters = size,
                     Err(problem) => problems.push(problem),
                 },
             }
@@ -167,9 +167,10 @@ impl<'a> RowsByPrecinct<'a> {
     fn summed_size(&self, row_set: &[&Precinct]) -> Option<u64> {
         let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
         for precinct_row in row_set {
-            if let (Some(size), Some(row)) =
-                (precinct_row.size, self.rows.get(precinct_row.row_index))
-            {
+            if let (Some(size), Some(row)) = (
+                precinct_row.delegates_or_voters,
+                self.rows.get(precinct_row.row_index),
+            ) {
                 let is_total = (0..self.column_count)
                     .any(|index| is_sum_label(&words(row.cell(index)), |_| false));
                 let result = self.columns.results.iter().map(|index| row.cell(*index));
@@ -187,7 +188,9 @@ impl<'a> RowsByPrecinct<'a> {
 
 /// The number that the rows of one precinct repeat. Rows without a number are ignored.
 fn repeated_size(row_set: &[&Precinct]) -> Result<Option<u64>, Problem> {
-    let mut sizes = row_set.iter().filter_map(|it| Some((it.size?, *it)));
+    let mut sizes = row_set
+        .iter()
+        .filter_map(|it| Some((it.delegates_or_voters?, *it)));
     let Some((size, first_row)) = sizes.next() else {
         return Ok(None);
     };

@@ -20,7 +20,7 @@ pub struct ParsedPrecincts {
     /// The precincts, in the order of the list.
     pub precincts: Vec<Precinct>,
     /// Lines that are sums of others, and not precincts.
-    pub sums: Vec<SumLine>,
+    pub sum_lines: Vec<SumLine>,
     /// How many lines are further parts of a precinct in an earlier line.
     pub joined_line_count: usize,
     /// Headings and notes.
@@ -28,15 +28,15 @@ pub struct ParsedPrecincts {
     /// Precincts that may be headings or notes, because their lines have only a name.
     pub doubtful: Vec<NamedLine>,
     /// Whether the headings gave the counties.
-    pub headings: HeadingUse,
+    pub use_of_headings: HeadingUse,
     /// How the rows of one precinct were joined; `None` if each row is a precinct.
-    pub join: Option<JoinRows>,
+    pub join_mode: Option<JoinRows>,
     /// Whether the districts were dropped, because the rows of one precinct differ in them.
     pub has_dropped_districts: bool,
     /// The cells of precincts that have no single district. Such a precinct is in none.
     pub unclear_districts: Vec<NamedLine>,
     /// The columns among which that of the districts was guessed, if there were several.
-    pub district_columns: Vec<String>,
+    pub ambiguous_districts: Vec<String>,
 }
 
 /// What the headings of a list were used for.
@@ -94,13 +94,13 @@ pub fn read_precincts(
         .filter(|it| it.kind == RowKind::Doubtful);
     Ok(ParsedPrecincts {
         precincts,
-        sums,
+        sum_lines: sums,
         joined_line_count: joined_count,
         left_out: left_out.map(named_line).collect(),
         doubtful: doubtful.map(named_line).collect(),
-        headings: heading_use(&classified_rows, columns),
-        join: join.filter(|_| joined_count > 0),
-        district_columns: Vec::new(),
+        use_of_headings: heading_use(&classified_rows, columns),
+        join_mode: join.filter(|_| joined_count > 0),
+        ambiguous_districts: Vec::new(),
         has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
         unclear_districts,
     })
@@ -206,7 +206,7 @@ fn read_numbers(
     let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
         contests: contests.join(";"),
-        size: read_number(row, columns, size_column)?,
+        delegates_or_voters: read_number(row, columns, size_column)?,
         convention_delegates: read_number(row, columns, ColumnKind::Convention)?,
         state_delegates: read_number(row, columns, ColumnKind::StateDelegates)?,
         ..precinct
@@ -264,8 +264,8 @@ mod tests {
         let plain = "County,Precinct,Voters\nStory,Ames 1,1204\nStory,Ames 2,\n";
         let expected = read(plain).unwrap().precincts;
         assert_eq!(expected.len(), 2);
-        assert_eq!(expected[0].size, Some(1204));
-        assert_eq!(expected[1].size, None);
+        assert_eq!(expected[0].delegates_or_voters, Some(1204));
+        assert_eq!(expected[1].delegates_or_voters, None);
         for (text, lines_above) in [
             (plain.replace("1204", "\"1,204\"").replace('\n', "\r\n"), 0),
             (plain.replace(',', ";").replace("1204", "1.204"), 0),

@@ -6,7 +6,7 @@ use super::candidates::{
     groups, is_blank_ballots, is_blank_or_sum, is_question, is_write_ins, keep_order, shorten_ids,
 };
 use super::column_kind::ColumnKind;
-use super::contest::{Contest, Sheets};
+use super::contest::{Contest, ContestsBySheet};
 use super::districts::District;
 use super::winning::WinningRule;
 use setup::size::check_size;
@@ -210,7 +210,7 @@ impl NightTemplate {
     pub fn rules_of_contests(
         self,
         contests: &[Contest],
-        sheets: &Sheets,
+        sheets: &ContestsBySheet,
         ballot: &BallotOptions,
     ) -> Result<ElectionRules, String> {
         let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
@@ -239,7 +239,7 @@ impl NightTemplate {
                 ));
             }
             shorten_ids(id, &mut groups)?;
-            let method = contest.winning.method(&form);
+            let method = contest.winning_rule.method(&form);
             let method = method.map_err(|what| format!("in `{name}`, {what}"))?;
             let groups = group_lines(groups);
             lines.push(format!("contest {id} {name}\n{omit_line}{method}{groups}"));
@@ -286,10 +286,10 @@ impl NightTemplate {
 /// Split contests stand in brackets, and neighbouring districts of one office in the same pair.
 fn sheet_line(sheet: &SheetId, ids: &[ContestId], contests: &[Contest]) -> String {
     let split_contest = |id: &ContestId| {
-        let mut split = contests.iter().filter(|it| it.split_on.contains(sheet));
+        let mut split = contests.iter().filter(|it| it.split_sheets.contains(sheet));
         split.find(|it| it.id == *id)
     };
-    let office = |id: &ContestId| Some(District::from_name(&split_contest(id)?.name)?.office);
+    let office = |id: &ContestId| Some(District::from_name(&split_contest(id)?.name)?.shared_words);
     let office_runs =
         ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
     let words = office_runs.map(|run| {

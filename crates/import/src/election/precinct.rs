@@ -15,7 +15,7 @@ pub struct Precinct {
     pub(crate) county: String,
     /// How many delegates it elects. In a count: how many people may vote there, or `None` if that is not
     /// known.
-    pub size: Option<u64>,
+    pub delegates_or_voters: Option<u64>,
     /// Delegates of its county's convention, if the row has the number.
     pub(crate) convention_delegates: Option<u64>,
     /// Delegates that its county sends to the state convention, if the row has the number.

@@ -119,7 +119,9 @@ impl<'a> ListedCounty<'a> {
         }
         let mut elected: u64 = 0;
         for precinct in &self.precincts {
-            let size = precinct.size.filter(|it| (1..=MAX_DELEGATES).contains(it));
+            let size = precinct
+                .delegates_or_voters
+                .filter(|it| (1..=MAX_DELEGATES).contains(it));
             let size = size.ok_or_else(|| {
                 let what = "has no number of delegates from 1 to 10000; write how many it elects";
                 Problem::new(precinct.line, format!("`{}` {what}", precinct.name))
@@ -235,7 +237,7 @@ impl<'a> ListedCounty<'a> {
             id,
             kind: UnitKind::Precinct {
                 county: county.id.clone(),
-                size: precinct.size,
+                size: precinct.delegates_or_voters,
                 sheet: precinct.sheet.clone(),
             },
             name,
@@ -278,7 +280,7 @@ mod tests {
                 county: cells[0].to_owned(),
                 name: cells[1].to_owned(),
                 code: cells[2].to_owned(),
-                size: cells[3].parse().ok(),
+                delegates_or_voters: cells[3].parse().ok(),
                 convention_delegates: None,
                 state_delegates: cells[4].parse().ok(),
                 district: cells[5].to_owned(),

@@ -24,7 +24,7 @@ const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone ema
 pub struct Separation {
     pub kind: ColumnKind,
     /// Their names, joined by `+`. Empty if no column should be read as this kind.
-    pub header: String,
+    pub column_names: String,
     /// Whether the name of a column says that it has the precincts. Then the rows are surely different precincts.
     pub is_certain: bool,
 }
@@ -74,7 +74,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         revised.set(kind, indexes);
         separates(&revised).then_some(Separation {
             kind,
-            header,
+            column_names: header,
             is_certain,
         })
     });

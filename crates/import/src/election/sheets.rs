@@ -9,7 +9,7 @@ use spreadsheet::Table;
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::contest::{Contest, SheetContest, Sheets};
+use super::contest::{Contest, ContestsBySheet, SheetContest};
 use super::contest_assignment::{ContestAssignment, means_split};
 use super::contest_counties::county_key;
 use super::contest_ids::name_key;
@@ -33,10 +33,10 @@ pub fn assign_sheets(
     columns: &Columns,
     marks: &ContestAssignment,
     contests: &mut [Contest],
-) -> Result<Sheets, SheetProblems> {
+) -> Result<ContestsBySheet, SheetProblems> {
     let has_column = columns.index_of(ColumnKind::Contests).is_some();
-    if !has_column && !contests.iter().any(Contest::is_local) {
-        return Ok(Sheets::new());
+    if !has_column && !contests.iter().any(Contest::locates_contest) {
+        return Ok(ContestsBySheet::new());
     }
     let mut contest_lists = contests_of(precincts, has_column.then_some(marks), contests)
         .map_err(SheetProblems::OfPrecincts)?;
@@ -45,13 +45,14 @@ pub fn assign_sheets(
     let is_used = |id| distinct_lists.iter().any(|list| has_contest(list, id));
     let unused = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
         let Contest { line, name, id, .. } = contest;
-        let remedy = match District::from_name(name)
-            .filter(|_| *marks != ContestAssignment::default())
-        {
-            _ if contest.is_local() => "write its county as the list of precincts does".to_owned(),
-            Some(district) => format!("give a precinct the district {}", district.number),
-            None => format!("write `{id}` into the list of precincts where it is asked"),
-        };
+        let remedy =
+            match District::from_name(name).filter(|_| *marks != ContestAssignment::default()) {
+                _ if contest.locates_contest() => {
+                    "write its county as the list of precincts does".to_owned()
+                }
+                Some(district) => format!("give a precinct the district {}", district.number),
+                None => format!("write `{id}` into the list of precincts where it is asked"),
+            };
         let what = format!("no precinct has `{name}`; {remedy}, or delete its rows");
         Problem::new(*line, what)
     });
@@ -60,7 +61,7 @@ pub fn assign_sheets(
         return Err(SheetProblems::OfContests(unused));
     }
     if distinct_lists.len() == 1 && !contest_lists.iter().flatten().any(|it| it.is_split) {
-        return Ok(Sheets::new());
+        return Ok(ContestsBySheet::new());
     }
     let ids = sheet_ids(&distinct_lists);
     for (precinct, list) in precincts.iter_mut().zip(&contest_lists) {
@@ -72,7 +73,7 @@ pub fn assign_sheets(
             is_split: true,
         };
         let sheets = ids.iter().filter(|(list, _)| list.contains(&split));
-        contest.split_on = sheets.map(|(_, id)| id.clone()).collect();
+        contest.split_sheets = sheets.map(|(_, id)| id.clone()).collect();
     }
     let sheets = ids
         .into_iter()
@@ -89,7 +90,10 @@ fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
     let mut offices: BTreeMap<_, Vec<&Contest>> = BTreeMap::new();
     for contest in contests {
         if let Some(district) = District::from_name(&contest.name) {
-            offices.entry(district.office).or_default().push(contest);
+            offices
+                .entry(district.shared_words)
+                .or_default()
+                .push(contest);
         }
     }
     offices.into_values().filter(|it| it.len() > 1).collect()
@@ -114,9 +118,12 @@ fn mark_splits(contest_lists: &mut [Vec<SheetContest>], contests: &[Contest]) {
 }
 
 /// The names of two districts of one office that every voter gets.
-pub fn unassigned_districts<'c>(contests: &'c [Contest], sheets: &Sheets) -> Option<[&'c str; 2]> {
+pub fn unassigned_districts<'c>(
+    contests: &'c [Contest],
+    sheets: &ContestsBySheet,
+) -> Option<[&'c str; 2]> {
     let is_everywhere = |it: &&Contest| {
-        it.split_on.is_empty() && sheets.values().all(|sheet| sheet.contains(&it.id))
+        it.split_sheets.is_empty() && sheets.values().all(|sheet| sheet.contains(&it.id))
     };
     offices(contests).into_iter().find_map(|office| {
         let mut shared = office.into_iter().filter(is_everywhere);
@@ -137,7 +144,7 @@ fn contests_of(
         let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
         let by_name = || names.read(marks.map_or("all", |_| &precinct.contests));
         let county = county_key(&precinct.county);
-        let is_elsewhere = |it: &Contest| it.is_local() && !it.counties.contains(&county);
+        let is_elsewhere = |it: &Contest| it.locates_contest() && !it.counties.contains(&county);
         let is_here = |id| !contests.iter().any(|it| it.id == id && is_elsewhere(it));
         let mut entries: Result<Vec<SheetContest>, String> = by_marks.map_or_else(by_name, Ok);
         if let Ok(list) = &mut entries {

@@ -33,7 +33,9 @@ struct PrecinctSum {
 impl PrecinctSum {
     fn add(&mut self, precinct: &Precinct) {
         self.precincts = self.precincts.saturating_add(1);
-        self.size = self.size.saturating_add(precinct.size.unwrap_or(0));
+        self.size = self
+            .size
+            .saturating_add(precinct.delegates_or_voters.unwrap_or(0));
     }
 }
 
@@ -74,7 +76,9 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
     let is_unnamed_sum = |row: &&Precinct| {
         let county = sums.counties.get(row.county.as_str());
         let totals = [Some(sums.all.size), county.map(|county| county.size)];
-        row.name.is_empty() && row.size.is_some() && totals.contains(&row.size)
+        row.name.is_empty()
+            && row.delegates_or_voters.is_some()
+            && totals.contains(&row.delegates_or_voters)
     };
     let (unnamed_sums, precincts): (Vec<_>, Vec<_>) = rows.into_iter().partition(is_unnamed_sum);
     let lines = labelled_sums.into_iter().chain(unnamed_sums).map(|row| {
@@ -83,7 +87,7 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
         SumLine {
             line: row.line,
             label: label.cloned().unwrap_or_default(),
-            size: row.size,
+            size: row.delegates_or_voters,
         }
     });
     let lines = lines.collect();
@@ -122,7 +126,7 @@ fn sums_of_runs<'p>(
     for row in rows {
         let has_word = words(&row.name).iter().any(is_sum_word);
         let summed = if run.precincts == 0 { all } else { run };
-        let is_sum = row.size == Some(summed.size)
+        let is_sum = row.delegates_or_voters == Some(summed.size)
             && summed.size >= MIN_SUSPECT_SIZE
             && (summed.precincts > 1 || long_runs > 0);
         if is_sum {
@@ -154,7 +158,7 @@ pub(super) fn suspected_sums(precincts: &[Precinct]) -> Vec<Problem> {
             && size.checked_mul(2) == Some(sum.size)
     };
     let problems = precincts.iter().filter_map(|precinct| {
-        let size = precinct.size?;
+        let size = precinct.delegates_or_voters?;
         let county = sums.counties.get(precinct.county.as_str())?;
         let summed_precincts = if is_half(size, &sums.all) {
             "all other precincts of the list"
@@ -185,7 +189,7 @@ mod tests {
                 line,
                 county: cells[0].to_owned(),
                 name: cells[1].to_owned(),
-                size: cells[2].parse().ok(),
+                delegates_or_voters: cells[2].parse().ok(),
                 ..Precinct::default()
             }
         });

@@ -134,10 +134,10 @@ fn adjust_review_count<T: Tables>(
     area: &(Option<ContestId>, Area),
     adjust: impl FnOnce(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let count = rows::HELD_UNITS.get(txn, area)?.unwrap_or(0);
+    let count = rows::HELD_UNIT_COUNTS.get(txn, area)?.unwrap_or(0);
     match adjust(count) {
-        Some(0) => txn.delete(rows::HELD_UNITS, area),
-        Some(count) => txn.put(rows::HELD_UNITS, area, count),
+        Some(0) => txn.delete(rows::HELD_UNIT_COUNTS, area),
+        Some(count) => txn.put(rows::HELD_UNIT_COUNTS, area, count),
         None => return Err(corrupt(Table::AreaHeld, "a count is below zero")),
     }
     Ok(())
@@ -212,9 +212,13 @@ impl<'m> ChangedSums<'m> {
 
     /// Writes the changed sums. An area without a head has no row.
     fn write<T: Tables>(self, txn: &mut Transaction<'_, T>) {
-        write_sums(txn, rows::COUNTY_TOTALS, self.counties, |sum| sum.units);
+        write_sums(txn, rows::COUNTY_TOTALS, self.counties, |sum| {
+            sum.unit_count
+        });
         write_sums(txn, rows::POOL_TOTALS, self.pools, |sum| sum.units);
-        write_sums(txn, rows::DISTRICT_TOTALS, self.districts, |it| it.units);
+        write_sums(txn, rows::DISTRICT_TOTALS, self.districts, |it| {
+            it.unit_count
+        });
     }
 }
 
@@ -282,7 +286,7 @@ mod tests {
             attendees: people,
             first: [(group(), people)].into_iter().collect(),
             last: [(group(), people)].into_iter().collect(),
-            reported: [(group(), Delegates::ZERO)].into_iter().collect(),
+            reported_delegates: [(group(), Delegates::ZERO)].into_iter().collect(),
             ties: Vec::new(),
         };
         alignments.into()
@@ -308,10 +312,10 @@ mod tests {
             .position(|one| one.id == group())
             .unwrap();
         let mut county = CountyTotal {
-            units: 1,
-            groups: vec![SumRow::default(); rules.groups().len()],
+            unit_count: 1,
+            group_sums: vec![SumRow::default(); rules.groups().len()],
         };
-        county.groups[group_index] = SumRow([u64::MAX - 10, 0, 0]);
+        county.group_sums[group_index] = SumRow([u64::MAX - 10, 0, 0]);
         let mut state = Memory::new();
         let county_line = County::parse_line("county C1 51 4 3 Adair").unwrap();
         let scale = Scale::of([&county_line]).to_bytes();

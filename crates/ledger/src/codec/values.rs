@@ -164,10 +164,10 @@ impl Codec for SumRow {
     }
 }
 
-impl_codec!(struct CountyTotal { units, groups });
-impl_codec!(struct PoolTotal { units, attendees, groups, weights });
-impl_codec!(struct PoolWeight { units, groups });
-impl_codec!(struct PrecinctsTotal { units, groups });
+impl_codec!(struct CountyTotal { unit_count, group_sums });
+impl_codec!(struct PoolTotal { units, attendees, group_sums, weights });
+impl_codec!(struct PoolWeight { units, group_weights });
+impl_codec!(struct PrecinctsTotal { unit_count, group_sums });
 impl_codec!(struct Head { index, hash, seq });
 impl_codec!(struct LeafRef { index, hash });
 impl_codec!(enum Standing { 0 => NotReported, 1 => ReportedOnce, 2 => Confirmed, 3 => UnderReview });
@@ -217,8 +217,8 @@ mod tests {
         for number in [0, 1, caucus::MAX_WRITTEN, caucus::MAX_WRITTEN + 1, u64::MAX] {
             let total = SumRow([number, 0, 0]);
             let county = CountyTotal {
-                units: 1,
-                groups: vec![total],
+                unit_count: 1,
+                group_sums: vec![total],
             };
             assert_eq!(CountyTotal::from_row(&county.to_row()), Ok(county));
         }

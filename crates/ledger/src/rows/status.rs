@@ -52,7 +52,7 @@ pub(crate) enum VoucherRow {
 pub(crate) struct StatusRow {
     pub(crate) head: Option<HeadRow>,
     /// Why the unit is under review, ascending.
-    pub(crate) open_codes: Vec<FindingCode>,
+    pub(crate) review_codes: Vec<FindingCode>,
     /// Leaves of other signers that agree with the head, ascending.
     pub(crate) confirmations: Vec<LeafIndex>,
     /// The codes that reviews of this head have settled, each with the last review, ascending.
@@ -111,7 +111,7 @@ impl_codec!(enum RecordStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 
 impl_codec!(struct AttestRow { leaf, slot });
 impl_codec!(struct StatusRow {
     head,
-    open_codes,
+    review_codes,
     confirmations,
     settlements,
     acceptance_leaf,
@@ -183,7 +183,7 @@ impl StatusRow {
     pub(crate) fn standing(&self) -> Standing {
         if self.head.is_none() {
             Standing::NotReported
-        } else if !self.open_codes.is_empty() {
+        } else if !self.review_codes.is_empty() {
             Standing::UnderReview
         } else if self.confirmations.is_empty() && self.acceptance_leaf.is_none() {
             Standing::ReportedOnce

@@ -58,7 +58,7 @@ impl<T: Tables> View<'_, T> {
         let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
             let total = rows::DISTRICT_TOTALS.get_shared(self.tables, &key)?;
-            Ok(total.map_or(0, |total| total.units))
+            Ok(total.map_or(0, |total| total.unit_count))
         };
         let disputes = rows::DISPUTES.all(self.tables)?.into_iter();
         let disputed_units = disputes.filter(|(_, dispute)| dispute.answer.is_none());
@@ -69,7 +69,7 @@ impl<T: Tables> View<'_, T> {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
-        let held = self.held_units()?.counties.into_values();
+        let held = self.held_unit_counts()?.counties.into_values();
         Ok(UnitCounts {
             reported: unit_count(Basis::Reported)?,
             verified: unit_count(Basis::Verified)?,
@@ -80,7 +80,7 @@ impl<T: Tables> View<'_, T> {
 
     pub(super) fn area_units(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
         if self.contest.is_none() {
-            return rows::AREA_UNITS.all(self.tables);
+            return rows::AREA_UNIT_COUNTS.all(self.tables);
         }
         let mut areas = BTreeMap::new();
         for unit in roster.units() {

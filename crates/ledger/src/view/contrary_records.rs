@@ -220,7 +220,7 @@ impl<T: Tables> View<'_, T> {
         cells.retain(|(cell, number)| current.and_then(|it| it.get(cell)) != Some(number));
         Ok(self
             .corrected_cells(unit)?
-            .all_overruled_by(index, cells.iter().map(|(cell, _)| cell)))
+            .overruling_leaf(index, cells.iter().map(|(cell, _)| cell)))
     }
 
     /// Those of [`Self::contrary_records_of`] that nothing has settled.
@@ -321,7 +321,7 @@ impl<T: Tables> View<'_, T> {
         let decision = self.first_trusted(since_void.unwrap_or(&[]), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
         let cells = record.cells_in(rules);
-        let correction = corrected.all_overruled_by(leaf, cells.iter().copied());
+        let correction = corrected.overruling_leaf(leaf, cells.iter().copied());
         let decision = [decision, correction].into_iter().flatten().min();
         let next_change = later.iter().find(|it| it.replaces(&cells));
         let next_change = next_change.map(|it| it.index);
@@ -410,7 +410,7 @@ impl<T: Tables> View<'_, T> {
             let accepted = self.acceptance_after(&status, code, leaf)?;
             return Ok(accepted
                 .or(correction)
-                .or_else(|| head.filter(|_| !status.open_codes.contains(&code))));
+                .or_else(|| head.filter(|_| !status.review_codes.contains(&code))));
         }
         let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
         for entry in later

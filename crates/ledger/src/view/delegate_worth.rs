@@ -42,7 +42,7 @@ impl WorthInputs {
     ) -> Worksheet {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
-        let result = rules.form().result().columns().next();
+        let result = rules.form().result_sum().columns().next();
         let delegates_column = rules.award().and(result);
         let cells = delegates_column.into_iter().flat_map(|column| {
             let groups = rules.groups().iter().map(|group| &group.id);

@@ -9,7 +9,7 @@ use tlog::LeafIndex;
 
 use super::View;
 use super::contest::contest_cells;
-use crate::correction::lasting_codes;
+use crate::correction::lasting_errors;
 use crate::outcome::Head;
 use crate::rows::history::{UnitChange, UnitEvent};
 use crate::tables::{Fault, Tables};
@@ -22,7 +22,7 @@ impl<T: Tables> View<'_, T> {
         let Some(head) = status.head() else {
             return Ok(false);
         };
-        let has_impossible_finding = status.open_codes.iter().any(|code| code.is_impossible());
+        let has_impossible_finding = status.review_codes.iter().any(|code| code.is_impossible());
         let end = LeafIndex::new(u64::MAX);
         Ok(has_impossible_finding && self.has_open_contradiction(unit)?
             || self.has_too_many_ballots(unit, &head, end)?)
@@ -100,7 +100,7 @@ impl<T: Tables> View<'_, T> {
                 && rows::LEAF_HASHES.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {
-                lasting.push(lasting_codes(unit, rules.of_unit(unit), correction));
+                lasting.push(lasting_errors(unit, rules.of_unit(unit), correction));
                 report_hash = correction.of;
             }
         }

@@ -67,7 +67,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// When the rules expect the first publication. `None` without a time, and once it has happened.
-    pub fn planned_release(&self) -> Result<Option<LocalTime>, Fault> {
+    pub fn planned_release_time(&self) -> Result<Option<LocalTime>, Fault> {
         if !self.awaits_first_publication()? {
             return Ok(None);
         }

@@ -47,7 +47,7 @@ pub enum FindingState {
 pub struct ComparedFinding {
     pub finding: Finding,
     /// The other units that have the same counts.
-    pub units: Vec<UnitId>,
+    pub duplicate_units: Vec<UnitId>,
     /// The cells in which another record differs from the current figures.
     pub differences: Vec<Difference>,
 }
@@ -56,7 +56,7 @@ impl ComparedFinding {
     const fn with_units(finding: Finding, units: Vec<UnitId>) -> Self {
         Self {
             finding,
-            units,
+            duplicate_units: units,
             differences: Vec::new(),
         }
     }
@@ -64,7 +64,7 @@ impl ComparedFinding {
     const fn with_differences(finding: Finding, differences: Vec<Difference>) -> Self {
         Self {
             finding,
-            units: Vec::new(),
+            duplicate_units: Vec::new(),
             differences,
         }
     }
@@ -121,7 +121,7 @@ impl<T: Tables> View<'_, T> {
         }
         let state = |code: FindingCode| match code.severity() {
             Severity::Warning | Severity::Evidence => FindingState::Noted,
-            Severity::Error if status.open_codes.contains(&code) => FindingState::Open,
+            Severity::Error if status.review_codes.contains(&code) => FindingState::Open,
             Severity::Error => status
                 .settlement_leaf(code)
                 .map_or(FindingState::Noted, FindingState::Settled),
@@ -144,8 +144,8 @@ impl<T: Tables> View<'_, T> {
         };
         let key = ((None, Basis::Reported), county.clone());
         let total = rows::COUNTY_TOTALS.get(self.tables, &key)?;
-        let reported = total.map_or(0, |total| total.units);
-        let units = rows::AREA_UNITS.get(self.tables, &Area::from_kind(&unit.kind))?;
+        let reported = total.map_or(0, |total| total.unit_count);
+        let units = rows::AREA_UNIT_COUNTS.get(self.tables, &Area::from_kind(&unit.kind))?;
         let units = units.unwrap_or(0);
         Ok(if caucus::silent_while_neighbours_report(reported, units) {
             alloc::vec![Finding::silent_while_neighbours_report(reported, units)]

@@ -181,8 +181,8 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The units in which a report has replaced the figures of such a call by others.
-    pub fn replaced_calls(&self) -> Result<Vec<UnitId>, Fault> {
-        Ok(call_without_code::REPLACED_CALLS
+    pub fn replaced_call_units(&self) -> Result<Vec<UnitId>, Fault> {
+        Ok(call_without_code::REPLACED_CALL_UNITS
             .get(self.tables)?
             .unwrap_or_default())
     }

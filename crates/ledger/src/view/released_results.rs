@@ -147,7 +147,7 @@ impl<T: Tables> View<'_, T> {
         let (mut counties, mut pools) = AreaCoverage::default();
         for (area, units) in self.area_units(roster)? {
             let count = |sums: &Totals| match &area {
-                Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.units),
+                Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.unit_count),
                 Area::Pool(id) => sums.pools.get(id).map_or(0, |sum| sum.units),
             };
             let coverage = Coverage {

@@ -45,7 +45,7 @@ impl<T: Tables> View<'_, T> {
             let status = rows::status(self.tables, &unit.id)?;
             let settled = status.settlements.iter().map(|(code, _)| code);
             let settled = settled.filter(|code| !unit.is_excused_once_accepted(**code));
-            let mut errors = status.open_codes.iter().chain(settled);
+            let mut errors = status.review_codes.iter().chain(settled);
             let is_impossible = errors.any(|code| code.is_impossible());
             Ok(UnitSummary {
                 unit,

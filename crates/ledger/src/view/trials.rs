@@ -26,7 +26,7 @@ impl<T: Tables> View<'_, T> {
         if self.opening_time()? <= Some(time) {
             return Ok(Vec::new());
         }
-        let trials = trials::recent(self.tables, time)?.into_iter();
+        let trials = trials::counting_at_opening(self.tables, time)?.into_iter();
         let mut units: Vec<Unit> = trials.map(|trial| trial.unit).collect();
         units.sort_by(|one, other| one.id.cmp(&other.id));
         units.dedup_by(|one, other| one.id == other.id);

@@ -33,7 +33,7 @@ pub struct UnitView {
     /// The head's figures as reported.
     pub worksheet: Option<Worksheet>,
     /// The delegates that the rules give, to compare with the reported ones.
-    pub recomputed: Option<AwardByRules>,
+    pub recomputed_award: Option<AwardByRules>,
     /// Why it is under review, ascending.
     pub review_codes: Vec<FindingCode>,
     pub findings: Vec<UnitFinding>,
@@ -230,14 +230,14 @@ impl<T: Tables> View<'_, T> {
                 figures_leaf: row.figures_leaf,
                 signers: row.signers.clone(),
             }),
-            recomputed: rules_and_sheet
+            recomputed_award: rules_and_sheet
                 .map(|(rules, sheet)| caucus::recompute_award(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
             other_records: self.other_records(&unit.id, worksheet.as_ref())?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
-            review_codes: status.open_codes,
+            review_codes: status.review_codes,
             confirmations: status.confirmations,
             acceptance_leaf: status.acceptance_leaf,
             disputes,
@@ -368,7 +368,7 @@ impl<T: Tables> View<'_, T> {
                 open_units.push(OpenUnit {
                     unit,
                     standing,
-                    review_codes: status.open_codes,
+                    review_codes: status.review_codes,
                     disputes,
                 });
             }

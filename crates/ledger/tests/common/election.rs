@@ -88,7 +88,7 @@ impl Election {
             files.insert(hash, text.into_bytes());
             hash
         };
-        manifest.rules = bind(rules.to_string());
+        manifest.rules_hash = bind(rules.to_string());
         let units = u64::try_from(roster.unit_count()).unwrap();
         manifest.roster = CountedFile {
             count: units,
@@ -99,8 +99,8 @@ impl Election {
             count,
             hash: bind(roll),
         };
-        manifest.receipt_policy = bind(Policy::receipt_for(&manifest).to_string());
-        manifest.final_policy = bind(Policy::final_file(&manifest));
+        manifest.receipt_policy_hash = bind(Policy::of_receipt_level(&manifest).to_string());
+        manifest.final_policy_hash = bind(Policy::final_file(&manifest));
         Self {
             id,
             rules,
@@ -194,7 +194,7 @@ impl Election {
             attendees: People::new(counts.iter().sum()).unwrap(),
             first: people().collect(),
             last: people().collect(),
-            reported: Reported::default(),
+            reported_delegates: Reported::default(),
             ties: Vec::new(),
         };
         let delegate_count = caucus::delegates_to_elect(&self.rules, unit, alignments.attendees);
@@ -213,7 +213,7 @@ impl Election {
                 .unwrap();
             award.insert(largest, delegate_count);
         }
-        alignments.reported = Reported::new(award);
+        alignments.reported_delegates = Reported::new(award);
         alignments.into()
     }
 
@@ -345,10 +345,10 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
             time: UnixSeconds::new(1_706_000_000),
         },
         version: 1,
-        previous: None,
+        previous_hash: None,
         takes_effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Rehearsal,
-        recovered: None,
+        recovered_prefix: None,
         lost_versions: Vec::new(),
         authority: Authority {
             threshold: 2,
@@ -360,11 +360,11 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         witnesses: Vec::new(),
         opens: UnixSeconds::new(1_706_576_400),
         closes: UnixSeconds::new(1_706_590_800),
-        receipt_policy: placeholder.hash,
-        final_policy: placeholder.hash,
+        receipt_policy_hash: placeholder.hash,
+        final_policy_hash: placeholder.hash,
         roll: placeholder,
         roster: placeholder,
-        rules: placeholder.hash,
+        rules_hash: placeholder.hash,
         origin,
     }
 }

@@ -122,19 +122,19 @@ impl TimedNight {
         let size = view.tree_size().unwrap();
         let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
-        manifest.previous = Some(sha256(manifest.text().as_bytes()));
+        manifest.previous_hash = Some(sha256(manifest.text().as_bytes()));
         manifest.version += 1;
         manifest.header = header;
         let new_origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         let origin = std::mem::replace(&mut manifest.origin, new_origin);
-        manifest.recovered = Some(RecoveredPrefix { origin, size, root });
+        manifest.recovered_prefix = Some(RecoveredPrefix { origin, size, root });
         manifest.nodes = (5..=7).map(|it| node_line(&manifest.origin, it)).collect();
         manifest.spares = Vec::new();
         let policies = [
-            Policy::receipt_for(&manifest).to_string(),
+            Policy::of_receipt_level(&manifest).to_string(),
             Policy::final_file(&manifest),
         ];
-        [manifest.receipt_policy, manifest.final_policy] = policies.map(|text| {
+        [manifest.receipt_policy_hash, manifest.final_policy_hash] = policies.map(|text| {
             let hash = sha256(text.as_bytes());
             self.election.files.insert(hash, text.into_bytes());
             hash

@@ -26,7 +26,7 @@ pub(super) const FIRST_ACTS: [NightAct; 5] = [
 ];
 
 /// The acts before those, if the election's date is wrong.
-pub(super) const TRIALS: [NightAct; 7] = [
+pub(super) const TRIAL_ACTS: [NightAct; 7] = [
     NightAct::OldTrial,
     NightAct::FirstReport,
     NightAct::DifferingEntry,

@@ -235,9 +235,9 @@ fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
         .filter_map(Value::as_str)
         .collect();
     let in_press = json!([
-        it.press["Outcome"],
-        it.press["Elected"],
-        it.press["Final"] == "Yes"
+        it.press_total_row["Outcome"],
+        it.press_total_row["Elected"],
+        it.press_total_row["Final"] == "Yes"
     ]);
     let mut pairs = vec![(
         Check::OutputsAgree,
@@ -267,7 +267,7 @@ fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
             .flatten();
         let rows = rows.filter(|row| row["group"] == group["id"]);
         let in_json: u64 = rows.map(|row| row["delegates"].as_u64().unwrap()).sum();
-        let in_press = it.press.get(&format!(
+        let in_press = it.press_total_row.get(&format!(
             "{}, National delegates",
             group["name"].as_str().unwrap()
         ));

@@ -218,19 +218,19 @@ impl RandomNight {
         let size = view.tree_size().unwrap();
         let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
-        manifest.previous = Some(sha256(manifest.text().as_bytes()));
+        manifest.previous_hash = Some(sha256(manifest.text().as_bytes()));
         manifest.version += 1;
         manifest.header = self.header();
         let new_origin = Origin::parse_election(&format!("tally.example/random/r{}", self.step));
         let origin = std::mem::replace(&mut manifest.origin, new_origin.unwrap());
-        manifest.recovered = Some(RecoveredPrefix { origin, size, root });
+        manifest.recovered_prefix = Some(RecoveredPrefix { origin, size, root });
         manifest.nodes = (1..=3).map(|it| node_line(&manifest.origin, it)).collect();
         manifest.spares = Vec::new();
         let policies = [
-            Policy::receipt_for(&manifest).to_string(),
+            Policy::of_receipt_level(&manifest).to_string(),
             Policy::final_file(&manifest),
         ];
-        [manifest.receipt_policy, manifest.final_policy] = policies.map(|text| {
+        [manifest.receipt_policy_hash, manifest.final_policy_hash] = policies.map(|text| {
             let hash = sha256(text.as_bytes());
             self.election.files.insert(hash, text.into_bytes());
             hash
@@ -269,7 +269,7 @@ impl RandomNight {
             Vec::new(),
         );
         let room = rules.form().room()[0].id;
-        let result = rules.form().result();
+        let result = rules.form().result_sum();
         if rules.award().is_some() {
             let people = sheet.column(ColumnId::FINAL).to_vec();
             let first = people.iter().map(|(cell, it)| {

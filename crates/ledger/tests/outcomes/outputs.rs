@@ -15,7 +15,7 @@ pub(super) struct Outputs {
     pub(super) json: Value,
     pub(super) page: Value,
     /// The row of the total, by heading.
-    pub(super) press: BTreeMap<String, String>,
+    pub(super) press_total_row: BTreeMap<String, String>,
     /// The names of the winners in NIST's file.
     pub(super) nist_winners: Vec<String>,
 }
@@ -51,7 +51,7 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
         Outputs {
             json: parsed(Format::Json, &publication),
             page: serde_json::to_value(Totals::read(view, &Colours::default()).unwrap()).unwrap(),
-            press: csv::Reader::from_reader(&*press)
+            press_total_row: csv::Reader::from_reader(&*press)
                 .deserialize()
                 .next()
                 .unwrap()

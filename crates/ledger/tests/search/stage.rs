@@ -169,7 +169,7 @@ impl SearchStage {
         let versions = state.view().manifests().unwrap();
         let newest = versions.last().unwrap();
         next.version = newest.version + 1;
-        next.previous = Some(newest.text_hash);
+        next.previous_hash = Some(newest.text_hash);
         next.text().split_inclusive('\n').skip(5).collect()
     }
 

@@ -29,7 +29,7 @@ impl Default for TakenMarks {
 impl TakenMarks {
     pub fn of(election: &Election) -> Self {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
-        let recoveries = manifests.filter(|manifest| manifest.recovered.is_some());
+        let recoveries = manifests.filter(|manifest| manifest.recovered_prefix.is_some());
         recoveries.fold(Self::default(), |marks, manifest| {
             marks.after_recovery(&manifest.origin)
         })

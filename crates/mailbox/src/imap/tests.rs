@@ -47,7 +47,7 @@ async fn take_all(
     for uid in &untaken {
         let message = mailbox.message(*uid).await?.unwrap();
         assert!(message.starts_with(b"Subject: sheet "));
-        mailbox.mark(*uid).await?;
+        mailbox.mark_taken(*uid).await?;
     }
     assert!(mailbox.untaken().await?.is_empty());
     Ok(untaken.len())
@@ -94,7 +94,7 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
         let sheets_mailbox =
             Mailbox::open_for(TakenMarks::default(), &address, &token, tls()).await;
         sheets_mailbox.unwrap().rescue_junk().await.unwrap();
-        assert_eq!(server.messages_in(junk), Some(1));
+        assert_eq!(server.message_count(junk), Some(1));
 
         let mut mailbox = open(&server, TakenMarks::default(), &token).await.unwrap();
         server.fail("UID MOVE", MailFailure::Refusal("no"));
@@ -103,7 +103,7 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
         server.recover();
         mailbox.rescue_junk().await.unwrap();
         assert_eq!(mailbox.untaken().await.unwrap().len(), 2, "{junk}");
-        assert_eq!(server.messages_in("Sent"), Some(1));
+        assert_eq!(server.message_count("Sent"), Some(1));
     }
 }
 
@@ -128,8 +128,8 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
             .unwrap(),
         1
     );
-    assert_eq!(server.messages_in("INBOX"), Some(0));
-    assert_eq!(server.messages_in("Tally taken"), Some(4));
+    assert_eq!(server.message_count("INBOX"), Some(0));
+    assert_eq!(server.message_count("Tally taken"), Some(4));
 
     for expected in [4, 0] {
         assert_eq!(
@@ -139,9 +139,9 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
             expected
         );
     }
-    assert_eq!(server.messages_in("Tally taken"), Some(0));
+    assert_eq!(server.message_count("Tally taken"), Some(0));
     assert_eq!(
-        server.messages_in(&marks_of_recovered_log().folder),
+        server.message_count(&marks_of_recovered_log().folder),
         Some(4)
     );
 }
@@ -160,7 +160,7 @@ async fn gmail_keeps_what_was_taken_and_a_recovered_log_takes_it_again() {
     ] {
         assert_eq!(take_all(&server, marks, &password).await.unwrap(), expected);
     }
-    assert_eq!(server.messages_in("INBOX"), Some(3));
+    assert_eq!(server.message_count("INBOX"), Some(3));
 }
 
 /// A wrong secret, a missing folder, and each command refused, interrupted or answered with a farewell.

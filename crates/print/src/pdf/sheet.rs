@@ -32,7 +32,7 @@ pub struct ReportingSheet<'s> {
     /// Figures to write into the boxes, for an example.
     pub figures: Option<&'s Worksheet>,
     /// A candidate's cell that an ink blot covers, for a drill. The total of its column stays empty.
-    pub blot: Option<&'s Cell>,
+    pub blotted_cell: Option<&'s Cell>,
     /// The address of the pages, such as `https://report.example`, for the stub that the chair keeps.
     pub site_url: Option<&'s str>,
 }

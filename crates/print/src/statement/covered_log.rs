@@ -12,7 +12,7 @@ pub struct CoveredLog {
     pub size: TreeSize,
     pub root: Option<Hash>,
     /// How official the results are at the end of the log.
-    pub official: OfficialStatus,
+    pub official_status: OfficialStatus,
     /// Whether the figures are under embargo at the end of the log.
     pub is_embargoed: bool,
     /// The later leaves that are about a precinct, and do not only publish or withhold it: `recount for Mill (entry 9)`.
@@ -62,7 +62,7 @@ impl CoveredLog {
             outcomes: Announcement::of_contests(view, Visibility::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,
-            official: summary.map_or(OfficialStatus::Unofficial, |it| it.official()),
+            official_status: summary.map_or(OfficialStatus::Unofficial, |it| it.official()),
             is_embargoed: view.is_embargoed()?,
             canvass: Canvass::read(view, Visibility::Everything)?,
         })

@@ -169,12 +169,16 @@ fn describe_cells(rules: &ElectionRules, record: &ContraryRecord) -> String {
 
 fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     let form = rules.form();
-    let mut columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let mut columns = form
+        .room()
+        .iter()
+        .chain(form.each())
+        .chain(form.group_columns());
     let name = columns
         .find(|it| it.id == cell.column)
         .map_or(cell.column.as_str(), |it| &it.name);
     let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
-    match (row, form.columns()) {
+    match (row, form.group_columns()) {
         (None, _) => name.to_owned(),
         (Some(row), [only]) if only.id == cell.column => row.to_owned(),
         (Some(row), _) => format!("{row}, {name}"),

@@ -53,7 +53,7 @@ impl<'v> Document<'v> {
         };
         let certification = source.night.certification;
         let was_certified = certification.is_some_and(|it| !it.has_changed_since);
-        let is_outdated = was_certified && covered.official == OfficialStatus::Corrected;
+        let is_outdated = was_certified && covered.official_status == OfficialStatus::Corrected;
         Ok(Some(Self {
             source,
             manifest,
@@ -78,7 +78,7 @@ impl<'v> Document<'v> {
             Some(it) => format!("Certified as of {}.", in_words(it.signed_at, zone)),
         }];
         lines.extend(self.new_outcomes.map(|outcomes| {
-            let consequence = match outcomes.iter().filter(|it| !it.correction().is_empty()).count() {
+            let consequence = match outcomes.iter().filter(|it| !it.correction_text().is_empty()).count() {
                 0 => "The corrections change no outcome".to_owned(),
                 count => format!("The corrections change {}", caucus::counted(count, "outcome")),
             };

@@ -23,7 +23,7 @@ let ranking = &contest.announcement.ranking;
         let winners = ranking.winners();
         let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
         let correction = update
-            .map(Announcement::correction)
+            .map(Announcement::correction_text)
             .filter(|it| !it.is_empty());
         let prefix = if correction.is_some() {
             "OUT OF DATE: "

@@ -27,7 +27,7 @@ enum Measure<'r> {
     /// A column of the sheet, by its position and name.
     Column(usize, &'r str),
     /// The sum of columns that ranks the candidates of a count.
-    Result,
+    RankingSum,
     Equivalents,
     Share(&'r Ranking),
     Delegates(&'r NationalDelegates),
@@ -37,13 +37,14 @@ impl<'r> Measure<'r> {
     fn all(rules: &'r SheetRules) -> Vec<Self> {
         let form = rules.form();
         // Delegates are not added up, because their worth differs between counties.
-        let is_shown = |id| rules.award().is_none() || form.result().columns().all(|it| it != id);
-        let columns = form.columns().iter().enumerate();
+        let is_shown =
+            |id| rules.award().is_none() || form.result_sum().columns().all(|it| it != id);
+        let columns = form.group_columns().iter().enumerate();
         let columns = columns.filter(|(_, it)| is_shown(it.id));
         let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
         let result_measure = match rules.award() {
             Some(_) => Some(Self::Equivalents),
-            None => (form.columns().len() > 1).then_some(Self::Result),
+            None => (form.group_columns().len() > 1).then_some(Self::RankingSum),
         };
         columns.chain(result_measure).collect()
     }
@@ -51,7 +52,7 @@ impl<'r> Measure<'r> {
     fn name(self) -> String {
         capitalise(match self {
             Self::Column(_, name) => name,
-            Self::Result => "result",
+            Self::RankingSum => "result",
             Self::Equivalents => "state delegate equivalents",
             Self::Share(_) => "share",
             Self::Delegates(_) => "delegates",
@@ -64,7 +65,7 @@ impl<'r> Measure<'r> {
             .find(|it| it.group.as_ref() == Some(&line.group));
         let number = row.and_then(|row| match self {
             Self::Column(position, _) => row.numbers.get(position).map(with_commas),
-            Self::Result => Some(with_commas(&row.sum_of(rules, rules.form().result()))),
+            Self::RankingSum => Some(with_commas(&row.sum_of(rules, rules.form().result_sum()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(ranking) => ranking.share_of(&line.group).map(|it| format!("{it}%")),
             Self::Delegates(seats) => Some(seats.seats_of(&line.group).to_string()),
@@ -216,7 +217,7 @@ fn footnotes(
         notes.push(format!("Shares are of {base} {}", rules.base_name()));
     } else if rules.method().marks() > 1 {
         notes.push("Shares are of all marks".to_owned());
-    } else if rules.count_delegate_rule().is_some()
+    } else if rules.delegate_rule_of_count().is_some()
         && rules.groups().iter().any(|it| it.id.is_abstention())
     {
         notes.push("Shares leave out the abstentions".to_owned());
@@ -276,7 +277,7 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
     let (measures, sheet_wide) = match rules.award() {
         Some(_) => (Measure::all(rules), &[][..]),
-        None => (vec![Measure::Result], rules.form().room()),
+        None => (vec![Measure::RankingSum], rules.form().room()),
     };
     let sheet_wide = sheet_wide.iter().enumerate();
     let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
@@ -337,7 +338,7 @@ fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
         return Vec::new();
     };
     let groups = rules.groups().iter();
-    let groups = groups.map(|it| (Some(&it.id), rules.form().columns()));
+    let groups = groups.map(|it| (Some(&it.id), rules.form().group_columns()));
     let rows = groups.chain([(None, rules.form().room())]);
     let rows = rows.map(|(group, columns)| {
         let numbers = columns.iter().map(|it| sheet.number(it.id, group));

@@ -58,7 +58,7 @@ impl ChainLink {
         let Leaf::Manifest(manifest) = Leaf::parse(&note).map_err(BundleError::Malformed)? else {
             return Err(BundleError::Malformed(LineError::new(1, "not a manifest")));
         };
-        let implied_leaf = match (&manifest.recovered, manifest.version) {
+        let implied_leaf = match (&manifest.recovered_prefix, manifest.version) {
             // Leaf 0 is version 1. No leaf is accepted before it.
             (None, 1) => Some(LeafIndex::new(0)),
             (Some(recovered), _) => Some(LeafIndex::new(recovered.size.get())),
@@ -101,7 +101,7 @@ fn check_authority_signatures(
 fn predecessor<'l>(links: &'l [ChainLink], link: &ChainLink) -> Result<&'l ChainLink, BundleError> {
     links
         .iter()
-        .find(|other| Some(other.hash) == link.manifest.previous)
+        .find(|other| Some(other.hash) == link.manifest.previous_hash)
         .ok_or_else(|| link.does_not_follow("the version before it is not in the bundle"))
 }
 
@@ -122,7 +122,7 @@ fn check_follows(
     if new.kind != old.kind {
         return Err("a rehearsal cannot become a live election, or the reverse");
     }
-    match &new.recovered {
+    match &new.recovered_prefix {
         None if new.origin != old.origin => {
             return Err("only a recovery changes the origin");
         }

@@ -45,7 +45,7 @@ impl<'b> FileCache<'b> {
             ..
         } = link;
         let (receipt_policy, final_policy) = self.policies(&manifest)?;
-        let file = self.open(&manifest, "rule", manifest.rules)?;
+        let file = self.open(&manifest, "rule", manifest.rules_hash)?;
         let rules = file.parse_once(&mut self.rules, ElectionRules::parse)?;
         let roster = self.roster(&manifest, &rules)?;
         let roll = self.roll(&manifest, &roster)?;
@@ -83,18 +83,18 @@ impl<'b> FileCache<'b> {
     /// Checks that the policy files contain exactly the policies that follow from the manifest, because
     /// quorums are counted over the manifest's node lines.
     fn policies(&self, manifest: &Manifest) -> Result<(Policy, Option<Policy>), BundleError> {
-        let file = self.open(manifest, "receipt policy", manifest.receipt_policy)?;
+        let file = self.open(manifest, "receipt policy", manifest.receipt_policy_hash)?;
         let parsed = Policy::parse(file.text()?);
         let parsed = parsed.map_err(|error| file.invalid(error.to_string()))?;
-        let derived = Policy::receipt_for(manifest);
+        let derived = Policy::of_receipt_level(manifest);
         if parsed.to_string() != derived.to_string() {
             return Err(file.invalid("it must require a majority of the node lines"));
         }
-        let file = self.open(manifest, "final policy", manifest.final_policy)?;
+        let file = self.open(manifest, "final policy", manifest.final_policy_hash)?;
         if !Policy::is_final_file(manifest, file.text()?) {
             return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
-        Ok((derived, Policy::final_for(manifest)))
+        Ok((derived, Policy::of_final_level(manifest)))
     }
 
     fn roster(

@@ -81,7 +81,7 @@ fn proven_leaf(
     };
     let known_leaf = version.leaf;
     let start = version.manifest.takes_effect;
-    let previous = version.manifest.previous;
+    let previous = version.manifest.previous_hash;
     let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
     if known_leaf.is_none() && previous_leaf.is_none() {
         // The version before it is not in force, so this one is not either.
@@ -128,7 +128,7 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
 fn check_consistent(election: &Election) -> Result<(), BundleError> {
     let in_force = || election.versions().iter().filter(|it| it.leaf.is_some());
     for (position, version) in in_force().enumerate() {
-        let previous = version.manifest.previous;
+        let previous = version.manifest.previous_hash;
         let previous = previous.and_then(|previous| election.version_of(&previous));
         match previous.map(|previous| previous.leaf) {
             Some(Some(earlier)) if version.leaf <= Some(earlier) => {
@@ -137,7 +137,7 @@ fn check_consistent(election: &Election) -> Result<(), BundleError> {
             }
             // The authority names the log that it recovers. So the version before was in force there, even if
             // its leaf is unknown.
-            Some(None) if version.manifest.recovered.is_none() => {
+            Some(None) if version.manifest.recovered_prefix.is_none() => {
                 let what = "it is in force, but the version before it is not";
                 return Err(does_not_follow(version, what));
             }
@@ -149,7 +149,7 @@ fn check_consistent(election: &Election) -> Result<(), BundleError> {
                 let what = "another version has the same leaf";
                 return Err(does_not_follow(other, what));
             }
-            if other.manifest.previous == version.manifest.previous {
+            if other.manifest.previous_hash == version.manifest.previous_hash {
                 let what = "another version in force follows the same one";
                 return Err(does_not_follow(other, what));
             }

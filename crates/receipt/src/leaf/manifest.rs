@@ -25,13 +25,13 @@ pub struct Manifest {
     /// From 1.
     pub version: u64,
     /// SHA-256 of the text of the version before; absent in version 1.
-    pub previous: Option<Hash>,
+    pub previous_hash: Option<Hash>,
     /// Whether the version waits for an `activate`.
     pub takes_effect: VersionStart,
     pub kind: ElectionKind,
     pub origin: Origin,
     /// The log that this one continues, if a majority of its nodes was lost.
-    pub recovered: Option<RecoveredPrefix>,
+    pub recovered_prefix: Option<RecoveredPrefix>,
     /// Versions of the old log that were missing in its backup, by the hash of their texts.
     pub lost_versions: Vec<Hash>,
     /// The keys that may sign the next version.
@@ -49,15 +49,15 @@ pub struct Manifest {
     /// When the caucuses end. For information only.
     pub closes: UnixSeconds,
     /// SHA-256 of the policy file of receipt level.
-    pub receipt_policy: Hash,
+    pub receipt_policy_hash: Hash,
     /// SHA-256 of the policy file of final level.
-    pub final_policy: Hash,
+    pub final_policy_hash: Hash,
     /// The roll: how many lines it has, and its hash.
     pub roll: CountedFile,
     /// The roster: how many units it has, and its hash.
     pub roster: CountedFile,
     /// SHA-256 of the rule file.
-    pub rules: Hash,
+    pub rules_hash: Hash,
 }
 
 caucus::words! {
@@ -193,11 +193,11 @@ impl Manifest {
     /// of receipt level and final level.
     pub const fn named_files(&self) -> [Hash; 5] {
         [
-            self.rules,
+            self.rules_hash,
             self.roster.hash,
             self.roll.hash,
-            self.receipt_policy,
-            self.final_policy,
+            self.receipt_policy_hash,
+            self.final_policy_hash,
         ]
     }
 

@@ -34,7 +34,7 @@ pub struct DerivedTotals {
     /// One row a group, ascending, then in a count that of the room.
     pub rows: Vec<TotalsRow>,
     /// SHA-256 of the results file.
-    pub results: Hash,
+    pub results_hash: Hash,
 }
 
 /// One group's statewide totals, or the room's.
@@ -128,7 +128,7 @@ impl DerivedTotals {
                 parse_number(text).map(LeafIndex::new)
             })?,
             rows: lines.sorted_list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
-            results: lines.value("results", "<hash>", lines::parse_hash)?,
+            results_hash: lines.value("results", "<hash>", lines::parse_hash)?,
         })
     }
 
@@ -139,7 +139,7 @@ impl DerivedTotals {
         for row in &self.rows {
             writeln!(f, "row {row}")?;
         }
-        writeln!(f, "results {}", b64::encode_hash(&self.results))
+        writeln!(f, "results {}", b64::encode_hash(&self.results_hash))
     }
 }
 

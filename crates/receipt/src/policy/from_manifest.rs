@@ -30,14 +30,14 @@ const FINAL: &str = "final";
 
 impl Policy {
     /// Receipt level: a majority of the nodes.
-    pub fn receipt_for(manifest: &Manifest) -> Self {
+    pub fn of_receipt_level(manifest: &Manifest) -> Self {
         let nodes = node_group(manifest, manifest.receipt_quorum());
         Self::new(manifest, [nodes].into(), NODES)
     }
 
     /// Final level: [`Manifest::final_quorum`] of the nodes and one outside witness. `None` if the manifest
     /// names no outside witness, because then no checkpoint can reach final level.
-    pub fn final_for(manifest: &Manifest) -> Option<Self> {
+    pub fn of_final_level(manifest: &Manifest) -> Option<Self> {
         if manifest.witnesses.is_empty() {
             return None;
         }
@@ -62,7 +62,7 @@ impl Policy {
     /// The format cannot say that directly, because a group needs members and a file needs a quorum. So the
     /// quorum requires a witness whose secret key is unknown.
     pub fn final_file(manifest: &Manifest) -> String {
-        if let Some(policy) = Self::final_for(manifest) {
+        if let Some(policy) = Self::of_final_level(manifest) {
             return policy.to_string();
         }
         let mut text = nodes_section(manifest);
@@ -74,7 +74,7 @@ impl Policy {
     /// only white space and comments may differ from [`Policy::final_file`]. If it names none, the text must
     /// be the same, or the one without a `quorum` line that earlier releases wrote.
     pub fn is_final_file(manifest: &Manifest, text: &str) -> bool {
-        if let Some(policy) = Self::final_for(manifest) {
+        if let Some(policy) = Self::of_final_level(manifest) {
             return Self::parse(text).is_ok_and(|file| file.to_string() == policy.to_string());
         }
         let legacy = nodes_section(manifest) + LEGACY_TAIL;

@@ -97,7 +97,7 @@ fn identify_author(
         return Err(Reason::WrongSignerCount { got });
     }
     // A manifest is signed by the authority of the version before it, even if that version is not in force.
-    let version = match leaf.manifest().map(|manifest| manifest.previous) {
+    let version = match leaf.manifest().map(|manifest| manifest.previous_hash) {
         None => version,
         Some(None) => election.first(),
         Some(Some(previous)) => match election.version_of(&previous) {

@@ -19,7 +19,7 @@ pub(super) struct CheckedLines {
     pub(super) signers: Vec<Cosigner>,
     pub(super) level: ReceiptLevel,
     /// A sentence for each line that was not counted.
-    pub(super) ignored: Vec<String>,
+    pub(super) ignored_lines: Vec<String>,
     /// Whether lines name nodes of this log that the version in force does not have.
     pub(super) has_new_nodes: bool,
 }
@@ -32,7 +32,7 @@ pub(super) fn not_checked() -> CheckedLines {
         cosignatures: Check::not_checked(CheckName::Cosignatures, SENTENCE),
         signers: Vec::new(),
         level: ReceiptLevel::Receipt,
-        ignored: Vec::new(),
+        ignored_lines: Vec::new(),
         has_new_nodes: false,
     }
 }
@@ -47,7 +47,7 @@ pub(super) fn check_lines(
     for line in signed.lines() {
         checker.check_line(line, signed, election, version);
     }
-    let uncounted = signed.uncounted().map(|_| UNUSABLE_LINE.to_string());
+    let uncounted = signed.uncounted_lines().map(|_| UNUSABLE_LINE.to_string());
     checker.ignored.extend(uncounted);
     checker
         .signers
@@ -66,7 +66,7 @@ pub(super) fn check_lines(
             ReceiptLevel::Receipt
         },
         signers: checker.signers,
-        ignored: checker.ignored,
+        ignored_lines: checker.ignored,
         has_new_nodes: checker.has_new_nodes,
     }
 }

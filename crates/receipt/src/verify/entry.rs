@@ -113,7 +113,7 @@ fn totals(rules: &ElectionRules, sheet: &Worksheet) -> Vec<String> {
     for (part, part_sheet) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
         let contest = part.contest().map(|contest| format!("{}: ", contest.name));
         let contest = contest.unwrap_or_default();
-        let columns = part.form().columns().iter();
+        let columns = part.form().group_columns().iter();
         totals.extend(columns.map(|column| format!("{contest}{}", total(&part_sheet, column))));
     }
     totals

@@ -35,7 +35,7 @@ pub enum Verdict {
 pub struct Verification {
     pub checks: Vec<Check>,
     /// Lines that were not counted, a sentence each.
-    pub ignored: Vec<String>,
+    pub ignored_lines: Vec<String>,
     pub verdict: Verdict,
 }
 

@@ -55,7 +55,7 @@ fn open_leaves_out_an_amendment_that_a_recovery_lost() {
     second.origin = Origin::parse(&origin).unwrap();
     second.nodes = vec![node_line(&origin, 11, "r11")];
     second.spares.clear();
-    second.recovered = Some(RecoveredPrefix {
+    second.recovered_prefix = Some(RecoveredPrefix {
         origin: first.origin.clone(),
         size: TreeSize::new(2),
         root: sha256(b"root"),

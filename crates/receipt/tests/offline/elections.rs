@@ -38,7 +38,7 @@ fn with_n2_replaced() -> Manifest {
 /// Version 2 on a new log that continues from the first 5 leaves of the old one.
 fn recovery_manifest() -> Manifest {
     let mut second = next_version(&manifest());
-    second.recovered = Some(RecoveredPrefix {
+    second.recovered_prefix = Some(RecoveredPrefix {
         origin: Origin::parse_election(ORIGIN).unwrap(),
         size: TreeSize::new(5),
         root: sha256(b"root"),
@@ -125,14 +125,14 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
     let mut weaker = manifest();
     weaker.nodes.pop();
     for wrong in [
-        Policy::receipt_for(&weaker).to_string(),
+        Policy::of_receipt_level(&weaker).to_string(),
         Policy::final_file(&manifest()),
-        Policy::receipt_for(&manifest())
+        Policy::of_receipt_level(&manifest())
             .to_string()
             .replace("group nodes 2", "group nodes 1"),
     ] {
         let opened = open_changed(
-            |manifest| manifest.receipt_policy = sha256(wrong.as_bytes()),
+            |manifest| manifest.receipt_policy_hash = sha256(wrong.as_bytes()),
             std::slice::from_ref(&wrong),
         );
         assert!(
@@ -146,9 +146,9 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
             "{wrong}"
         );
     }
-    let receipt_policy_text = Policy::receipt_for(&manifest()).to_string();
+    let receipt_policy_text = Policy::of_receipt_level(&manifest()).to_string();
     let opened = open_changed(
-        |manifest| manifest.final_policy = sha256(receipt_policy_text.as_bytes()),
+        |manifest| manifest.final_policy_hash = sha256(receipt_policy_text.as_bytes()),
         std::slice::from_ref(&receipt_policy_text),
     );
     assert!(matches!(
@@ -160,10 +160,10 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
     ));
     // Comments and white space do not change a policy.
     let commented =
-        format!("# majority\n\n{}", Policy::receipt_for(&manifest())).replace(' ', "\t");
+        format!("# majority\n\n{}", Policy::of_receipt_level(&manifest())).replace(' ', "\t");
     let commented = commented.replace("#\t", "# ");
     let opened = open_changed(
-        |manifest| manifest.receipt_policy = sha256(commented.as_bytes()),
+        |manifest| manifest.receipt_policy_hash = sha256(commented.as_bytes()),
         std::slice::from_ref(&commented),
     );
     assert!(opened.is_ok(), "{opened:?}");
@@ -204,19 +204,19 @@ fn a_final_policy_without_a_quorum_is_still_read_where_no_witness_is_named() {
     let (nodes, _) = current_file.split_once('#').unwrap();
     let legacy_file =
         format!("{nodes}# no outside witness is named, so nothing reaches final level\n");
-    unwitnessed.final_policy = sha256(legacy_file.as_bytes());
+    unwitnessed.final_policy_hash = sha256(legacy_file.as_bytes());
     let mut legacy_bundle = bundle(&[(&unwitnessed, None)]);
     let other = legacy_bundle
         .files
-        .insert(unwitnessed.final_policy, legacy_file.into_bytes());
+        .insert(unwitnessed.final_policy_hash, legacy_file.into_bytes());
     assert_eq!(other, None);
     let election = Election::open(&legacy_bundle, Fingerprint::of(unwitnessed.genesis())).unwrap();
     assert!(election.latest().final_policy().is_none());
     // A file that is cut off elsewhere is refused.
-    unwitnessed.final_policy = sha256(nodes.as_bytes());
+    unwitnessed.final_policy_hash = sha256(nodes.as_bytes());
     let mut cut_bundle = bundle(&[(&unwitnessed, None)]);
     let cut = nodes.as_bytes().to_vec();
-    cut_bundle.files.insert(unwitnessed.final_policy, cut);
+    cut_bundle.files.insert(unwitnessed.final_policy_hash, cut);
     assert!(Election::open(&cut_bundle, Fingerprint::of(unwitnessed.genesis())).is_err());
 }
 
@@ -314,7 +314,7 @@ fn a_version_follows_from_the_one_before_it() {
         "number is not one more",
     );
     assert_does_not_follow(
-        &bundle_with(|it| it.previous = Some(sha256(b"x")), Some(7)),
+        &bundle_with(|it| it.previous_hash = Some(sha256(b"x")), Some(7)),
         "not in the bundle",
     );
     assert_does_not_follow(
@@ -378,7 +378,7 @@ fn the_version_in_force_is_the_one_at_the_checkpoints_size() {
     let origin = Origin::parse_election(ORIGIN).unwrap();
     let version_at = |size| {
         election
-            .in_force(&origin, TreeSize::new(size))
+            .version_in_force(&origin, TreeSize::new(size))
             .unwrap()
             .manifest()
             .version
@@ -387,9 +387,13 @@ fn the_version_in_force_is_the_one_at_the_checkpoints_size() {
         [version_at(1), version_at(7), version_at(8), version_at(100)],
         [1, 1, 2, 2]
     );
-    assert!(election.in_force(&origin, TreeSize::ZERO).is_none());
+    assert!(election.version_in_force(&origin, TreeSize::ZERO).is_none());
     let stranger = Origin::parse_election("tally.example/other").unwrap();
-    assert!(election.in_force(&stranger, TreeSize::new(9)).is_none());
+    assert!(
+        election
+            .version_in_force(&stranger, TreeSize::new(9))
+            .is_none()
+    );
 }
 
 #[test]
@@ -402,7 +406,7 @@ fn a_recovered_log_goes_on_under_a_new_name_and_the_old_receipts_stay_good() {
         .into();
     let version_at = |origin: &Origin, size| {
         election
-            .in_force(origin, TreeSize::new(size))
+            .version_in_force(origin, TreeSize::new(size))
             .map(|version| version.manifest().version)
     };
     assert_eq!(version_at(&old, 100), Some(1));
@@ -420,7 +424,7 @@ fn a_recovered_log_goes_on_under_a_new_name_and_the_old_receipts_stay_good() {
     );
 
     let mut elsewhere = recovery_manifest();
-    elsewhere.recovered.as_mut().unwrap().origin = Origin::parse_election("x/y").unwrap();
+    elsewhere.recovered_prefix.as_mut().unwrap().origin = Origin::parse_election("x/y").unwrap();
     assert_does_not_follow(
         &bundle(&[(&manifest(), None), (&elsewhere, None)]),
         "another log",
@@ -491,7 +495,7 @@ fn a_version_that_was_lost_with_the_majority_stays_known_and_is_not_the_latest()
     let election = open(&bundle).unwrap();
     assert_eq!(election.latest().manifest().origin.as_str(), NEW_ORIGIN);
     let old = Origin::parse_election(ORIGIN).unwrap();
-    let version = election.in_force(&old, TreeSize::new(8)).unwrap();
+    let version = election.version_in_force(&old, TreeSize::new(8)).unwrap();
     assert_eq!(version.hash(), &sha256(lost.text().as_bytes()));
 }
 

@@ -121,11 +121,11 @@ pub(crate) fn manifest() -> Manifest {
     let unfinished = Manifest {
         header: header(None),
         version: 1,
-        previous: None,
+        previous_hash: None,
         takes_effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Live,
         origin: Origin::parse_election(ORIGIN).unwrap(),
-        recovered: None,
+        recovered_prefix: None,
         lost_versions: Vec::new(),
         authority: Authority {
             threshold: 2,
@@ -142,8 +142,8 @@ pub(crate) fn manifest() -> Manifest {
         }],
         opens: UnixSeconds::new(1_706_576_400),
         closes: UnixSeconds::new(1_706_598_000),
-        receipt_policy: sha256(b""),
-        final_policy: sha256(b""),
+        receipt_policy_hash: sha256(b""),
+        final_policy_hash: sha256(b""),
         roll: CountedFile {
             count: 6,
             hash: sha256(roll().as_bytes()),
@@ -152,15 +152,16 @@ pub(crate) fn manifest() -> Manifest {
             count: 2,
             hash: sha256(ROSTER.as_bytes()),
         },
-        rules: sha256(rules.as_bytes()),
+        rules_hash: sha256(rules.as_bytes()),
     };
     with_policies(unfinished)
 }
 
 /// The manifest with the hashes of the policies that follow from it.
 pub(crate) fn with_policies(mut manifest: Manifest) -> Manifest {
-    manifest.receipt_policy = sha256(Policy::receipt_for(&manifest).to_string().as_bytes());
-    manifest.final_policy = sha256(Policy::final_file(&manifest).as_bytes());
+    manifest.receipt_policy_hash =
+        sha256(Policy::of_receipt_level(&manifest).to_string().as_bytes());
+    manifest.final_policy_hash = sha256(Policy::final_file(&manifest).as_bytes());
     manifest
 }
 
@@ -185,7 +186,7 @@ pub(crate) fn files(manifests: &[&Manifest]) -> BTreeMap<Hash, Vec<u8>> {
         ElectionRules::iowa_2020().to_string(),
     ];
     for manifest in manifests {
-        files.push(Policy::receipt_for(manifest).to_string());
+        files.push(Policy::of_receipt_level(manifest).to_string());
         files.push(Policy::final_file(manifest));
     }
     files
@@ -223,7 +224,7 @@ pub(crate) fn next_version(before: &Manifest) -> Manifest {
     let mut next = before.clone();
     next.header.genesis = Some(genesis());
     next.version = before.version + 1;
-    next.previous = Some(sha256(before.text().as_bytes()));
+    next.previous_hash = Some(sha256(before.text().as_bytes()));
     next
 }
 
@@ -243,7 +244,7 @@ pub(crate) fn sheet() -> Worksheet {
         attendees: People::new(50).unwrap(),
         first: groups().into_iter().zip(people()).collect(),
         last: groups().into_iter().zip(people()).collect(),
-        reported: groups().into_iter().zip(delegates).collect(),
+        reported_delegates: groups().into_iter().zip(delegates).collect(),
         ties: Vec::new(),
     };
     alignments.into()

@@ -127,7 +127,7 @@ fn the_largest_sheet_of_forty_groups_fits_a_note() {
         attendees: people,
         first: groups.iter().map(|g| (g.clone(), people)).collect(),
         last: groups.iter().map(|g| (g.clone(), people)).collect(),
-        reported: groups.iter().map(|g| (g.clone(), delegates)).collect(),
+        reported_delegates: groups.iter().map(|g| (g.clone(), delegates)).collect(),
         ties: Vec::new(),
     };
     report.figures.worksheet = largest.into();
@@ -219,7 +219,7 @@ prop_compose! {
             attendees,
             first: first.into_iter().collect(),
             last: last.into_iter().collect(),
-            reported: reported.into_iter().map(|(group, n)| (group, delegates(n))).collect(),
+            reported_delegates: reported.into_iter().map(|(group, n)| (group, delegates(n))).collect(),
             ties,
         };
         alignments.into()

@@ -61,7 +61,7 @@ fn accepts(pinned: &VerifierKey, signed: &SignedCheckpoint) -> bool {
 #[test]
 fn one_pinned_key_is_enough_before_and_after_a_replacement() {
     let election = election();
-    let policy = Policy::parse(&Policy::receipt_for(&first_manifest()).to_string()).unwrap();
+    let policy = Policy::parse(&Policy::of_receipt_level(&first_manifest()).to_string()).unwrap();
     let [pinned] = policy.logs() else {
         panic!("one `log` line: {policy}")
     };

@@ -144,7 +144,7 @@ fn version_1_begins_and_every_other_follows() {
         manifest.header.genesis = Some(genesis());
     });
     assert_refused("only version 1 has `previous -`", |manifest| {
-        manifest.previous = Some(genesis());
+        manifest.previous_hash = Some(genesis());
     });
     assert_refused("version 1 is no successor", |manifest| {
         manifest.takes_effect = receipt::VersionStart::OnceActivated;
@@ -155,7 +155,7 @@ fn version_1_begins_and_every_other_follows() {
     });
     assert_refused("only version 1 has `previous -`", |manifest| {
         *manifest = next_version(manifest);
-        manifest.previous = None;
+        manifest.previous_hash = None;
     });
     assert_refused("`lost` belongs to a recovered log", |manifest| {
         *manifest = next_version(manifest);
@@ -238,7 +238,7 @@ fn genesis_is_the_hash_of_version_1_for_ever() {
         first.genesis()
     );
     assert_eq!(
-        first.rules,
+        first.rules_hash,
         tlog::sha256(ElectionRules::iowa_2020().to_string().as_bytes())
     );
 }

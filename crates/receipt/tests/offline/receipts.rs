@@ -68,7 +68,7 @@ fn the_minimal_receipt_holds() {
     for check in &verification.checks {
         assert_eq!(check.result, CheckResult::Passed, "{}", check.sentence);
     }
-    assert!(verification.ignored.is_empty());
+    assert!(verification.ignored_lines.is_empty());
     let recorded = verification.receipt().unwrap();
     assert_eq!(recorded.level(), ReceiptLevel::Receipt);
     assert_eq!(recorded.index(), LeafIndex::new(1));
@@ -178,7 +178,7 @@ fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
                 .iter()
                 .all(|one| original.cosigners().contains(one))
         );
-        assert_eq!(verification.ignored.len(), 1, "bit {position}");
+        assert_eq!(verification.ignored_lines.len(), 1, "bit {position}");
     }
     assert!(
         weakened > 0,
@@ -242,7 +242,7 @@ fn a_line_given_twice_refuses_a_receipt_only_where_its_key_is_known() {
         "{}",
         verification.summary()
     );
-    assert_eq!(verification.ignored.len(), 2);
+    assert_eq!(verification.ignored_lines.len(), 2);
 }
 
 fn unknown_witness_line(checkpoint: &Checkpoint) -> SignatureLine {
@@ -268,8 +268,8 @@ fn a_foreign_name_among_the_signers_spoils_nothing() {
             verification.summary()
         );
         // The name is untrusted text, and no sentence shows it.
-        let [ignored] = verification.ignored.as_slice() else {
-            panic!("{:?}", verification.ignored)
+        let [ignored] = verification.ignored_lines.as_slice() else {
+            panic!("{:?}", verification.ignored_lines)
         };
         assert!(!ignored.contains(name), "{ignored}");
     }
@@ -459,10 +459,15 @@ fn lines_of_strangers_are_reported_and_change_nothing() {
     )
     .verify(&election());
     assert!(verification.receipt().is_some());
-    assert_eq!(verification.ignored.len(), 2, "{:?}", verification.ignored);
+    assert_eq!(
+        verification.ignored_lines.len(),
+        2,
+        "{:?}",
+        verification.ignored_lines
+    );
     assert!(
         verification
-            .ignored
+            .ignored_lines
             .iter()
             .any(|line| line.contains("campaign-b.example"))
     );

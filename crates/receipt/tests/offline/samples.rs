@@ -224,7 +224,7 @@ fn administration() -> Vec<Leaf> {
     let mut successor = next_version(&manifest());
     successor.takes_effect = receipt::VersionStart::OnceActivated;
     let mut recovered = next_version(&manifest());
-    recovered.recovered = Some(receipt::RecoveredPrefix {
+    recovered.recovered_prefix = Some(receipt::RecoveredPrefix {
         origin: tlog::Origin::parse_election("tally.example/before").unwrap(),
         size: tlog::TreeSize::new(9),
         root: sha256(b"root"),
@@ -335,7 +335,7 @@ fn totals() -> [Leaf; 2] {
             genesis: genesis(),
             after_leaf: LeafIndex::new(12),
             rows,
-            results: sha256(b"results"),
+            results_hash: sha256(b"results"),
         })
     })
 }

@@ -35,7 +35,7 @@ fn next_version(before: &Manifest) -> Manifest {
     let mut next = before.clone();
     next.header.genesis = Some(first_manifest().genesis());
     next.version = before.version + 1;
-    next.previous = Some(sha256(before.text().as_bytes()));
+    next.previous_hash = Some(sha256(before.text().as_bytes()));
     next
 }
 
@@ -201,7 +201,7 @@ fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
     let old_checkpoint = old.checkpoint(ORIGIN);
     let mut third = next_version(&second);
     third.takes_effect = VersionStart::WithItsLeaf;
-    third.recovered = Some(RecoveredPrefix {
+    third.recovered_prefix = Some(RecoveredPrefix {
         origin: old_checkpoint.origin,
         size: old_checkpoint.size,
         root: old_checkpoint.root,

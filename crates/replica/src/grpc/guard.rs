@@ -88,7 +88,7 @@ impl PeerGuard {
 
     /// An answer with the incarnation of this node's data directory. Callers refuse answers without
     /// it.
-    pub fn answer<T>(&self, message: T) -> Response<T> {
+    pub fn with_incarnation<T>(&self, message: T) -> Response<T> {
         let mut response = Response::new(message);
         let incarnation = incarnations::to_metadata(self.incarnations.own());
         response.metadata_mut().insert(INCARNATION, incarnation);
@@ -220,7 +220,7 @@ mod tests {
             let status = guard().check(&other).unwrap_err();
             assert_eq!(status.code(), Code::Unauthenticated, "{field}");
         }
-        let answer = guard().answer(());
+        let answer = guard().with_incarnation(());
         assert_eq!(answer.metadata().get("tally-life").unwrap(), "one");
     }
 

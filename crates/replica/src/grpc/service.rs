@@ -40,7 +40,7 @@ impl<S: State> RaftService<S> {
 
     fn reply<T>(&self, from: u64, answer: Result<T, RefusedMessage>) -> Reply<T> {
         let answer = answer.map_err(|refused| to_status(from, &refused))?;
-        Ok(self.guard.answer(answer))
+        Ok(self.guard.with_incarnation(answer))
     }
 }
 
@@ -66,7 +66,7 @@ impl<S: State> Links for RaftService<S> {
     async fn probe(&self, request: Request<raft::LinkReport>) -> Reply<raft::LinkReport> {
         let from = self.guard.check(&request)?;
         let report = self.inbound.probe(from, request.into_inner());
-        Ok(self.guard.answer(report))
+        Ok(self.guard.with_incarnation(report))
     }
 }
 
@@ -83,7 +83,7 @@ impl<S: State> Raft for RaftService<S> {
         let answers = self.inbound.append(from, request.into_inner());
         let answers =
             answers.map(move |answer| answer.map_err(|refused| to_status(from, &refused)));
-        Ok(self.guard.answer(answers.boxed()))
+        Ok(self.guard.with_incarnation(answers.boxed()))
     }
 
     async fn vote(&self, request: Request<raft::VoteRequest>) -> Reply<raft::VoteResponse> {
@@ -124,6 +124,6 @@ impl<S: State> Raft for RaftService<S> {
         let frames = self.inbound.fetch_snapshot(from, request.into_inner());
         let frames = frames.await.map_err(|refused| to_status(from, &refused))?;
         let frames = frames.map(move |frame| frame.map_err(|refused| to_status(from, &refused)));
-        Ok(self.guard.answer(frames.boxed()))
+        Ok(self.guard.with_incarnation(frames.boxed()))
     }
 }

@@ -30,7 +30,7 @@ impl LinkMap {
         map.linked_voters = map.linked_among(|_| true);
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
-            let accuses = |voter| map.watchdog(voter).accused == Some(*node);
+            let accuses = |voter| map.watchdog(voter).accused_leader == Some(*node);
             let opponents = map.linked_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
@@ -213,7 +213,7 @@ mod tests {
         let deposed = |accusers: &[u64], unfit: &[u64], failing: &[(u64, u64)]| {
             let mut reports = map(3, &[1, 2, 3], failing, &[]).reports;
             for (node, report) in &mut reports {
-                report.watchdog.accused = accusers.contains(node).then_some(1);
+                report.watchdog.accused_leader = accusers.contains(node).then_some(1);
                 report.watchdog.cannot_lead = unfit.contains(node);
             }
             LinkMap::new(vec![(1..=3).collect()], reports).deposed
@@ -231,7 +231,7 @@ mod tests {
             let failing = [(1, 5), (5, 1), (2, 5), (5, 2)];
             let mut reports = map(5, &[1, 2, 3, 4, 5], &failing, &[]).reports;
             for (node, report) in &mut reports {
-                report.watchdog.accused = accusers.contains(node).then_some(5);
+                report.watchdog.accused_leader = accusers.contains(node).then_some(5);
             }
             LinkMap::new(vec![(1..=5).collect()], reports).deposed
         };

@@ -13,7 +13,7 @@ use crate::tests::sim::disk::SimState;
 /// Waits until node 1 leads, which creates the cluster, and writes so many entries that its log drops the beginning.
 async fn write_until_log_is_purged(leader: &Replica<SimState>) {
     let mut entries = 0;
-    while leader.status().purged < Some(20) {
+    while leader.status().purged_index < Some(20) {
         entries += 1;
         assert!(entries < 2_000, "nothing is purged: {:?}", leader.status());
         let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());

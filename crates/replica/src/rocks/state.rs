@@ -237,7 +237,7 @@ impl TablesSnapshot<'_> {
 
     /// The label of the last commit.
     fn applied(&self) -> Result<Option<Bytes>, store::Error> {
-        match self.pending.applied() {
+        match self.pending.applied_label() {
             Some(applied) => Ok(Some(applied.clone())),
             None => Ok(self
                 .stored

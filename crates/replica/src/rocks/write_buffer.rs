@@ -59,7 +59,7 @@ impl WriteBuffer {
     ) -> Result<(), E> {
         let _guard = self.writing.lock();
         let pending = self.commits.read().clone();
-        let Some(applied) = pending.applied() else {
+        let Some(applied) = pending.applied_label() else {
             return Ok(());
         };
         let rows = pending.0.iter().flat_map(|commit| &commit.rows);
@@ -75,7 +75,7 @@ impl WriteBuffer {
 
 impl PendingCommits {
     /// The label of the last commit.
-    pub(super) fn applied(&self) -> Option<&Bytes> {
+    pub(super) fn applied_label(&self) -> Option<&Bytes> {
         self.0.last().map(|commit| &commit.applied)
     }
 

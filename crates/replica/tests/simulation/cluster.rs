@@ -20,11 +20,11 @@ pub(crate) struct SimNode {
     pub(crate) ordinal: u64,
     pub(crate) disk: SimDisk,
     /// The replica that runs on it now, for the test to check.
-    pub(crate) running: Arc<Mutex<Option<Replica<SimState>>>>,
+    pub(crate) running_replica: Arc<Mutex<Option<Replica<SimState>>>>,
     /// How often it has started.
     pub(crate) start_count: Arc<Mutex<u64>>,
     /// Notified when the node should transfer leadership.
-    pub(crate) hand_over: Arc<tokio::sync::Notify>,
+    pub(crate) hand_over_signal: Arc<tokio::sync::Notify>,
 }
 
 /// How a run goes, drawn from its seed.
@@ -133,9 +133,9 @@ async fn run_node(node: SimNode, config: ReplicaConfig) -> Result<(), Box<dyn st
     if start_number == 1 && node.ordinal == 1 {
         replica.initialize(members()).await?;
     }
-    *node.running.lock().unwrap() = Some(replica.clone());
+    *node.running_replica.lock().unwrap() = Some(replica.clone());
     let leaving = replica.clone();
-    let wants_handover = Arc::clone(&node.hand_over);
+    let wants_handover = Arc::clone(&node.hand_over_signal);
     tokio::spawn(async move {
         loop {
             wants_handover.notified().await;
@@ -155,7 +155,7 @@ pub(crate) struct Cluster<'a> {
 
 impl Cluster<'_> {
     pub(crate) fn role(node: &SimNode) -> Option<Role> {
-        let running = node.running.lock().unwrap();
+        let running = node.running_replica.lock().unwrap();
         running.as_ref().map(|replica| replica.status().role)
     }
 
@@ -169,7 +169,7 @@ impl Cluster<'_> {
 
     pub(crate) fn crash(&mut self, node: &SimNode) {
         self.sim.crash(host(node.ordinal));
-        node.running.lock().unwrap().take();
+        node.running_replica.lock().unwrap().take();
         node.disk.lose_power();
         self.down.push(node.ordinal);
     }
@@ -215,7 +215,7 @@ impl Cluster<'_> {
             }
             Fault::HandOver => {
                 if let Some(node) = self.find_by_leadership(true) {
-                    node.hand_over.notify_one();
+                    node.hand_over_signal.notify_one();
                 }
             }
         }
@@ -224,7 +224,7 @@ impl Cluster<'_> {
     /// Checks the durable watermark: what a node calls durable must be on its own disk.
     pub(crate) fn check_durability(&self, index_by_size: &mut BTreeMap<u64, u64>) {
         for node in &self.nodes {
-            let running = node.running.lock().unwrap();
+            let running = node.running_replica.lock().unwrap();
             let Some(replica) = running.as_ref() else {
                 continue;
             };
@@ -268,9 +268,9 @@ pub(crate) fn cluster(plan: &Plan) -> Cluster<'static> {
         let node = SimNode {
             ordinal,
             disk: SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone()),
-            running: Arc::default(),
+            running_replica: Arc::default(),
             start_count: Arc::default(),
-            hand_over: Arc::default(),
+            hand_over_signal: Arc::default(),
         };
         cluster.nodes.push(node.clone());
         let config = plan.config.clone();

@@ -121,7 +121,7 @@ pub(super) fn area_outlooks<T: Tables>(
     let states = states.map(|(unit, sheet)| UnitInput {
         unit: &unit.unit_view.unit,
         worksheet: sheet.as_ref(),
-        open: (!unit.paper.state.is_checked()).then_some(OpenReason::Unchecked),
+        open_reason: (!unit.paper.state.is_checked()).then_some(OpenReason::PaperUnchecked),
     });
     let mut areas = AreaOutlooks {
         statewide: Lead::without_leader("No candidate can lead."),
@@ -259,15 +259,15 @@ fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
         let cause = match (units.open_precincts.reason(&question.unit), paper) {
             (Some(reason @ (OpenReason::Unpublished | OpenReason::Contradicted)), _) => reason,
             (_, Some(PaperState::Missing)) => OpenReason::Missing,
-            (_, Some(paper)) if !paper.is_checked() => OpenReason::Unchecked,
-            (reason, _) => reason.unwrap_or(OpenReason::Chance),
+            (_, Some(paper)) if !paper.is_checked() => OpenReason::PaperUnchecked,
+            (reason, _) => reason.unwrap_or(OpenReason::UnrecordedChance),
         };
         *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
-    if counts.contains_key(&OpenReason::Unchecked) {
+    if counts.contains_key(&OpenReason::PaperUnchecked) {
         let missing = counts.remove(&OpenReason::Missing).unwrap_or_default();
-        *counts.entry(OpenReason::Unchecked).or_default() += missing;
+        *counts.entry(OpenReason::PaperUnchecked).or_default() += missing;
     }
     let phrases = counts.into_iter().map(|(cause, count)| {
         if cause == OpenReason::Missing {

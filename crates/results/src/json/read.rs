@@ -199,7 +199,7 @@ impl ValueChecker<'_, '_> {
         value: &RawValue,
     ) -> Result<(), ExportFault> {
         if name == "sde_exact" {
-            let column = Column::Fraction(basis, group);
+            let column = Column::SdeFraction(basis, group);
             return self.0.check_value(place, column, parse(value)?);
         }
         let column_id = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;

@@ -193,7 +193,7 @@ struct UnitFigures<'a> {
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
-    let national = publication.national.iter().map(|(basis, rows)| {
+    let national = publication.national_delegates.iter().map(|(basis, rows)| {
         let rows = rows.iter().map(|row| NationalSeats {
             part: &row.category,
             group: row.group.as_str(),
@@ -217,7 +217,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         issuer: &publication.issuer.name,
         mode: publication.mode.as_str(),
         day: publication.day.to_string(),
-        generated: publication.generated.to_string(),
+        generated: publication.generated_at.to_string(),
         build: &publication.build,
         rules_hash: publication.rules_hash.to_hex(),
         log: log_json(publication.log),
@@ -288,7 +288,7 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
 
 fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
     let columns = match &row.group {
-        Some(_) => rules.form().columns(),
+        Some(_) => rules.form().group_columns(),
         None => rules.form().room(),
     };
     let columns = columns.iter().map(|column| column.id);
@@ -316,7 +316,7 @@ pub(crate) fn unit_json<'a>(
         name: &unit.name,
         within: roster.area_of(unit),
         within_district: roster
-            .district_in_county(unit)
+            .district_if_divided(unit)
             .map(caucus::DistrictId::as_str),
         published: row.report.publish_state().as_str(),
         standing: row.standing.as_str(),
@@ -354,11 +354,22 @@ fn group_row<'a>(rules: &SheetRules, figures: &Figures, group: &'a GroupId) -> G
         })
     };
     let form = rules.form();
-    let is_result = |column: &&Column| form.result().columns().eq([column.id]);
-    let result_columns: Vec<Column> = form.columns().iter().filter(is_result).cloned().collect();
+    let is_result = |column: &&Column| form.result_sum().columns().eq([column.id]);
+    let result_columns: Vec<Column> = form
+        .group_columns()
+        .iter()
+        .filter(is_result)
+        .cloned()
+        .collect();
     GroupRow {
         group: Some(group.as_str()),
-        numbers: numbers(form.columns(), figures, Basis::Reported, Some(group), rules),
+        numbers: numbers(
+            form.group_columns(),
+            figures,
+            Basis::Reported,
+            Some(group),
+            rules,
+        ),
         equivalents: equivalents(&figures.sde),
         recomputed: equivalents(&figures.recomputed_sde).map(|equivalents| RecomputedRow {
             numbers: numbers(

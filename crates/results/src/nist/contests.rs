@@ -175,7 +175,9 @@ impl<'a> Contest<'a> {
         for row in &self.units {
             if let Some(figures) = row.report.figures() {
                 let place = Level::Unit.with_id(row.unit.as_str());
-                let result = figures.worksheet.sum_of_group(rules.form().result(), group);
+                let result = figures
+                    .worksheet
+                    .sum_of_group(rules.form().result_sum(), group);
                 let result = is_vote_count.then(|| result.to_string());
                 let cells = unit_group_cells(rules, figures, group);
                 counts.extend(vote_counts(place, cells, result));

@@ -253,7 +253,7 @@ impl ValueChecker<'_, '_> {
                     column.map(|column| Column::Cell(Basis::Reported, column, group))
                 };
                 let column = match cell.r#type.as_str() {
-                    "total" => Column::Total(group),
+                    "total" => Column::RankingTotal(group),
                     EARLY => cell_column(EARLY)?,
                     _ => cell_column(&cell.other_type)?,
                 };

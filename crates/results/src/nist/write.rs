@@ -38,7 +38,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let rules_hash = publication.rules_hash.to_hex();
     let report = OutputReport {
         format: "precinct-level",
-        generated_date: publication.generated.to_string(),
+        generated_date: publication.generated_at.to_string(),
         issuer: format!("{prefix}{}", publication.issuer.name),
         issuer_abbreviation: &publication.issuer.abbreviation,
         sequence_start: 1,
@@ -72,7 +72,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
 }
 
 fn status(publication: &Publication, is_complete: bool) -> &'static str {
-    match publication.official() {
+    match publication.official_status() {
         OfficialStatus::Certified => return "certified",
         OfficialStatus::Corrected => return "correction",
         OfficialStatus::Unofficial | OfficialStatus::Withheld => {}
@@ -216,7 +216,7 @@ fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
     };
     // The first status has the type `total`. The others have the type `other` and a word.
     let mut statuses = vec![(None, total)];
-    let columns = rules.form().columns().iter().map(|column| column.id);
+    let columns = rules.form().group_columns().iter().map(|column| column.id);
     let columns: Vec<ColumnId> = columns
         .chain(rules.award().map(|_| ColumnId::SDE))
         .collect();

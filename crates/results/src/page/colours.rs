@@ -60,7 +60,7 @@ impl Colours {
     }
 
     /// The number of a group's colour, from 0. With contests, pass the id that reports use.
-    pub fn of(&self, group: &GroupId) -> Option<usize> {
+    pub fn number_of(&self, group: &GroupId) -> Option<usize> {
         let mut palettes = self.palettes.values();
         palettes.find_map(|palette| palette.assigned.iter().position(|it| it == group))
     }
@@ -84,7 +84,7 @@ impl Colours {
 impl Palette {
     fn add_sheet(&mut self, rules: &ContestRules, sheet: &Worksheet) {
         let final_columns = rules.award().map(|award| &award.inputs().last);
-        let columns = final_columns.unwrap_or_else(|| rules.form().result());
+        let columns = final_columns.unwrap_or_else(|| rules.form().result_sum());
         for group in rules.groups().iter().filter(|it| rules.can_lead(&it.id)) {
             let votes = self.votes.entry(group.id.clone()).or_default();
             *votes = votes.saturating_add(sheet.sum_of_group(columns, &group.id));

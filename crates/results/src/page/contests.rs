@@ -122,7 +122,7 @@ impl ListedContest {
             votes: to_fixed_point(&line.total, 0),
             share: Some(ranking.share_of(&line.group).unwrap_or_default()),
             withdrawn: line.withdrawn,
-            colour: (colours.of(&rules.whole_group(&line.group))).filter(|_| is_shown),
+            colour: (colours.number_of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });
         let leader_ids = ranking
             .first_place()

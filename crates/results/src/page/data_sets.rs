@@ -31,7 +31,7 @@ impl DataSet {
                 set("first", "", 0),
             ];
         }
-        let columns = rules.form().columns();
+        let columns = rules.form().group_columns();
         let result_column = columns.iter().find(|column| is_result(rules, column.id));
         let result = set("result", result_column.map_or("", |column| &column.name), 0);
         let other_sets = columns.iter().filter(|it| !is_result(rules, it.id));
@@ -93,9 +93,9 @@ pub(super) fn values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
             row.sum_of(rules, &award.inputs().first),
         ];
     }
-    let columns = rules.form().columns().iter().zip(&row.numbers);
+    let columns = rules.form().group_columns().iter().zip(&row.numbers);
     let other_columns = columns.filter(|(column, _)| !is_result(rules, column.id));
-    let result = row.sum_of(rules, rules.form().result());
+    let result = row.sum_of(rules, rules.form().result_sum());
     std::iter::once(result)
         .chain(other_columns.map(|(_, number)| *number))
         .collect()
@@ -103,5 +103,5 @@ pub(super) fn values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
 
 /// Whether this column alone ranks the groups.
 fn is_result(rules: &SheetRules, column: ColumnId) -> bool {
-    rules.form().result().columns().eq([column])
+    rules.form().result_sum().columns().eq([column])
 }

@@ -184,7 +184,7 @@ impl Precincts {
 impl Lead {
     fn new(rules: &ContestRules, sheet: &Worksheet) -> Self {
         let final_columns = rules.award().map(|award| &award.inputs().last);
-        let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
+        let vote_columns = final_columns.unwrap_or_else(|| rules.form().result_sum());
         let rows = rules.groups().iter().map(|group| ResultRow {
             group: Some(group.id.clone()),
             numbers: Vec::new(),
@@ -281,7 +281,7 @@ impl PageSheet {
         let recomputed = worth_inputs
             .rules
             .award()
-            .and(unit_view.recomputed.as_ref());
+            .and(unit_view.recomputed_award.as_ref());
         let by_rules =
             groups.filter_map(|id| Some((id.to_string(), recomputed?.by_group.get(id).get())));
         let equivalents = recomputed.map(|_| worth_inputs.unit_sdes(&unit_view.unit, worksheet));

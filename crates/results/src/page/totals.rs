@@ -253,7 +253,7 @@ impl Totals {
                 .map_or(0, |it| it.total().get()),
             not_met: NonZeroUsize::new(view.closed_units()?.len()),
             national_rule: contest
-                .and_then(ContestRules::count_delegate_rule)
+                .and_then(ContestRules::delegate_rule_of_count)
                 .map(DelegateRule::in_words),
             whole,
             withheld: active_holds(view, &units)?,
@@ -394,7 +394,11 @@ impl Area {
 
 fn column_names(rules: &SheetRules) -> BTreeMap<String, String> {
     let form = rules.form();
-    let all_columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let all_columns = form
+        .room()
+        .iter()
+        .chain(form.each())
+        .chain(form.group_columns());
     let custom_columns = all_columns.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
     custom_columns
         .map(|it| (it.id.to_string(), it.name.clone()))
@@ -415,7 +419,7 @@ fn groups<T: Tables>(
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
-        colour: colours.and_then(|colours| colours.of(&rules.whole_group(&group.id))),
+        colour: colours.and_then(|colours| colours.number_of(&rules.whole_group(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
         can_lead: rules.can_lead(&group.id),
         national: national

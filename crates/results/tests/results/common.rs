@@ -90,7 +90,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
             state: "Example State".to_owned(),
         },
         day: Day::new(2030, 2, 3).unwrap(),
-        generated: Moment::from_unix(1_896_405_300).unwrap(),
+        generated_at: Moment::from_unix(1_896_405_300).unwrap(),
         build: "tally 0.0.0".to_owned(),
         rules_hash: sha256(night.rules.to_string().as_bytes()),
         log: LogHead {
@@ -101,10 +101,10 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         rules: night.rules.clone(),
         units,
         results,
-        national: BTreeMap::new(),
+        national_delegates: BTreeMap::new(),
         certified: None,
         outcomes: Vec::new(),
-        map: None,
+        county_map: None,
         withdrawn: Vec::new(),
     }
 }

@@ -92,7 +92,7 @@ fn the_formats_are_what_they_were() {
         1 => UnitStage::Withheld(Standing::UnderReview),
         _ => UnitStage::Released(Standing::Confirmed),
     });
-    publication.national.insert(
+    publication.national_delegates.insert(
         caucus::Basis::Reported,
         vec![results::NationalRow {
             category: "at-large".to_owned(),

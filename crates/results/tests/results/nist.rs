@@ -135,7 +135,7 @@ fn nist_status_follows_certification_despite_missing_precinct() {
             0 => first,
             _ => UnitStage::Released(Standing::Confirmed),
         });
-        let at = publication.generated;
+        let at = publication.generated_at;
         publication.certified = Some(Certified { at, is_corrected });
         let file = write_checked(Format::Nist, &publication).unwrap();
         let file: Value = serde_json::from_slice(&file).unwrap();

@@ -93,7 +93,7 @@ fn outlook_never_has_write_ins_in_the_lead() {
     let states = units.iter().map(|it| UnitInput {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        open: (it.standing == caucus::Standing::UnderReview)
+        open_reason: (it.standing == caucus::Standing::UnderReview)
             .then_some(caucus::OpenReason::UnderReview),
     });
     let outlook = &caucus::outlook(

@@ -67,7 +67,7 @@ impl Poll {
             reports: Vec::new(),
             corrections: Vec::new(),
             remarks: Vec::new(),
-            published: BTreeMap::new(),
+            published_units: BTreeMap::new(),
         };
         let fixture = Fixture::new(night, 3, 1);
         let state = Memory::new();

@@ -27,19 +27,19 @@ pub struct Audit {
     pub name: String,
     /// How many units of the roster it shows.
     pub units: MatchRate,
-    /// Whether it has state delegate equivalents. If not, [`Self::reproduction`] and [`Self::exact_sdes`] are 0
+    /// Whether it has state delegate equivalents. If not, [`Self::reproduced_awards`] and [`Self::exact_sdes`] are 0
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
     /// The findings by code, with an entry for every code. The worst codes come first.
     pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
     /// How well the rules reproduce the published awards.
-    pub reproduction: ReproducedAwards,
+    pub reproduced_awards: ReproducedAwards,
     /// How many units have exactly the published equivalents.
     pub exact_sdes: ExactSdes,
     /// The results, added up from the sheets.
     pub results: Results,
     /// Checks that this release cannot answer, and why.
-    pub unanswerable: BTreeMap<FindingCode, &'static str>,
+    pub unanswerable_checks: BTreeMap<FindingCode, &'static str>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,13 +111,13 @@ impl Audit {
                 total: to_u64(roster.unit_count()),
             },
             equivalents: snapshot.equivalents,
-            reproduction: match snapshot.equivalents {
+            reproduced_awards: match snapshot.equivalents {
                 Equivalents::Present => checks.reproduced_awards(&findings),
                 Equivalents::Absent => ReproducedAwards::default(),
             },
             exact_sdes: checks.exact_sdes(&totals),
             results: totals.results(Basis::Reported, roster.sections(), rules, &scale)?,
-            unanswerable: checks.unanswerable(),
+            unanswerable_checks: checks.unanswerable_checks(),
             findings,
         }))
     }

@@ -37,7 +37,7 @@ pub struct RosterFiles {
     /// The units by their ids in the party's feed.
     labels: BTreeMap<String, UnitLabel>,
     /// The skipped lines above the headers of the two files.
-    pub skipped: Vec<SkippedLines>,
+    pub skipped_lines: Vec<SkippedLines>,
 }
 
 /// How a release names a unit.
@@ -90,7 +90,7 @@ impl RosterFiles {
         Ok(Self {
             roster,
             labels,
-            skipped: skipped.filter_map(|table| table.skipped.clone()).collect(),
+            skipped_lines: skipped.filter_map(|table| table.skipped.clone()).collect(),
         })
     }
 

@@ -66,7 +66,7 @@ fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Opt
     let (delegates, finding) = match explain_precinct(county, &published.cells) {
         Ok(delegates) => (delegates, None),
         Err(finding) => {
-            let (state, convention) = county.ratio();
+            let (state, convention) = county.worth_ratio();
             let worth = DelegateWorth::new([state, 1], [convention, 1]);
             (nearest_delegates(worth, published), Some(finding))
         }
@@ -117,7 +117,7 @@ fn worksheet(published: &PublishedUnit, implied: Option<People>, reported: Repor
         attendees: attendees.unwrap_or_else(|| published.head_count()),
         first: cells().map(|(id, it)| (id.clone(), it.first)).collect(),
         last: cells().map(|(id, it)| (id.clone(), it.last)).collect(),
-        reported,
+        reported_delegates: reported,
         ties: Vec::new(),
     };
     alignments.into()

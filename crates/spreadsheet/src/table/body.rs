@@ -5,7 +5,7 @@ use super::record::Record;
 
 pub(super) struct Body {
     /// The first and the last line above the header.
-    pub(super) skipped: Option<(u64, u64)>,
+    pub(super) skipped_lines: Option<(u64, u64)>,
     /// All its cells are empty if no header was found.
     pub(super) header: Record,
     /// How many of its names are known exactly; `None` if no header was found.
@@ -29,7 +29,7 @@ impl Body {
         }
         let skipped = title_rows.first().zip(title_rows.last());
         Self {
-            skipped: skipped.map(|(first, last)| (first.line, last.line)),
+            skipped_lines: skipped.map(|(first, last)| (first.line, last.line)),
             header,
             exact_name_count: found_header.map(|header| header.exact_name_count),
             rows,

@@ -39,7 +39,7 @@ pub(super) fn join(sheets: Vec<WorkbookSheet>) -> Result<(Body, Vec<String>), Wo
         let names = sheet_list(odd_sheets.iter().map(|it| &it.name));
         messages.push(format!("left out for other column names: {names}"));
     }
-    let titled_sheets = || sheets.iter().filter(|it| it.body.skipped.is_some());
+    let titled_sheets = || sheets.iter().filter(|it| it.body.skipped_lines.is_some());
     if titled_sheets().next().is_some() {
         let names = sheet_list(titled_sheets().map(|it| &it.name));
         messages.push(format!(
@@ -132,7 +132,7 @@ fn stack_sheets(sheets: Vec<WorkbookSheet>, stride: u64) -> Result<Body, Workboo
         }
     }
     Ok(Body {
-        skipped: None,
+        skipped_lines: None,
         header: Record::new(1, header),
         exact_name_count,
         rows,

@@ -30,7 +30,7 @@ pub(super) struct SheetMetadata {
     pub(super) formulas: Vec<Position>,
     pub(super) merged: Vec<(Position, Position)>,
     /// The codes of formats that add zeros, where the library does not give them.
-    pub(super) formats: BTreeMap<Position, String>,
+    pub(super) padding_formats: BTreeMap<Position, String>,
     /// For each topic the first changed value, and how many there are.
     changed_values: BTreeMap<WarningTopic, (Position, String, usize)>,
 }
@@ -50,7 +50,7 @@ impl SheetMetadata {
         number: &str,
         format: Option<&str>,
     ) {
-        let format = format.or_else(|| self.formats.get(&position).map(String::as_str));
+        let format = format.or_else(|| self.padding_formats.get(&position).map(String::as_str));
         if let Some(formatted) = format.and_then(|format| apply_format(number, format)) {
             let text = format!("`{formatted}` is read as `{number}`, without its format");
             self.record_change(WarningTopic::Numbers(position.1), position, text);

@@ -152,7 +152,7 @@ impl SheetScan {
         {
             let code = text.replace(|character: char| character.is_ascii_digit(), "0");
             if is_zero_padding_format(&code) {
-                self.metadata.formats.insert(*position, code);
+                self.metadata.padding_formats.insert(*position, code);
             }
         }
     }

@@ -11,7 +11,7 @@ pub(super) struct Record {
     pub(super) line: u64,
     pub(super) cells: Vec<String>,
     /// The texts of merged cells that reach down into this row, with their columns.
-    pub(super) merged: Vec<(usize, String)>,
+    pub(super) merged_texts: Vec<(usize, String)>,
 }
 
 impl Record {
@@ -20,13 +20,13 @@ impl Record {
         Self {
             line,
             cells,
-            merged,
+            merged_texts: merged,
         }
     }
 
     /// Writes the merged texts into their cells. A name of the header that covers two rows is not a value.
     pub(super) fn unmerge(&mut self, header: &Self) {
-        for (column, text) in self.merged.drain(..) {
+        for (column, text) in self.merged_texts.drain(..) {
             if header.cells.get(column) != Some(&text)
                 && let Some(cell) = self.cells.get_mut(column)
             {

@@ -31,7 +31,7 @@ pub(super) struct TableSource {
     /// `None` for a workbook.
     separator: Option<u8>,
     /// The name of a workbook's sheet, unless all were joined.
-    pub(super) sheet: Option<String>,
+    pub(super) tab_name: Option<String>,
     /// What was left out of a workbook, and what is read differently from how a person sees it.
     pub(super) warnings: Vec<String>,
 }
@@ -55,7 +55,10 @@ impl TableSource {
         sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
-        let Workbook { sheets, hidden } = Workbook::read(bytes, matcher)?;
+        let Workbook {
+            sheets,
+            hidden_names: hidden,
+        } = Workbook::read(bytes, matcher)?;
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
@@ -77,7 +80,7 @@ impl TableSource {
         }
         let source = Self {
             separator: None,
-            sheet,
+            tab_name: sheet,
             warnings,
         };
         Ok((source, body))

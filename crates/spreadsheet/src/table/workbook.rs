@@ -24,7 +24,7 @@ use crate::error::{Limit, WorkbookError};
 pub(super) struct Workbook {
     pub(super) sheets: Vec<WorkbookSheet>,
     /// The names of the hidden sheets, which are not read.
-    pub(super) hidden: Vec<String>,
+    pub(super) hidden_names: Vec<String>,
 }
 
 pub(super) struct WorkbookSheet {
@@ -71,7 +71,7 @@ fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookEr
         let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
-            workbook.hidden.extend(has_cells.then_some(name));
+            workbook.hidden_names.extend(has_cells.then_some(name));
             continue;
         }
         number = number.saturating_add(1);
@@ -175,7 +175,7 @@ fn fill_merged_cells(
     };
     for (_, record) in records.range_mut(top..=bottom.max(top)).skip(1) {
         budget.spend_cells_and_bytes(1, name.len())?;
-        record.merged.push((column, name.clone()));
+        record.merged_texts.push((column, name.clone()));
     }
     Ok(())
 }

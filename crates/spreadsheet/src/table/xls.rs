@@ -207,7 +207,7 @@ impl WorkbookGlobals {
 
     fn collect_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
         if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
-            metadata.formats.insert(position, code.clone());
+            metadata.padding_formats.insert(position, code.clone());
         }
     }
 }

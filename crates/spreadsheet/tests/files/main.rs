@@ -4,10 +4,9 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
+mod builders;
 mod joined;
 mod limits;
-// Builds the smallest workbooks for these tests.
-mod builders;
 // Warnings about hidden cells, formulas and number formats.
 mod marks;
 mod workbooks;

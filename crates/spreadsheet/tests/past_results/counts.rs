@@ -58,12 +58,16 @@ fn counts_alone_are_audited_for_what_they_are() {
         assert_eq!(found, expected);
         assert_eq!(
             (
-                audit.reproduction.all.total,
+                audit.reproduced_awards.all.total,
                 audit.exact_sdes.precincts.total
             ),
             (0, 0)
         );
-        assert!(audit.unanswerable.contains_key(&FindingCode::InvalidAward));
+        assert!(
+            audit
+                .unanswerable_checks
+                .contains_key(&FindingCode::InvalidAward)
+        );
         let rows = audit.results.statewide.iter();
         let people: u64 = rows.filter_map(|row| row.numbers.first()).sum();
         assert_eq!(people, 148);

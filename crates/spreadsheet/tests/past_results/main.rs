@@ -126,7 +126,7 @@ fn field_error_of(error: TableError) -> FieldError {
         | TableError::NoSnapshot { .. }
         | TableError::TooLarge { .. }
         | TableError::Workbook { .. }
-        | TableError::Offices { .. }
+        | TableError::OfficeNotChosen { .. }
         | TableError::InvalidElection { .. } => None,
     };
     field.unwrap()
@@ -206,7 +206,11 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
     ] {
         let sheet = sheets.units.get(&unit(id)).unwrap();
         let alignments = Alignments::of(&rules(), sheet);
-        let reported: Vec<u64> = alignments.reported.iter().map(|(_, n)| n.get()).collect();
+        let reported: Vec<u64> = alignments
+            .reported_delegates
+            .iter()
+            .map(|(_, n)| n.get())
+            .collect();
         assert_eq!(
             (alignments.attendees.get(), reported.as_slice()),
             (attendees, &delegates[..]),
@@ -228,7 +232,7 @@ fn equivalents_of_no_whole_delegates_are_kept_beside_the_nearest() {
         "E_sde_not_multiple [biden]: biden 0.1769; one delegate is worth 4/51"
     );
     let sheet = sheets.units.get(&id).unwrap();
-    assert_eq!(sheet.total(rules().form().result()), 4);
+    assert_eq!(sheet.total(rules().form().result_sum()), 4);
 }
 
 /// Each line has the old text, its replacement and the expected error.

@@ -41,7 +41,7 @@ const RECORD_TYPES: [u8; 6] = [WHOLE, FIRST, MIDDLE, LAST, 9, 130];
 pub(super) struct WalWatermark {
     /// The last change that was found when the log was opened. Anything missing up to there was
     /// judged then.
-    pub(super) opened: u64,
+    pub(super) last_at_open: u64,
     /// The last change that was fsynced.
     pub(super) flushed: u64,
 }
@@ -55,7 +55,7 @@ impl WalWatermark {
     /// The bytes that come before a write's changes.
     pub(super) fn to_bytes(self) -> [u8; Self::BYTES] {
         let mut bytes = [Self::TAG; Self::BYTES];
-        let numbers = [self.opened.to_be_bytes(), self.flushed.to_be_bytes()].concat();
+        let numbers = [self.last_at_open.to_be_bytes(), self.flushed.to_be_bytes()].concat();
         for (slot, byte) in bytes.iter_mut().skip(1).zip(numbers) {
             *slot = byte;
         }
@@ -67,7 +67,7 @@ impl WalWatermark {
         let (opened, rest) = rest.strip_prefix(&[Self::TAG])?.split_first_chunk::<8>()?;
         let (flushed, _) = rest.split_first_chunk::<8>()?;
         Some(Self {
-            opened: u64::from_be_bytes(*opened),
+            last_at_open: u64::from_be_bytes(*opened),
             flushed: u64::from_be_bytes(*flushed),
         })
     }
@@ -178,7 +178,7 @@ impl WalReader {
         };
         let previous_change = header.first_change.saturating_sub(1);
         let watermark = header.watermark.unwrap_or(WalWatermark {
-            opened: 0,
+            last_at_open: 0,
             flushed: if header.change_count == 0 {
                 0
             } else {
@@ -192,7 +192,7 @@ impl WalReader {
             None if self.has_garbage => previous_change.saturating_sub(1),
             None => previous_change,
         };
-        let complete_to = complete_to.max(watermark.opened);
+        let complete_to = complete_to.max(watermark.last_at_open);
         let missing = (complete_to < previous_change).then(|| complete_to.saturating_add(1));
         self.condition = match missing {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
@@ -264,7 +264,10 @@ mod tests {
     fn payload(first: u64, flushed: Option<u64>) -> Vec<u8> {
         let mut bytes = [&first.to_le_bytes()[..], &1_u32.to_le_bytes()].concat();
         if let Some(flushed) = flushed {
-            let watermark = WalWatermark { opened: 0, flushed };
+            let watermark = WalWatermark {
+                last_at_open: 0,
+                flushed,
+            };
             bytes.extend(WalWatermark::PREFIX);
             bytes.extend(watermark.to_bytes());
         }
@@ -295,7 +298,7 @@ mod tests {
     #[test]
     fn a_watermark_comes_back_as_it_was() {
         let watermark = WalWatermark {
-            opened: 5,
+            last_at_open: 5,
             flushed: 1 << 40,
         };
         let bytes = [&WalWatermark::PREFIX[..], &watermark.to_bytes()].concat();
@@ -382,7 +385,7 @@ mod tests {
     fn wal_check_skips_records_from_before_the_last_opening() {
         let mut after = payload(9, Some(8));
         let watermark = WalWatermark {
-            opened: 8,
+            last_at_open: 8,
             flushed: 8,
         };
         after[14..31].copy_from_slice(&watermark.to_bytes());

@@ -85,7 +85,7 @@ impl Writer {
             mark_interval: MARK_INTERVAL,
             is_mark_stale: false,
             watermark: WalWatermark {
-                opened: mark.sequence,
+                last_at_open: mark.sequence,
                 flushed: mark.sequence,
             },
             mark,

@@ -13,7 +13,7 @@ const SECTOR: usize = 512;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SurvivingData {
     /// Nothing.
-    Drop,
+    Nothing,
     /// The first half of each file's changes, and all names.
     Prefix,
     /// All but the second half of each file's last write, and all names.
@@ -148,7 +148,7 @@ impl Disk {
         to: &Path,
     ) -> io::Result<()> {
         let names = match surviving {
-            SurvivingData::Drop => &self.durable_names,
+            SurvivingData::Nothing => &self.durable_names,
             SurvivingData::Prefix
             | SurvivingData::Torn
             | SurvivingData::Scattered(_)
@@ -173,7 +173,7 @@ impl Content {
     fn after_power_cut(&self, surviving: SurvivingData) -> Vec<u8> {
         let mut bytes = self.durable.clone();
         match (surviving, self.pending.split_last()) {
-            (SurvivingData::Drop, _) | (_, None) => {}
+            (SurvivingData::Nothing, _) | (_, None) => {}
             (SurvivingData::Prefix, Some(_)) => {
                 for change in &self.pending[..self.pending.len() / 2] {
                     change.apply(&mut bytes);

@@ -75,7 +75,7 @@ fn a_torn_log_stays_torn_wherever_its_opening_was_stopped() {
         // The process is killed, or the power fails again.
         for (surviving, boot) in [
             (SurvivingData::All, "after"),
-            (SurvivingData::Drop, "later"),
+            (SurvivingData::Nothing, "later"),
         ] {
             let image = scratch.path().join(format!("{number}-{surviving:?}"));
             disk.write_image(surviving, &torn, &image)

@@ -60,7 +60,7 @@ fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
         acked = acked.max(acked_count(record).unwrap_or(0));
         // A disk writes a sector whole or not at all.
         for surviving in [
-            SurvivingData::Drop,
+            SurvivingData::Nothing,
             SurvivingData::Scattered(1),
             SurvivingData::Scattered(2),
             SurvivingData::All,

@@ -84,14 +84,14 @@ impl SignedCheckpoint {
     /// Whether a second line claims to be this key's. A key signs once, so a verifier that has this key
     /// refuses the checkpoint.
     pub fn has_second_line_of(&self, key: &VerifierKey) -> bool {
-        self.uncounted()
+        self.uncounted_lines()
             .filter_map(|line| SignatureLine::parse(line).ok())
             .any(|line| key.is_claimed_by(&line))
     }
 
     /// The lines that are not among [`SignedCheckpoint::lines`]: those with a name that [`KeyName`] does not
     /// allow, and repeated lines of a key. Do not show them, because they are untrusted text.
-    pub fn uncounted(&self) -> impl Iterator<Item = &str> {
+    pub fn uncounted_lines(&self) -> impl Iterator<Item = &str> {
         self.uncounted.iter().map(|it| it.line.as_str())
     }
 

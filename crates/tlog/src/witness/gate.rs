@@ -58,7 +58,7 @@ pub enum Decision {
     /// This node does not have all entries below that size yet: request it again later.
     NotYet,
     /// A larger tree was signed already. The requesting node must catch up first.
-    Behind {
+    RequesterBehind {
         /// The size signed last.
         signed: TreeSize,
     },
@@ -70,7 +70,7 @@ pub enum Decision {
     },
     /// This node's own tree no longer begins with the tree that it signed. It stops cosigning until
     /// an operator acts.
-    Rewrite {
+    OwnTreeRewritten {
         signed: LastSigned,
         /// The root of its tree at that size now.
         own: Hash,
@@ -83,11 +83,11 @@ impl Decision {
     /// Whether the node must not cosign anything more until an operator has acted.
     pub const fn stops_cosigning(&self) -> bool {
         match self {
-            Self::Mismatch { .. } | Self::Rewrite { .. } => true,
+            Self::Mismatch { .. } | Self::OwnTreeRewritten { .. } => true,
             Self::Sign { .. }
             | Self::SignAgain { .. }
             | Self::NotYet
-            | Self::Behind { .. }
+            | Self::RequesterBehind { .. }
             | Self::ClockAhead { .. } => false,
         }
     }
@@ -120,7 +120,7 @@ pub fn consider(
     }
     if let Some(last) = last {
         if request.size < last.size {
-            return Decision::Behind { signed: last.size };
+            return Decision::RequesterBehind { signed: last.size };
         }
         let own_at_last = if request.size == last.size {
             Some(own_root)
@@ -131,7 +131,9 @@ pub fn consider(
             // A tree that has the larger size also has the smaller one, so its root can be shown
             // later.
             None => return Decision::NotYet,
-            Some(own) if own != last.root => return Decision::Rewrite { signed: *last, own },
+            Some(own) if own != last.root => {
+                return Decision::OwnTreeRewritten { signed: *last, own };
+            }
             Some(_) => {}
         }
     }
@@ -328,7 +330,7 @@ mod tests {
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW, NOW),
-                decision: Decision::Behind {
+                decision: Decision::RequesterBehind {
                     signed: TreeSize::new(5),
                 },
             },
@@ -339,7 +341,7 @@ mod tests {
                 at_asked: Some("x5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
-                decision: Decision::Rewrite {
+                decision: Decision::OwnTreeRewritten {
                     signed: last,
                     own: root("x5"),
                 },
@@ -351,7 +353,7 @@ mod tests {
                 at_asked: Some("x8"),
                 at_signed: Some("x5"),
                 clocks: (NOW, NOW),
-                decision: Decision::Rewrite {
+                decision: Decision::OwnTreeRewritten {
                     signed: last,
                     own: root("x5"),
                 },
@@ -422,7 +424,7 @@ mod tests {
     fn only_a_wrong_tree_stops_the_node() {
         assert!(Decision::Mismatch { own: root("x") }.stops_cosigning());
         assert!(
-            Decision::Rewrite {
+            Decision::OwnTreeRewritten {
                 signed: signed(1, "r", 0),
                 own: root("x")
             }
@@ -430,7 +432,7 @@ mod tests {
         );
         assert!(!Decision::NotYet.stops_cosigning());
         assert!(
-            !Decision::Behind {
+            !Decision::RequesterBehind {
                 signed: TreeSize::new(1)
             }
             .stops_cosigning()

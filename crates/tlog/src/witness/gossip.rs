@@ -34,7 +34,7 @@ pub struct NodeKeys {
     pub ordinal: u64,
     /// Signs checkpoints for the log. If other nodes have the same key, it does not identify this
     /// one.
-    pub log: VerifierKey,
+    pub log_key: VerifierKey,
     /// Cosigns checkpoints for the node, and identifies it.
     pub cosigner: VerifierKey,
 }
@@ -74,7 +74,7 @@ impl Gossip {
     ) -> Option<HeadComparison> {
         let keys: Vec<_> = nodes
             .iter()
-            .flat_map(|node| [node.log.clone(), node.cosigner.clone()])
+            .flat_map(|node| [node.log_key.clone(), node.cosigner.clone()])
             .collect();
         let result = self.heads.receive(&keys, own, head)?;
         self.distrust_equivocators(nodes);
@@ -99,7 +99,7 @@ impl Gossip {
     pub fn is_equivocator(&self, node: &NodeKeys) -> bool {
         // The log's own key, which all nodes have, is never among them.
         let equivocators = self.heads.equivocators();
-        equivocators.contains(&node.log) || equivocators.contains(&node.cosigner)
+        equivocators.contains(&node.log_key) || equivocators.contains(&node.cosigner)
     }
 
     /// Takes in the result of an exchange with `peer`: whether the digests of the states were
@@ -165,8 +165,8 @@ impl Gossip {
     /// The peers that these keys identify. A log key that several nodes have identifies none.
     fn peers_with_keys(&self, nodes: &[NodeKeys], keys: &BTreeSet<VerifierKey>) -> Vec<u64> {
         let has_unique_log = |node: &NodeKeys| {
-            let holders = nodes.iter().filter(|other| other.log == node.log);
-            holders.count() == 1 && keys.contains(&node.log)
+            let holders = nodes.iter().filter(|other| other.log_key == node.log_key);
+            holders.count() == 1 && keys.contains(&node.log_key)
         };
         nodes
             .iter()

@@ -69,7 +69,7 @@ pub enum Decline {
     Shrinks,
     /// The witness last saw another size than the request states.
     #[error("the last size seen is {seen}")]
-    Conflict {
+    WrongOldSize {
         /// The size it saw last, which is the body of the answer.
         seen: TreeSize,
     },
@@ -89,7 +89,7 @@ impl Decline {
             Self::Shrinks => 400,
             Self::NoLogSignature | Self::BadSignature | Self::BelowQuorum { .. } => 403,
             Self::UnknownOrigin => 404,
-            Self::Conflict { .. } => 409,
+            Self::WrongOldSize { .. } => 409,
             Self::OtherRoot | Self::Inconsistent => 422,
         }
     }
@@ -116,7 +116,7 @@ impl Witness {
         let cosigns = |key: &VerifierKey| key.algorithm() == Algorithm::CosignatureV1;
         let keys: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
         if quorum > keys.len() || keys.len() < cosigners.len() || !cosigners.iter().all(cosigns) {
-            return Err(WitnessKeyError::Cosigners);
+            return Err(WitnessKeyError::InvalidCosigners);
         }
         Ok(Self {
             origin,
@@ -204,7 +204,7 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
         root: EMPTY_ROOT,
     });
     if request.old_size != prior.size {
-        return Err(Decline::Conflict { seen: prior.size });
+        return Err(Decline::WrongOldSize { seen: prior.size });
     }
     if checkpoint.size == prior.size && checkpoint.root != prior.root {
         return Err(Decline::OtherRoot);
@@ -235,5 +235,5 @@ pub enum WitnessKeyError {
     /// One does not cosign, one key has two names, or there are fewer distinct keys than the
     /// quorum.
     #[error("the cosigners must be different keys that cosign, at least as many as the quorum")]
-    Cosigners,
+    InvalidCosigners,
 }

@@ -31,7 +31,7 @@ fn nodes() -> Vec<NodeKeys> {
     (1..=3)
         .map(|node| NodeKeys {
             ordinal: node.into(),
-            log: log_key(node).verifier().clone(),
+            log_key: log_key(node).verifier().clone(),
             cosigner: cosigner(node).verifier().clone(),
         })
         .collect()
@@ -39,7 +39,9 @@ fn nodes() -> Vec<NodeKeys> {
 
 fn keys() -> Vec<VerifierKey> {
     let nodes = nodes().into_iter();
-    nodes.flat_map(|node| [node.log, node.cosigner]).collect()
+    nodes
+        .flat_map(|node| [node.log_key, node.cosigner])
+        .collect()
 }
 
 fn root(name: &str) -> Hash {
@@ -121,11 +123,11 @@ fn a_log_key_that_signed_two_roots_is_named_too() {
 fn the_logs_own_key_accuses_nobody() {
     let mut nodes = nodes();
     for node in &mut nodes {
-        node.log = log_key(0).verifier().clone();
+        node.log_key = log_key(0).verifier().clone();
     }
     let keys: Vec<_> = nodes
         .iter()
-        .flat_map(|node| [node.log.clone(), node.cosigner.clone()])
+        .flat_map(|node| [node.log_key.clone(), node.cosigner.clone()])
         .collect();
     let by_log = |name, signers| {
         let head = head(9, name, signers);

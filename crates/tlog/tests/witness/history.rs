@@ -112,9 +112,9 @@ proptest! {
                     last = Some(LastSigned::parse(&state.to_text()).unwrap());
                 }
                 Decision::NotYet
-                | Decision::Behind { .. }
+                | Decision::RequesterBehind { .. }
                 | Decision::Mismatch { .. }
-                | Decision::Rewrite { .. }
+                | Decision::OwnTreeRewritten { .. }
                 | Decision::ClockAhead { .. } => {}
             }
         }
@@ -136,10 +136,10 @@ proptest! {
                     largest = size;
                     last = Some(state);
                 }
-                Decision::Behind { .. } => prop_assert!(size < largest),
+                Decision::RequesterBehind { .. } => prop_assert!(size < largest),
                 Decision::NotYet
                 | Decision::Mismatch { .. }
-                | Decision::Rewrite { .. }
+                | Decision::OwnTreeRewritten { .. }
                 | Decision::ClockAhead { .. } => prop_assert!(false, "{decision:?}"),
             }
         }

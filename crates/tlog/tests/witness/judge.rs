@@ -191,7 +191,7 @@ fn an_old_size_that_is_not_the_last_seen_is_told_the_last_seen() {
     let tree = Tree::new(9, 9);
     let nodes = ["n1", "n2"].as_slice();
     let seen = TreeSize::new(5);
-    let conflict = Decline::Conflict { seen };
+    let conflict = Decline::WrongOldSize { seen };
     for old in [0, 1, 4, 6, 9] {
         assert_eq!(
             declined(Some(&tree.last_seen_at(5)), &tree.request(old, nodes)),
@@ -199,7 +199,7 @@ fn an_old_size_that_is_not_the_last_seen_is_told_the_last_seen() {
             "{old}"
         );
     }
-    let first = Decline::Conflict {
+    let first = Decline::WrongOldSize {
         seen: TreeSize::ZERO,
     };
     assert_eq!(declined(None, &tree.request(5, nodes)), first);
@@ -280,11 +280,11 @@ fn keys_that_make_no_witness_are_refused() {
     );
     assert_eq!(
         new_witness(vec![key("n1")], vec![key("n1")], 1),
-        Err(WitnessKeyError::Cosigners)
+        Err(WitnessKeyError::InvalidCosigners)
     );
     assert_eq!(
         new_witness(vec![key("n1")], vec![node("n1"), node("n1")], 2),
-        Err(WitnessKeyError::Cosigners)
+        Err(WitnessKeyError::InvalidCosigners)
     );
     let alias = CosignerKey::from_seed(KeyName::parse("another-name").unwrap(), seed("n1"));
     assert_eq!(
@@ -293,7 +293,7 @@ fn keys_that_make_no_witness_are_refused() {
             vec![node("n1"), alias.verifier().clone()],
             2
         ),
-        Err(WitnessKeyError::Cosigners),
+        Err(WitnessKeyError::InvalidCosigners),
         "one key under two names is one node"
     );
 }

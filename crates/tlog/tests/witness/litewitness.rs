@@ -57,7 +57,7 @@ fn nine_requests_of_another_log_are_answered_as_there() {
                 answers.push(200);
             }
             WitnessDecision::Decline(decline) => {
-                if let Decline::Conflict { seen } = decline {
+                if let Decline::WrongOldSize { seen } = decline {
                     assert_eq!(Some(seen), last.map(|last| last.size));
                 }
                 answers.push(decline.status());

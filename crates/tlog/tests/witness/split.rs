@@ -117,7 +117,7 @@ fn manifest_nodes(log_keys: LogKeys) -> Vec<NodeKeys> {
         let signers = NodeSigners::of(ordinal, log_keys);
         NodeKeys {
             ordinal,
-            log: signers.log.verifier().clone(),
+            log_key: signers.log.verifier().clone(),
             cosigner: signers.cosigner.verifier().clone(),
         }
     };
@@ -193,9 +193,9 @@ impl Node {
                 Some(line)
             }
             decision @ (Decision::NotYet
-            | Decision::Behind { .. }
+            | Decision::RequesterBehind { .. }
             | Decision::Mismatch { .. }
-            | Decision::Rewrite { .. }
+            | Decision::OwnTreeRewritten { .. }
             | Decision::ClockAhead { .. }) => {
                 assert!(!decision.stops_cosigning(), "{decision:?}");
                 None
@@ -376,7 +376,9 @@ fn equivocate(
 
 fn keys(log_keys: LogKeys) -> Vec<VerifierKey> {
     let nodes = manifest_nodes(log_keys).into_iter();
-    nodes.flat_map(|node| [node.log, node.cosigner]).collect()
+    nodes
+        .flat_map(|node| [node.log_key, node.cosigner])
+        .collect()
 }
 
 proptest! {

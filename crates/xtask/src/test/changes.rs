@@ -36,7 +36,7 @@ struct Table {
 pub(super) struct Changes {
     pub(super) lints: BTreeSet<Check>,
     /// The crates for rustfmt and Clippy.
-    pub(super) crates: BTreeSet<String>,
+    pub(super) crates_to_lint: BTreeSet<String>,
     /// Filtersets of nextest.
     pub(super) filters: BTreeSet<String>,
     exempt: Vec<String>,
@@ -88,7 +88,7 @@ impl fmt::Display for Changes {
         for check in &self.lints {
             write!(formatter, "\n  lint {check}")?;
         }
-        for name in &self.crates {
+        for name in &self.crates_to_lint {
             write!(formatter, "\n  Clippy of the crate {name}")?;
         }
         for filter in &self.filters {
@@ -214,7 +214,7 @@ impl<'r> Repository<'r> {
             } else {
                 "package"
             };
-            changes.crates.insert(name.clone());
+            changes.crates_to_lint.insert(name.clone());
             changes.lints.insert(Check::Format);
             changes
                 .filters
@@ -313,7 +313,7 @@ mod tests {
     fn page_gets_no_check_of_rust() {
         let changes = quick("report").unwrap();
         assert_eq!(changes.lints, [Check::Biome, Check::PageTypes].into());
-        assert!(changes.crates.is_empty());
+        assert!(changes.crates_to_lint.is_empty());
         assert!(
             filters("report")
                 .concat()

@@ -29,7 +29,7 @@ pub(super) struct ChosenTests {
     /// The number of skipped tests for each reason.
     pub(super) skipped: BTreeMap<String, u64>,
     /// Sentences about what the run has drawn and left out.
-    pub(super) notes: Vec<String>,
+    pub(super) remarks: Vec<String>,
 }
 
 impl ChosenTests {
@@ -72,7 +72,7 @@ impl ChosenTests {
         choice.filter = format!("({filter} | {added}) - ({excluded})");
         choice.network_filter = catalog::filter_of(choice.network_tests());
         if mode == Mode::FirstTier {
-            choice.notes.push(
+            choice.remarks.push(
                 ".ci/run adds the lints, more faults, the tests of earlier releases, and some drawn tests.\n\
                  ./ops/test --all runs every test of the whole system and of the pages. docs/testing.md has the \
                  longer runs."
@@ -157,7 +157,7 @@ impl ChosenTests {
         let mut drawn = draw_share(&rust_tests, DRAWN_RUST_TESTS, seed);
         drawn.extend(draw_share(&browser_files, DRAWN_BROWSER_FILES, seed));
         let left_out = all.iter().filter(|test| is_left_out(test)).count() - drawn.len();
-        self.notes.push(format!(
+        self.remarks.push(format!(
             "The seed {seed} drew {} tests. ./ops/test --all has {left_out} more, and those of programs that were \
              not compiled.",
             drawn.len()

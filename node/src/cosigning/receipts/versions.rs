@@ -48,7 +48,7 @@ fn search(
     leaf: LeafIndex,
     applied_size: TreeSize,
 ) -> io::Result<Option<SignedCheckpoint>> {
-    let policy = Policy::receipt_for(previous);
+    let policy = Policy::of_receipt_level(previous);
     let has_quorum = |signed: &SignedCheckpoint| policy.satisfied(signed);
     let mut next = leaf;
     for _ in 0..SEARCH_FORWARD {

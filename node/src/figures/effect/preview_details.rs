@@ -13,7 +13,7 @@ pub(super) struct PreviewDetails {
     /// The errors of the precinct's new figures.
     pub(super) broken_rules: Vec<Finding>,
     /// The precinct's open records that the act settles, and those that stay open.
-    pub(super) settled: Vec<ContraryRecord>,
+    pub(super) settled_records: Vec<ContraryRecord>,
     pub(super) still_open: Vec<ContraryRecord>,
     /// Whether its figures are only those of a call without a code, which reviewers have changed.
     pub(super) stays_uncoded_call: bool,
@@ -49,7 +49,7 @@ impl PreviewDetails {
             open_before.partition(|record| open_after.iter().any(|it| it.leaf == record.leaf));
         Ok(Self {
             undoes_correction,
-            settled,
+            settled_records: settled,
             still_open,
             stays_uncoded_call: unit_view
                 .source

@@ -444,7 +444,7 @@ fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
     assert_eq!(codes(&night.effect(&with_last_seen)), [""; 0]);
     night.hold(Scope::All);
     let effect = night.effect(&with_last_seen);
-    assert!(codes(&effect) == ["overtaken"] && effect.warnings[0].stops());
+    assert!(codes(&effect) == ["overtaken"] && effect.warnings[0].forbids_signing());
     assert_eq!(codes(&night.effect(&without_last_seen)), ["may_undo"]);
     assert_eq!(
         codes(&night.effect_with(&without_last_seen, false, true)),

@@ -108,7 +108,7 @@ fn leader_change(
     let [mut before, mut after]: [Vec<String>; 2] = summaries.map(|summary| {
         let ranking = ranking(summary);
         let seated = ranking.iter().flat_map(|it| {
-            let lines = it.seated().into_iter();
+            let lines = it.seat_claimants().into_iter();
             lines.map(move |line| full_name(rules, summary, line) + seat_suffix(it, line))
         });
         seated.collect()
@@ -133,7 +133,9 @@ fn leader_change(
 fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     match (ranking.votes_needed(), line.seat) {
         (_, Seat::Tied) if !ranking.method().is_plurality() => " (tied)",
-        _ if ranking.winners().challenged.contains(&line.group) => " (unless write-ins win)",
+        _ if ranking.winners().write_ins_may_beat.contains(&line.group) => {
+            " (unless write-ins win)"
+        }
         (_, Seat::BelowThreshold) => " (not enough)",
         (Some(_), _) => " (enough)",
         (None, _) => "",

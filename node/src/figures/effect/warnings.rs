@@ -230,7 +230,7 @@ impl<T: Tables> WarningList<'_, T> {
         }
         if matches!(self.leaf, Leaf::Publish(_))
             && !self.effect.recorded
-            && let Some(planned) = view.planned_release()?
+            && let Some(planned) = view.planned_release_time()?
             && let Some(time) = Moment::of_local(&planned).map(Moment::unix_seconds)
             && self.node.now.get() < time
         {
@@ -325,7 +325,7 @@ impl<T: Tables> WarningList<'_, T> {
         }
         let details = self.details;
         for (code, records, label) in [
-            (Code::Settles, &details.settled, "this settles"),
+            (Code::Settles, &details.settled_records, "this settles"),
             (
                 Code::StaysOpen,
                 &details.still_open,

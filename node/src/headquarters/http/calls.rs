@@ -46,7 +46,7 @@ pub(crate) async fn call_status(
         let message = "only the chair of a precinct is told of her call";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
-    let read = work::read(&core, |hq| hq.calls());
+    let read = work::read(&core, |hq| hq.call_progress_by_unit());
     let calls = cache.calls.get_fresh(CALLS_MAX_AGE, read).await?;
     let progress = calls.get(id.as_str());
     let read = work::read(&core, |hq| hq.messages());

@@ -98,9 +98,9 @@ pub(super) async fn desk_response(
             }
             if person.role.works_on(Queue::Review) {
                 desk.uncounted = unit_names(&view, view.uncounted_units()?)?;
-                desk.disputed = hq.disputed_names()?;
+                desk.disputed = hq.disputed_unit_names()?;
                 desk.recounted = unit_names(&view, hq.units_with_open_recounts()?)?;
-                desk.replaced_calls = unit_names(&view, view.replaced_calls()?)?;
+                desk.replaced_calls = unit_names(&view, view.replaced_call_units()?)?;
             }
             if person.role == Role::Publisher {
                 desk.proposals = hq.proposals()?;

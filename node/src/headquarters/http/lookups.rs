@@ -39,6 +39,6 @@ pub(crate) async fn history(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
-    let history = work::read(&core, move |hq| hq.history_of(&unit));
+    let history = work::read(&core, move |hq| hq.items_of_unit(&unit));
     Ok(response::json(&history.await?))
 }

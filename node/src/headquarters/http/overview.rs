@@ -33,7 +33,7 @@ pub(crate) async fn overview(
         let progress = Progress::read(&View::new(tables))?;
         let pace = Pace {
             reported: progress.reported,
-            expected: progress.total,
+            expected_reports: progress.total,
             recent_reports: recent_count,
             recent_period: Duration::from_secs(window_seconds),
             since_last_report: seconds_since_report.map(Duration::from_secs),

@@ -69,7 +69,9 @@ pub(crate) async fn list(
             let standing = standing.unwrap_or(Standing::NotReported);
             SheetRow {
                 unit: UnitRow::new(&roster, unit, standing),
-                since: sheet.map(|sheet| sheet.since).filter(|since| *since > 0),
+                since: sheet
+                    .map(|sheet| sheet.standing_since)
+                    .filter(|since| *since > 0),
                 channel: sheet.and_then(|sheet| sheet.channel).map(Channel::as_str),
                 paper: papers.of(&unit.id).as_str(),
                 people,

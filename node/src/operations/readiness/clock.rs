@@ -10,12 +10,12 @@ use crate::cosigning::cosigner;
 
 /// The seconds by which this node's clock leads the two medians of all clocks, its own included. With an odd number of
 /// clocks both are equal.
-pub(super) struct ClockLead {
+pub(super) struct ClockOffset {
     over_low_median: i128,
     over_high_median: i128,
 }
 
-impl ClockLead {
+impl ClockOffset {
     pub(super) fn measure(core: &Core) -> Self {
         Self::new(core.clock.seconds(), core.peer_clocks())
     }
@@ -66,9 +66,9 @@ mod tests {
     use super::*;
 
     /// The lead of a node whose peers are ahead by these seconds.
-    fn lead_among(peers: &[i64]) -> ClockLead {
+    fn lead_among(peers: &[i64]) -> ClockOffset {
         let at = |offset: &i64| UnixSeconds::new(10_000_u64.saturating_add_signed(*offset));
-        ClockLead::new(at(&0), peers.iter().map(at).collect())
+        ClockOffset::new(at(&0), peers.iter().map(at).collect())
     }
 
     #[test]

@@ -67,7 +67,7 @@ async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     every_receipt_verifies(&stage, &stage.cluster.connections).await;
     TestMeasurements::of("desks in a mixed cluster")
         .count("sheets", shift.sheets)
-        .count("receipts", measurements.receipts.len())
+        .count("receipts", measurements.receipt_times.len())
         .print();
 }
 

@@ -54,7 +54,7 @@ impl SaveBackup {
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
         let (inventory, _) = save(output, &self.out, &self.remote, &self.reader).await?;
-        if self.reader.reads_embargoed(&self.remote.network).await {
+        if self.reader.is_under_embargo(&self.remote.network).await {
             warn(
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );

@@ -64,7 +64,7 @@ impl RestartNodes {
         let problems = Voters::of(&view).map_or_else(Vec::new, |it| it.problems());
         let plan = restart::Restart {
             command: self.command,
-            only: self.only,
+            only_nodes: self.only,
             timeout: Duration::from_secs(self.timeout_seconds),
             other_nodes,
         };

@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use tlog::UnixSeconds;
 
-use super::monitoring::{ApiClient, parse_url, watched_nodes};
+use super::monitoring::{ApiClient, parse_url, watched_node_count};
 use crate::cli::shared::CliResult;
 
 const HOUR: u64 = 3_600;
@@ -103,7 +103,7 @@ async fn prometheus_fault(
     node: &NodeStatus,
 ) -> Result<Option<Check>, String> {
     let voters = node.members.iter().filter(|member| member.voter).count();
-    let watched = watched_nodes(prometheus, node).await?;
+    let watched = watched_node_count(prometheus, node).await?;
     if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
         let message = format!("Prometheus reads {watched} of this election's {voters} nodes");
         let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";

@@ -13,7 +13,7 @@ use headquarters::readiness::{Check, Topic, age_in_words};
 use proto::v1::NodeStatus;
 use tlog::Hash;
 
-use super::monitoring::{ApiClient, watched_nodes};
+use super::monitoring::{ApiClient, watched_node_count};
 use crate::cli::administrator::backup::verify_file;
 use crate::cli::administrator::log_monitor::NodeLog;
 use crate::cli::shared::Exit;
@@ -93,7 +93,7 @@ pub(super) async fn check_folder(
 pub(super) async fn check_metrics(prometheus: &ApiClient, node: &NodeStatus) -> Check {
     let unknown = |message: String| Check::not_checked(Topic::Backup, message, FOLDER_ADVICE);
     let answers = futures::try_join!(
-        watched_nodes(prometheus, node),
+        watched_node_count(prometheus, node),
         prometheus.query_number("max(up{job=\"tally-backup\"})"),
         prometheus
             .query_number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),

@@ -29,7 +29,7 @@ pub(crate) fn parse_url(text: &str) -> Result<Url, &'static str> {
 }
 
 /// How many nodes of this election Prometheus reads.
-pub(super) async fn watched_nodes(
+pub(super) async fn watched_node_count(
     prometheus: &ApiClient,
     node: &NodeStatus,
 ) -> Result<u64, String> {

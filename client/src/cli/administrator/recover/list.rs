@@ -261,7 +261,7 @@ fn witnessed_tree(
         }
     };
     let checkpoint = signed.checkpoint();
-    let Some(version) = election.in_force(&checkpoint.origin, checkpoint.size) else {
+    let Some(version) = election.version_in_force(&checkpoint.origin, checkpoint.size) else {
         skip("it does not belong to a log of this election");
         return Ok(None);
     };

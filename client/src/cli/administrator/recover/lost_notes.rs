@@ -32,11 +32,11 @@ pub(super) struct NoteSources {
 /// A note of the old or the new log, or from an outbox.
 pub(super) struct ParsedNote {
     /// Where it comes from, in words.
-    pub(super) name: String,
+    pub(super) source_name: String,
     pub(super) note: SignedNote,
     pub(super) leaf: Leaf,
     /// Its number in the old log; `None` if it never got a receipt.
-    pub(super) index: Option<u64>,
+    pub(super) old_index: Option<u64>,
     /// Whether it came after the copy from which a recovery continued its log.
     pub(super) follows_recovered_copy: bool,
     /// Whether a lost leaf that was not handed in may have come before it.
@@ -130,7 +130,7 @@ impl NoteSources {
                 ranked.extend(lost.map(|note| (rank, note)));
             }
         }
-        ranked.sort_by_key(|(rank, note)| (*rank, note.index));
+        ranked.sort_by_key(|(rank, note)| (*rank, note.old_index));
         let waiting = list::waiting_notes(&self.receipts)?.into_iter();
         let waiting = waiting.filter_map(|(file, note)| {
             ParsedNote::new(format!("`{}`", file.display()), note.bytes(), None)
@@ -149,10 +149,10 @@ impl ParsedNote {
     pub(super) fn new(name: String, entry: &[u8], index: Option<u64>) -> Option<Self> {
         let note = SignedNote::parse(entry).ok()?;
         Some(Self {
-            name,
+            source_name: name,
             leaf: Leaf::parse(&note).ok()?,
             note,
-            index,
+            old_index: index,
             follows_recovered_copy: false,
             follows_gap: index.is_none(),
         })

@@ -167,7 +167,7 @@ impl WriteManifest {
         node_configs: &[String],
     ) -> CliResult {
         let manifest = &draft.manifest;
-        let Some(recovered) = &manifest.recovered else {
+        let Some(recovered) = &manifest.recovered_prefix else {
             return Err(CliError::new(Exit::Failed, "the version recovers nothing"));
         };
         let version = manifest.version;

@@ -87,7 +87,7 @@ pub(super) async fn longest_log(connections: &Connections) -> Option<Vec<Vec<u8>
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
 fn recovered_size(election: &Election) -> usize {
     let mut versions = election.versions().iter().rev();
-    let recovered = versions.find_map(|it| it.manifest().recovered.as_ref());
+    let recovered = versions.find_map(|it| it.manifest().recovered_prefix.as_ref());
     recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
 }
 
@@ -135,7 +135,7 @@ pub(super) async fn send(
 /// The notes that the log has taken since the loss, without those that were sent again.
 fn newer_notes(log: &[Vec<u8>], lost: &[ParsedNote], election: &Election) -> Vec<ParsedNote> {
     let start = match recovered_size(election) {
-        0 => lost.iter().filter_map(|it| it.index).min(),
+        0 => lost.iter().filter_map(|it| it.old_index).min(),
         recovered_len => u64::try_from(recovered_len).ok(),
     };
     let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
@@ -171,7 +171,7 @@ struct Triage<'c> {
 impl Triage<'_> {
     async fn decide(&mut self, lost: &ParsedNote) -> Decision {
         let leaf = &lost.leaf;
-        if lost.index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+        if lost.old_index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
             Decision::SignAgain
         } else if certifies(leaf) {
             let certification = self.certification().await;
@@ -254,11 +254,13 @@ impl RefillSummary {
     ) {
         let name = describe_note(lost);
         let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
-        let adds_to_sent = is_new || lost.follows_recovered_copy || lost.index.is_none();
+        let adds_to_sent = is_new || lost.follows_recovered_copy || lost.old_index.is_none();
         self.sent = self.sent.saturating_add(adds_to_sent.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
-            self.gap_before = self.gap_before.max(lost.index.filter(|_| lost.follows_gap));
+            self.gap_before = self
+                .gap_before
+                .max(lost.old_index.filter(|_| lost.follows_gap));
         }
         if !is_new || is_canary(&lost.leaf, election) {
             return;
@@ -344,7 +346,7 @@ impl RefillSummary {
 }
 
 fn describe_note(note: &ParsedNote) -> String {
-    format!("{}: {}", note.name, describe_leaf(&note.leaf))
+    format!("{}: {}", note.source_name, describe_leaf(&note.leaf))
 }
 
 fn certifies(leaf: &Leaf) -> bool {

@@ -96,7 +96,7 @@ impl<'c> CountAudit<'c> {
     }
 
     fn to_json(&self, show_all: bool) -> Value {
-        let result_columns = self.count.rules.form().result();
+        let result_columns = self.count.rules.form().result_sum();
         let rows = self.results.statewide.iter().filter_map(|row| {
             let votes = row.sum_of(&self.count.rules, result_columns);
             Some((row.group.as_ref()?.to_string(), votes))

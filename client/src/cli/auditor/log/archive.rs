@@ -47,7 +47,7 @@ impl Archive {
         let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        let is_embargoed = self.reader.reads_embargoed(&self.remote.network).await;
+        let is_embargoed = self.reader.is_under_embargo(&self.remote.network).await;
         if is_embargoed {
             file_io::restrict_folder(&self.folder)?;
         }

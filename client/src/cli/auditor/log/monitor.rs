@@ -71,7 +71,7 @@ impl Monitor {
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) =
             source::fetch_bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
-        if self.reader.reads_embargoed(&self.remote.network).await {
+        if self.reader.is_under_embargo(&self.remote.network).await {
             file_io::restrict_folder(&self.folder)?;
         }
         let archive =

@@ -129,7 +129,7 @@ pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveErro
         ArchiveError::Source(NodeFailure::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
             CliError::invalid(what).caused_by(error)
         }
-        ArchiveError::Source(trouble) => match trouble.embargo() {
+        ArchiveError::Source(trouble) => match trouble.embargo_notice() {
             Some(notice) => trust::embargo_failure("fetch the log", notice),
             None => CliError::new(Exit::NoAnswer, what).caused_by(error),
         },

@@ -108,8 +108,8 @@ impl VerifiedLog {
             "signers": self.signers(),
             "manifest": verified.manifest_version,
             "pinned": trust.fingerprint.is_some(),
-            "units_reported": verified.reported,
-            "units_held": verified.held,
+            "units_reported": verified.reported_units,
+            "units_held": verified.held_units,
             "statewide": verified.statewide.iter().map(row).collect::<Vec<_>>(),
             "sentences": self.verdict_lines(trust),
             "contests": rules.has_contests().then(|| contests.collect::<Value>()),
@@ -129,8 +129,8 @@ impl VerifiedLog {
             self.verdict_lines(trust).join("\n"),
             verified.root.to_hex(),
             self.signers().join(", "),
-            verified.reported,
-            verified.held,
+            verified.reported_units,
+            verified.held_units,
             self.totals(),
         )
     }
@@ -230,12 +230,12 @@ pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> CliErr
         VerifyError::NoCheckpoint => {
             unverifiable.advise("there is one when a majority of the nodes has cosigned; try again")
         }
-        VerifyError::NewerBundle => {
+        VerifyError::NeedsNewerBundle => {
             unverifiable.advise("`tally election bundle DIR` fetches the newest bundle")
         }
         VerifyError::NewerProgram { .. } => unverifiable.advise(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
-        | VerifyError::Rules { .. }
+        | VerifyError::RulesBroken { .. }
         | VerifyError::Bundle(_) => failure(Exit::Invalid, "is not valid")
             .advise("keep this log and your receipts; they prove what was changed"),
         VerifyError::Fault(_) => failure(Exit::Failed, "cannot be verified"),

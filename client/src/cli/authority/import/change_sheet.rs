@@ -4,7 +4,7 @@ use caucus::{ElectionRules, Roster, SheetRules};
 use import::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use import::contest_file::ContestFile;
 use import::election::{
-    BallotOptions, Contest, DelegateSettings, NightTemplate, Sheets, WinningRule,
+    BallotOptions, Contest, ContestsBySheet, DelegateSettings, NightTemplate, WinningRule,
 };
 
 use super::{ImportOptions, PrecinctOptions, delegates, questions, winning_rule};
@@ -70,7 +70,7 @@ impl ImportOptions {
         let old = WinningRule::of_method(old_method);
         let new = self
             .winning
-            .merge(None, list.winning, list.seats_doubt.as_deref())?;
+            .merge(None, list.winning_rule, list.seats_doubt.as_deref())?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = WinningRule {
             threshold: new.threshold.or(old.threshold),
@@ -104,16 +104,16 @@ impl ImportOptions {
             let mut new_contests = ContestFile::read(file, None, warn)?.contests;
             for contest in &mut new_contests {
                 let old_contest = contests.iter().find(|it| it.id == contest.id);
-                if old_contest.is_none() && (!sheets.is_empty() || contest.is_local()) {
+                if old_contest.is_none() && (!sheets.is_empty() || contest.locates_contest()) {
                     let why = format!("it is not known which precincts have `{}`", contest.name);
                     return Err(list_required(&why));
                 }
-                contest.split_on = old_contest.map_or_default(|it| it.split_on.clone());
+                contest.split_sheets = old_contest.map_or_default(|it| it.split_sheets.clone());
                 contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
-                contest.winning.threshold = contest
-                    .winning
+                contest.winning_rule.threshold = contest
+                    .winning_rule
                     .threshold
-                    .or_else(|| old_contest?.winning.threshold);
+                    .or_else(|| old_contest?.winning_rule.threshold);
             }
             contests = new_contests;
             retain_contests(&mut sheets, &contests);
@@ -134,7 +134,10 @@ impl ImportOptions {
             let advice = "write them into the table of contests, as columns of the same names";
             return Err(CliError::usage(what).advise(advice));
         }
-        Ok(contests.iter().map(|it| it.delegates.clone()).collect())
+        Ok(contests
+            .iter()
+            .map(|it| it.delegate_settings.clone())
+            .collect())
     }
 }
 
@@ -144,7 +147,7 @@ fn write_ins_name(rules: &SheetRules, ballot: &BallotOptions) -> Option<String> 
     (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }
 
-fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
+fn retain_contests(sheets: &mut ContestsBySheet, contests: &[Contest]) {
     for contest_ids in sheets.values_mut() {
         let ids = contests.iter().map(|it| it.id);
         *contest_ids = ids.filter(|id| contest_ids.contains(id)).collect();

@@ -50,8 +50,11 @@ pub(super) fn apply(
 ) -> CliResult<ElectionRules> {
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
-    let has_delegates =
-        |rules: &ElectionRules| rules.parts().any(|it| it.count_delegate_rule().is_some());
+    let has_delegates = |rules: &ElectionRules| {
+        rules
+            .parts()
+            .any(|it| it.delegate_rule_of_count().is_some())
+    };
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
@@ -81,7 +84,7 @@ pub(super) fn apply(
 }
 
 fn districts(contest_rules: &ContestRules) -> impl Iterator<Item = &DistrictId> {
-    let rule = contest_rules.count_delegate_rule().into_iter();
+    let rule = contest_rules.delegate_rule_of_count().into_iter();
     rule.flat_map(|it| &it.districts).map(|(id, _)| id)
 }
 
@@ -132,9 +135,9 @@ pub(super) fn check_district_cells(
     if !rules.parts().any(goes_by_district) {
         return Ok(());
     }
-    if !parsed_list.district_columns.is_empty() {
+    if !parsed_list.ambiguous_districts.is_empty() {
         return Err(CliError::usage("delegates go by district, but several columns could have the districts; nothing was written")
-            .why(parsed_list.district_columns.join(", "))
+            .why(parsed_list.ambiguous_districts.join(", "))
             .advise("name one with --column district=HEADER"));
     }
     if parsed_list.unclear_districts.is_empty() {
@@ -155,7 +158,7 @@ fn with_settings(
     for (contest_rules, settings) in rules.parts().zip(settings) {
         let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
         let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
-        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.count_delegate_rule());
+        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule_of_count());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest() {
             Some(contest) => format!("in `{}`, {why}", contest.name),

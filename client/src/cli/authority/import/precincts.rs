@@ -51,7 +51,7 @@ impl ImportOptions {
             let kind = doubt.kind;
             let choices = doubt.columns.into_iter().map(|column| Alternative {
                 value: column.index,
-                option: format!(
+                flag: format!(
                     "--column {kind}={}",
                     column.label.as_deref().map_or_default(shell::word)
                 ),
@@ -93,7 +93,7 @@ impl ImportOptions {
 impl PrecinctOptions {
     /// The rules beside the roster of `--keep-ids`, with only those choices that somebody must have made. Before level
     /// 5, rules lacked their protections unasked. A rehearsal's time is not that of the night.
-    pub(super) fn keep_ids_rules(&self) -> Option<ElectionRules> {
+    pub(super) fn rules_of_kept_ids(&self) -> Option<ElectionRules> {
         const EMBARGO_IS_DEFAULT_FROM_LEVEL: u32 = 5;
         let path = self.keep_ids.as_deref()?;
         let folder = if path.is_dir() { path } else { path.parent()? };

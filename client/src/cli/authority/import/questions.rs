@@ -32,7 +32,7 @@ const NIGHT_QUESTION: &str = "What do the precincts report?";
 pub(super) fn ask_template(dialogue: Dialogue) -> CliResult<NightTemplate> {
     let choices = NightTemplate::ALL.map(|template| Alternative {
         value: template,
-        option: format!("--night {}", template.as_str()),
+        flag: format!("--night {}", template.as_str()),
         meaning: template.description().to_owned(),
     });
     dialogue.choose(NIGHT_QUESTION, choices.into())
@@ -130,7 +130,10 @@ pub(super) fn show_summary(
     roster: &Roster,
     template: NightTemplate,
 ) {
-    let sizes = parsed_list.precincts.iter().map(|precinct| precinct.size);
+    let sizes = parsed_list
+        .precincts
+        .iter()
+        .map(|precinct| precinct.delegates_or_voters);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
     let noun = if template.elects_delegates() {
         "delegates"
@@ -155,7 +158,7 @@ pub(super) fn show_summary(
             unit.id, unit.name
         ));
     }
-    if let Some(join) = parsed_list.join {
+    if let Some(join) = parsed_list.join_mode {
         let method = match join {
             JoinRows::Once => "counted once",
             JoinRows::Add => "added up",
@@ -165,10 +168,10 @@ pub(super) fn show_summary(
             parsed_list.joined_line_count
         ));
     }
-    if !parsed_list.sums.is_empty() {
-        let listed = parsed_list.sums.iter().take(MAX_LISTED);
+    if !parsed_list.sum_lines.is_empty() {
+        let listed = parsed_list.sum_lines.iter().take(MAX_LISTED);
         let lines: Vec<String> = listed.map(sum_line_text).collect();
-        let more = match parsed_list.sums.len().saturating_sub(MAX_LISTED) {
+        let more = match parsed_list.sum_lines.len().saturating_sub(MAX_LISTED) {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
@@ -202,7 +205,7 @@ fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
             named_lines(&parsed_list.left_out)
         ));
     }
-    match parsed_list.headings {
+    match parsed_list.use_of_headings {
         HeadingUse::NotNeeded => {}
         HeadingUse::Counties => output.say("the headings give the counties of the lines below them"),
         HeadingUse::Unused => output.say(

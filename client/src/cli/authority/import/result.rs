@@ -39,7 +39,7 @@ impl ImportResult {
     pub(super) fn say_county_map_status(&self, output: Output) {
         let status = match CountyMap::of(&self.roster) {
             Ok(map) => format!("the results page will show the counties of {}", map.state()),
-            Err(why @ NoMap::SeveralStates(_)) => format!(
+            Err(why @ NoMap::AmbiguousState(_)) => format!(
                 "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
                  --column county=County+FIPS"
             ),
@@ -71,7 +71,7 @@ impl ImportResult {
         folder: &Path,
     ) -> CliResult {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
-        let sums = self.parsed_list.sums.iter().map(|sum| sum.line);
+        let sums = self.parsed_list.sum_lines.iter().map(|sum| sum.line);
         let other_lines = self.parsed_list.left_out.iter().map(|it| it.line);
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
@@ -87,7 +87,7 @@ impl ImportResult {
             .with("roster", folder.join(ROSTER_FILE))
             .with("rules", folder.join(RULES_FILE))
             .with("staff", folder.join(STAFF_FILE));
-        output.facts("tally.election-import/v1", "", &facts)?;
+        output.print_facts("tally.election-import/v1", "", &facts)?;
         let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
         let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());
         let flags = Protections::of(&self.rules).flags();

@@ -133,7 +133,7 @@ impl Assemble {
             0 => "complete".to_owned(),
             missing => format!("{missing} more keys of the authority must sign"),
         };
-        output.facts("tally.manifest-assembled/v1", &headline, &facts)?;
+        output.print_facts("tally.manifest-assembled/v1", &headline, &facts)?;
         Ok(missing == 0)
     }
 }

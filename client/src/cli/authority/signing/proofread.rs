@@ -47,7 +47,7 @@ pub(super) fn screen_lines(
     });
     let other_lines = rules.form().room().iter().chain(rules.form().each());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
-    let awards = |it: &ContestRules| it.award().is_some() || it.count_delegate_rule().is_some();
+    let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule_of_count().is_some();
     let delegates = (!rules.parts().any(awards)).then_some("NONE, and they cannot be added later");
     let facts = Facts::default()
         .with("title", rules.title())

@@ -17,7 +17,7 @@ pub(super) fn changes(
     copy_flag: Option<&Path>,
     bundles: &[PathBuf],
 ) -> CliResult<Vec<String>> {
-    let Some(recovery) = &next.recovered else {
+    let Some(recovery) = &next.recovered_prefix else {
         return Ok(setup::differences(previous, next));
     };
     let read = |folder: PathBuf| recovered_leaves(&folder, recovery).map(|leaves| (folder, leaves));

@@ -79,7 +79,11 @@ impl SignManifest {
         let previous = versions.previous_version(&manifest)?;
         let governing_version = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
-        immutable_files::check_unchanged(governing_version, manifest.rules, manifest.roster.hash)?;
+        immutable_files::check_unchanged(
+            governing_version,
+            manifest.rules_hash,
+            manifest.roster.hash,
+        )?;
         check_signatures(governing_version, &input)?;
         check_may_sign(governing_version, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);

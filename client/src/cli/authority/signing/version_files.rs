@@ -36,7 +36,7 @@ impl VersionFiles {
 
     /// The previous version, found by the hash in this one.
     pub(super) fn previous_version(&self, manifest: &Manifest) -> CliResult<Option<Manifest>> {
-        let Some(previous) = manifest.previous else {
+        let Some(previous) = manifest.previous_hash else {
             return Ok(None);
         };
         let versions = self.bundle.manifests.iter();
@@ -65,7 +65,7 @@ impl VersionFiles {
 
     /// The rules and the roster that a manifest names. They exist if [`Self::check_files`] has passed.
     pub(super) fn rules_and_roster(&self, manifest: &Manifest) -> Option<(ElectionRules, Roster)> {
-        let rules = ElectionRules::parse(self.text(&manifest.rules)?).ok()?;
+        let rules = ElectionRules::parse(self.text(&manifest.rules_hash)?).ok()?;
         let roster = Roster::parse(self.text(&manifest.roster.hash)?).ok()?;
         Some((rules, roster))
     }

@@ -147,8 +147,8 @@ impl RunDrill {
         };
         let pace = Pace {
             elapsed,
-            finished_steps: journal.steps().into_keys().collect(),
-            in_flight: MAX_IN_FLIGHT,
+            finished_steps: journal.ended_steps().into_keys().collect(),
+            max_in_flight: MAX_IN_FLIGHT,
         };
         if pace.finished_steps.len() == steps.len() {
             return Ok(());
@@ -300,13 +300,13 @@ async fn send_all(
 
 fn show(output: Output, drill: &Drill, old_journal: &Journal) -> CliResult {
     let journal = drill.journal()?;
-    let steps = journal.steps();
+    let steps = journal.ended_steps();
     let receipts = journal.receipt_count();
     let refused = steps
         .values()
         .filter(|(_, step)| step.refusal.is_some())
         .count();
-    let steps_this_run = steps.len().saturating_sub(old_journal.steps().len());
+    let steps_this_run = steps.len().saturating_sub(old_journal.ended_steps().len());
     let value = json!({ "steps": steps.len(), "steps_of_this_run": steps_this_run, "receipts": receipts, "refused": refused });
     output.result("tally.drill-run/v1", &value, || {
         let state = if steps_this_run == 0 {

@@ -22,7 +22,7 @@ pub(super) async fn serve(
         ca_pem: file_io::read(network.ca_file()?)?,
         nodes: network.nodes.clone(),
         card_sites: [Some(addresses.first), addresses.second].map(site),
-        results_site: site(addresses.readers),
+        results_site: site(addresses.readers_address),
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Failed, "cannot start the health page")?;

@@ -50,8 +50,14 @@ impl Ports {
 
     fn first_in_use(self) -> Option<SocketAddr> {
         let nodes = self.node_plans().into_iter();
-        let all =
-            nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_address(&node)]);
+        let all = nodes.flat_map(|node| {
+            [
+                node.api,
+                node.peer_address,
+                node.operations_address,
+                pages_address(&node),
+            ]
+        });
         all.chain(self.proxy_addresses())
             .chain([self.health_address()])
             .find(|address| TcpListener::bind(address).is_err())

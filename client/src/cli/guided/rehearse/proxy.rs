@@ -112,7 +112,7 @@ impl Proxy {
         CardAddresses {
             first,
             second: Some(second),
-            readers: Some(readers),
+            readers_address: Some(readers),
             report_telephone: None,
         }
     }

@@ -85,7 +85,7 @@ pub(super) fn show(
         later_cards: reissued.iter().map(ToString::to_string).collect(),
         pages: addresses.first,
         second_pages: addresses.second,
-        readers: addresses.readers.unwrap_or_default(),
+        readers: addresses.readers_address.unwrap_or_default(),
         health: format!("http://{health}/"),
         manual: manual.map(|page| page.display().to_string()),
         manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),

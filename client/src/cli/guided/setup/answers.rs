@@ -61,7 +61,7 @@ impl Answers {
         CardAddresses {
             first: self.pages.clone(),
             second: self.second_pages.clone(),
-            readers: self.readers.clone().or_else(|| {
+            readers_address: self.readers.clone().or_else(|| {
                 unused_machine_url(&self.machines, &self.page_addresses().collect::<Vec<_>>())
             }),
             report_telephone: self.report_telephone.clone(),
@@ -86,7 +86,7 @@ impl Answers {
     }
 
     /// An address that names another port than 443.
-    pub(super) fn page_with_port(&self) -> Option<&String> {
+    pub(super) fn address_with_port(&self) -> Option<&String> {
         let has_port =
             |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
         self.page_addresses().chain(&self.readers).find(has_port)

@@ -70,7 +70,7 @@ impl HostingOptions {
             .map(|it| format!("{it} is an address, and only a name gets a certificate"));
         let fault = fault.or_else(|| {
             answers
-                .page_with_port()
+                .address_with_port()
                 .map(|it| format!("{it} has a port, and setup opens only 443"))
         });
         fault.filter(|_| self.ssh_user.is_some()).map_or(Ok(()), |why| {
@@ -287,7 +287,7 @@ impl<'r> Installer<'r> {
             self.mark_lost_nodes(&mut inspection);
         } else {
             let mut faults = inspection.faults(|it| it.is_required);
-            faults.extend(self.setup.answers.page_with_port().map(|page| {
+            faults.extend(self.setup.answers.address_with_port().map(|page| {
                 format!("{page} has a port, and setup opens only 443; install by hand")
             }));
             expect_no_faults(

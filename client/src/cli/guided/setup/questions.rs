@@ -280,7 +280,7 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
         .with("second_pages", &answers.second_pages)
-        .with("readers", answers.addresses().readers)
+        .with("readers", answers.addresses().readers_address)
         .with("report_telephone", &answers.report_telephone)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)

@@ -87,7 +87,7 @@ impl AddedUnitCards {
                 sign_command(&note_files)
             );
             let facts = facts.with("notes", note_files);
-            return session.output.facts(SCHEMA, &headline, &facts);
+            return session.output.print_facts(SCHEMA, &headline, &facts);
         }
         send(session, unit, &notes, &note_files, facts).await
     }

@@ -128,7 +128,7 @@ impl KeyCards {
             .with("cards", cards.len())
             .with_nonempty("pages", &self.layout.pages)
             .with("file", &self.out);
-        output.facts("tally.cards/v1", "", &facts)
+        output.print_facts("tally.cards/v1", "", &facts)
     }
 
     /// The units to print, in the order of the roster.
@@ -217,7 +217,7 @@ impl FromCard {
             self.encryption
                 .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
         secrets::write_key(&self.out, &key, passphrase.as_ref())?;
-        output.facts("tally.key/v1", "", &super::key_facts(key.verifier()))
+        output.print_facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 
     fn read_card_key(&self, output: Output) -> CliResult<SignerKey> {

@@ -305,7 +305,7 @@ fn save_half_signed(
          `tally sign {} --key FILE`",
         paths.join(" ")
     );
-    session.output.facts(SCHEMA, &headline, &facts)
+    session.output.print_facts(SCHEMA, &headline, &facts)
 }
 
 fn owner_text(owner: &KeyPurpose) -> String {

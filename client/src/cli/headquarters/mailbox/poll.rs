@@ -84,7 +84,7 @@ impl Poller {
             Err(error) if error.backoff().is_some() => return Err(error.into()),
             other => other,
         };
-        let uid_validity = mailbox.validity();
+        let uid_validity = mailbox.folder_state_id();
         let mut pending_uids = mailbox.untaken().await?;
         pending_uids.retain(|uid| !self.skipped.contains(&(uid_validity, *uid)));
         pending_uids.sort_by_key(|uid| self.failure_counts.get(&(uid_validity, *uid)).copied());
@@ -105,7 +105,7 @@ impl Poller {
             self.counts.messages = self.counts.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
             self.counts.photographs = self.counts.photographs.saturating_add(photographs);
-            if let Err(error) = mailbox.mark(uid).await {
+            if let Err(error) = mailbox.mark_taken(uid).await {
                 self.record_unmarked(key, error)?;
             }
         }

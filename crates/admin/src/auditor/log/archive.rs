@@ -88,7 +88,7 @@ pub struct Fork {
     pub ours: SignedCheckpoint,
     pub theirs: SignedCheckpoint,
     /// The root of the folder's leaves at the size of the other checkpoint, if the folder has that many.
-    pub root: Option<Hash>,
+    pub own_root: Option<Hash>,
 }
 
 impl Archive {
@@ -184,7 +184,7 @@ impl Archive {
     fn mismatch_error(&self, theirs: SignedCheckpoint) -> ArchiveError {
         match &self.checkpoint {
             Some(ours) => ArchiveError::Forked(Box::new(Fork {
-                root: self.tree.root_at(theirs.checkpoint().size),
+                own_root: self.tree.root_at(theirs.checkpoint().size),
                 ours: ours.clone(),
                 theirs,
             })),
@@ -383,7 +383,7 @@ pub fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> 
     let their_size = theirs.size;
     let their_root = theirs.root.to_hex();
     let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
-    let conclusion = match fork.root.map(|root| root.to_hex()) {
+    let conclusion = match fork.own_root.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {
             format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
         }

@@ -64,7 +64,11 @@ pub(super) async fn compare(
     let fork = |root| {
         let ours = ours.clone();
         let theirs = theirs.clone();
-        ArchiveError::Forked(Box::new(Fork { ours, theirs, root }))
+        ArchiveError::Forked(Box::new(Fork {
+            ours,
+            theirs,
+            own_root: root,
+        }))
     };
     if old.size == new.size {
         return (old.root == new.root)

@@ -190,7 +190,8 @@ impl Monitor {
     ) -> Result<Event, MonitorError> {
         let name = source.name();
         let mut outcome = self.archive.follow(source, &self.election).await;
-        if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo().is_some()) {
+        if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo_notice().is_some())
+        {
             self.is_embargoed = true;
             outcome =
                 embargo::follow(&self.archive, source, &self.watched.sources, &self.election).await;
@@ -283,10 +284,12 @@ impl Monitor {
     /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
     fn is_signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
         let checkpoint = signed.checkpoint();
-        let version = self.election.in_force(&checkpoint.origin, checkpoint.size);
+        let version = self
+            .election
+            .version_in_force(&checkpoint.origin, checkpoint.size);
         version.is_some_and(|version| {
             let evaluation = version.receipt_policy().evaluate(signed);
-            !evaluation.logs.is_empty()
+            !evaluation.verified_log_keys.is_empty()
         })
     }
 

@@ -29,9 +29,9 @@ pub struct ValidLog {
     /// The manifest version whose policy it satisfies.
     pub manifest_version: u64,
     /// Units with a current report.
-    pub reported: u64,
+    pub reported_units: u64,
     /// Units under review.
-    pub held: u64,
+    pub held_units: u64,
     /// The sums of the contest, as reported.
     pub statewide: Vec<ResultRow>,
     /// The authority's changes of names and candidates, the oldest first.
@@ -49,7 +49,7 @@ pub enum VerifyError {
     /// A newer bundle is needed. Either the log has a manifest version that the bundle lacks, or too few
     /// known keys cosigned the checkpoint and unknown keys did as well.
     #[error("the log uses a manifest version that this bundle lacks; a newer bundle is needed")]
-    NewerBundle,
+    NeedsNewerBundle,
     /// A leaf is of a kind that a later release has added. All leaves before it are valid.
     #[error(
         "leaf {index} is of the kind `{kind}`, which this program does not know; the leaves before it are valid"
@@ -61,7 +61,7 @@ pub enum VerifyError {
     },
     /// The leaves are those that were cosigned, but they break the rules.
     #[error("`{file}` breaks the rules")]
-    Rules {
+    RulesBroken {
         file: String,
         /// Which leaf, and which rule.
         #[source]
@@ -116,7 +116,7 @@ fn verify_with<R>(
                 .any(|entry| is_unknown_version(election, entry))
         });
         if is_outdated {
-            VerifyError::NewerBundle
+            VerifyError::NeedsNewerBundle
         } else {
             error
         }
@@ -137,8 +137,8 @@ fn verify_with<R>(
         level: cosignatures.level,
         signers: cosignatures.signers,
         manifest_version: cosignatures.manifest_version,
-        reported: counts.reported,
-        held: counts.held,
+        reported_units: counts.reported,
+        held_units: counts.held,
         edits: view.edits()?,
         statewide: results.map_or_default(|results| results.statewide),
     };
@@ -164,7 +164,7 @@ pub fn verify_checkpoint(
     let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT, what));
     let origin = &checkpoint.origin;
     let version = election
-        .in_force(origin, checkpoint.size)
+        .version_in_force(origin, checkpoint.size)
         .ok_or_else(|| invalid(format!("`{origin}` is not a log of this election")))?;
     let receipt_check = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
@@ -175,7 +175,7 @@ pub fn verify_checkpoint(
         return Err(invalid(what));
     }
     if !receipt_check.met && !receipt_check.unknown.is_empty() {
-        return Err(VerifyError::NewerBundle);
+        return Err(VerifyError::NeedsNewerBundle);
     }
     if !receipt_check.met {
         let count = receipt_check.cosigners.len();
@@ -291,7 +291,7 @@ fn replay<'f>(
         ReplayError::Leaf { index, .. } => {
             let file = entry_bundle_of(index, tree.size()).path();
             let outdated = outdated_error(folder, election, tree, index);
-            outdated.unwrap_or(VerifyError::Rules { file, source })
+            outdated.unwrap_or(VerifyError::RulesBroken { file, source })
         }
     };
     let keys = examine::known_keys(election);
@@ -320,7 +320,7 @@ fn outdated_error(
     let entries = folder.entries(&file).unwrap_or_default();
     let (_, entry) = file.leaves().zip(entries).find(|(it, _)| *it == index)?;
     if is_unknown_version(election, &entry) {
-        return Some(VerifyError::NewerBundle);
+        return Some(VerifyError::NeedsNewerBundle);
     }
     let kind = UnknownKind::of(&entry, election.id(), election.genesis())?;
     Some(VerifyError::NewerProgram { index, kind })
@@ -335,7 +335,9 @@ fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
     let Ok((Leaf::Manifest(manifest), Some(note))) = Leaf::parse_entry(entry) else {
         return false;
     };
-    let previous = manifest.previous.and_then(|it| election.version_of(&it));
+    let previous = manifest
+        .previous_hash
+        .and_then(|it| election.version_of(&it));
     election.version_of(&note.text_hash()).is_none()
         && previous.is_some_and(|previous| previous.manifest().check_endorsement(&note).is_ok())
 }

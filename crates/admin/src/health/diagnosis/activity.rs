@@ -25,7 +25,7 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
     );
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
-        Some((code, _)) if refused >= limits::REFUSALS && refused > answers.receipts => {
+        Some((code, _)) if refused >= limits::REFUSALS_TO_WARN && refused > answers.receipts => {
             diagnosis.raise_impact(Impact::Refused);
             let problem = format!("{message} were refusals, most with the code \"{code}\"");
             diagnosis.add("TallyReportsRefused", &problem);
@@ -49,7 +49,7 @@ pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) 
     let seconds = answers.longest_wait_ms / 1_000;
     // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
     let mostly_fail =
-        answers.unanswered >= limits::REFUSALS && answers.unanswered > answers.receipts;
+        answers.unanswered >= limits::REFUSALS_TO_WARN && answers.unanswered > answers.receipts;
     if diagnosis.impact >= Impact::NoReceipts {
         return;
     }

@@ -338,7 +338,10 @@ fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis
     let needed = total / 2 + 1;
     let unasked = total.saturating_sub(view.nodes.len());
     let unseen = peer_only_count + unasked;
-    let signing = statuses().filter(|it| !signing::refuses(it)).count() + unseen;
+    let signing = statuses()
+        .filter(|it| !signing::refuses_to_sign(it))
+        .count()
+        + unseen;
     let ready = statuses().filter(|it| it.ready).count();
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();

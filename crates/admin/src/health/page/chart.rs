@@ -68,7 +68,7 @@ fn chart(
         .minutes
         .iter()
         .filter(|it| !it.stopped_nodes.is_empty());
-    let [start_label, middle_label] = &charts.labels;
+    let [start_label, middle_label] = &charts.time_labels;
     html! {
         div.title { h2 { (title) } b { (newest.and_then(figure).map_or_else(|| NO_FIGURE.to_owned(), |it| with_commas(&it))) } }
         svg role="img" aria-label={ (title) ": at most " (highest) " in the last hour" } {

@@ -24,7 +24,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
         party_leaders: optional(lines, "delegates leaders", count_hint, parse_seats)?
             .unwrap_or_default(),
         threshold: optional(lines, "delegates qualify", share_hint, parse_share)?,
-        takes_all: optional(lines, "delegates all", share_hint, parse_share)?,
+        takes_all_share: optional(lines, "delegates all", share_hint, parse_share)?,
         rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
         never_winning: Vec::new(),
     }))
@@ -32,7 +32,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
 
 /// Why a count cannot have its delegates.
 pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
-    let delegate_rule = part.count_delegate_rule()?;
+    let delegate_rule = part.delegate_rule_of_count()?;
     let has_state = delegate_rule
         .districts
         .iter()
@@ -49,7 +49,7 @@ pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
     } else if has_state && delegate_rule.districts.len() > 1 {
         "the state is one district or has several, but not both"
     } else if delegate_rule
-        .takes_all
+        .takes_all_share
         .is_some_and(|it| it.is_reached(&Score::of_number(1), &Score::of_number(2)))
     {
         "two candidates could reach the share that takes all delegates; it must be more than half"

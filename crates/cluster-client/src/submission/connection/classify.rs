@@ -86,7 +86,9 @@ pub(super) fn may_be_choosing_leader(failures: &[(NodeAddress, NodeFailure)]) ->
     for (_, failure) in failures {
         match failure {
             NodeFailure::Unreachable(_) | NodeFailure::TimedOut => unreachable += 1,
-            _ if failure.embargo().is_some() || failure.is_without_election() => return false,
+            _ if failure.embargo_notice().is_some() || failure.is_without_election() => {
+                return false;
+            }
             NodeFailure::Unavailable(_) => unavailable += 1,
             NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => {}
         }

@@ -18,7 +18,7 @@ impl SheetPage<'_> {
         let rows = rows(self.rules);
         let mut contest_name = String::new();
         let mut is_striped = false;
-        for (position, row) in (0..grid.first_row + grid.rows).zip(rows) {
+        for (position, row) in (0..grid.first_row + grid.rows_on_page).zip(rows) {
             if let Row::Heading(_, contest) = row {
                 contest_name =
                     words::printable_name(canvas.fonts, &contest.name, contest.id.as_str());
@@ -54,7 +54,7 @@ impl SheetPage<'_> {
             is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
         }
         if grid.is_last() {
-            let spare_row = grid.row(grid.rows);
+            let spare_row = grid.row(grid.rows_on_page);
             canvas.underline(BLACK, spare_row.split_top(0.0).0);
             self.draw_spare_row(canvas, spare_row, words::ADDED_TO_CONTEST);
         }
@@ -94,7 +94,7 @@ impl SheetPage<'_> {
         contest: &ContestHeading,
         column: &Column,
     ) {
-        let last_column = len_u16(self.rules.form().columns()).saturating_sub(1);
+        let last_column = len_u16(self.rules.form().group_columns()).saturating_sub(1);
         let cell = self.grid.cell(row, last_column);
         let [english, spanish] = words::column_names(canvas.fonts, column);
         let name = if english == spanish {

@@ -103,7 +103,7 @@ pub(super) struct Grid {
     /// The number of candidates on earlier pages. With contests it counts all kinds of rows, as `rows` does.
     pub(super) first_row: u16,
     /// The number of candidates on this page.
-    pub(super) rows: u16,
+    pub(super) rows_on_page: u16,
     /// The upper edge of the first row.
     pub(super) top: u16,
     pub(super) pitch: u16,
@@ -138,7 +138,7 @@ impl Grid {
 
     /// The space under the totals of the last page.
     pub(super) fn below_totals(self) -> Rect {
-        let top = self.top + (self.rows + self.closing_rows) * self.pitch;
+        let top = self.top + (self.rows_on_page + self.closing_rows) * self.pitch;
         Rect::full_width(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
@@ -171,7 +171,7 @@ fn paginate(
     foot_height: u16,
     pitch: u16,
 ) -> Vec<Grid> {
-    let columns = len_u16(rules.form().columns());
+    let columns = len_u16(rules.form().group_columns());
     let (row_count, closing_rows) = if rules.has_contests() {
         (len_u16(contest_rows), 1)
     } else {
@@ -203,7 +203,7 @@ fn paginate(
             page,
             pages: page,
             first_row,
-            rows,
+            rows_on_page: rows,
             top,
             pitch,
             column_width,

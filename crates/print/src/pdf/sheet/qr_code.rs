@@ -71,7 +71,7 @@ impl SheetPage<'_> {
             page,
             pages,
             first_row,
-            rows,
+            rows_on_page: rows,
             top,
             pitch,
             column_width,

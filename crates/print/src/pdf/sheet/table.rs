@@ -28,7 +28,7 @@ impl SheetPage<'_> {
         }
         self.draw_header(canvas, words::CANDIDATE);
         let groups = self.rules.groups().iter().skip(grid.first_row.into());
-        for (index, group) in (0..grid.rows).zip(groups) {
+        for (index, group) in (0..grid.rows_on_page).zip(groups) {
             let candidate = (&group.id, group.name.as_str());
             self.draw_candidate(canvas, grid.row(index), candidate, index % 2 == 1);
         }
@@ -52,7 +52,7 @@ impl SheetPage<'_> {
         let name_area = grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Plain, 12.0, name_area, &name);
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
-        for (index, column) in (0..).zip(self.rules.form().columns()) {
+        for (index, column) in (0..).zip(self.rules.form().group_columns()) {
             self.draw_blot_if_any(canvas, grid.cell(row, index), column.id, id);
         }
     }
@@ -88,7 +88,7 @@ impl SheetPage<'_> {
     pub(super) fn draw_header(&self, canvas: &mut Canvas<'_>, label: [&str; 2]) {
         let header = self.grid.header();
         draw_label(canvas, self.grid.name_cell(header), &label);
-        for (index, column) in (0..).zip(self.rules.form().columns()) {
+        for (index, column) in (0..).zip(self.rules.form().group_columns()) {
             let names = words::column_names(canvas.fonts, column);
             draw_label(canvas, self.grid.cell(header, index), &names);
         }
@@ -98,8 +98,8 @@ impl SheetPage<'_> {
     /// A row for a candidate who is added after printing, and the totals.
     fn draw_closing_rows(&self, canvas: &mut Canvas<'_>) {
         let grid = self.grid;
-        let spare_row = grid.row(grid.rows);
-        let totals = grid.row(grid.rows + 1);
+        let spare_row = grid.row(grid.rows_on_page);
+        let totals = grid.row(grid.rows_on_page + 1);
         self.draw_spare_row(canvas, spare_row, "If added by HQ:\nSi lo añade la sede:");
         let total = if grid.pages == 1 {
             "Total"
@@ -134,7 +134,7 @@ impl SheetPage<'_> {
         row: Rect,
         figure: impl Fn(ColumnId) -> Option<u64>,
     ) {
-        for (index, column) in (0..).zip(self.rules.form().columns()) {
+        for (index, column) in (0..).zip(self.rules.form().group_columns()) {
             let cell = self.grid.cell(row, index);
             draw_number(canvas, cell, self.box_count(column.id), figure(column.id));
         }
@@ -142,7 +142,7 @@ impl SheetPage<'_> {
 
     fn is_blotted(&self, column: ColumnId, group: Option<&GroupId>) -> bool {
         self.sheet
-            .blot
+            .blotted_cell
             .is_some_and(|cell| cell.column == column && cell.group.as_ref() == group)
     }
 
@@ -156,7 +156,12 @@ impl SheetPage<'_> {
     pub(super) fn box_count(&self, column: ColumnId) -> u16 {
         let size = self.sheet.unit.and_then(Unit::size);
         let size_digits = size.map(|size| len_u16(size.to_string().as_bytes()));
-        let is_result = self.rules.form().result().columns().any(|id| id == column);
+        let is_result = self
+            .rules
+            .form()
+            .result_sum()
+            .columns()
+            .any(|id| id == column);
         match self.rules.award() {
             Some(_) if is_result => size_digits.unwrap_or(3).max(2),
             Some(_) => 4,

@@ -140,7 +140,7 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
 
 fn check_sentences(fonts: &Fonts, rules: &ElectionRules, check: &Check) -> [String; 2] {
     let form = rules.form();
-    let is_group_column = |id| form.columns().iter().any(|column| column.id == id);
+    let is_group_column = |id| form.group_columns().iter().any(|column| column.id == id);
     let mut columns = check.left.columns().chain(check.right.columns());
     let is_per_row = columns.all(is_group_column);
     let describe_sum = |sum: &Sum| {

@@ -67,18 +67,18 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
         let what = "only version 1 has `genesis -`";
         return Err(LineError::new(GENESIS_LINE, what));
     }
-    if is_first != manifest.previous.is_none() {
+    if is_first != manifest.previous_hash.is_none() {
         let line = line_at(VERSION_LINE, 1);
         return Err(LineError::new(line, "only version 1 has `previous -`"));
     }
     let needs_predecessor = manifest.takes_effect == VersionStart::OnceActivated
-        || manifest.recovered.is_some()
+        || manifest.recovered_prefix.is_some()
         || !manifest.lost_versions.is_empty();
     if is_first && needs_predecessor {
         let what = "version 1 is no successor and recovers nothing";
         return Err(LineError::new(VERSION_LINE, what));
     }
-    let what = match &manifest.recovered {
+    let what = match &manifest.recovered_prefix {
         Some(recovered) if recovered.origin == manifest.origin => {
             "a recovered log needs a new origin"
         }

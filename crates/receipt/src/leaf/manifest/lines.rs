@@ -45,11 +45,11 @@ impl Manifest {
         let manifest = Self {
             header,
             version,
-            previous,
+            previous_hash: previous,
             takes_effect,
             kind,
             origin,
-            recovered,
+            recovered_prefix: recovered,
             lost_versions: lost,
             authority,
             keys: lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?,
@@ -63,14 +63,14 @@ impl Manifest {
             )?,
             opens: lines.value("opens", "<seconds>", seconds)?,
             closes: lines.value("closes", "<seconds>", seconds)?,
-            receipt_policy: lines.value("policy", "receipt <hash>", |it| {
+            receipt_policy_hash: lines.value("policy", "receipt <hash>", |it| {
                 parse_named_hash(it, "receipt")
             })?,
-            final_policy: lines
+            final_policy_hash: lines
                 .value("policy", "final <hash>", |it| parse_named_hash(it, "final"))?,
             roll: lines.value("roll", "<count> <hash>", parse_counted_file)?,
             roster: lines.value("roster", "<count> <hash>", parse_counted_file)?,
-            rules: lines.value("rules", "<hash>", lines::parse_hash)?,
+            rules_hash: lines.value("rules", "<hash>", lines::parse_hash)?,
         };
         check::validate(&manifest, first_key_line)?;
         Ok(manifest)
@@ -78,7 +78,7 @@ impl Manifest {
 
     pub(crate) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "version {}", self.version)?;
-        let previous = lines::hash_or_dash(self.previous.as_ref());
+        let previous = lines::hash_or_dash(self.previous_hash.as_ref());
         writeln!(f, "previous {previous}")?;
         match self.takes_effect {
             VersionStart::WithItsLeaf => {}
@@ -86,7 +86,7 @@ impl Manifest {
         }
         writeln!(f, "kind {}", self.kind)?;
         writeln!(f, "origin {}", self.origin)?;
-        if let Some(RecoveredPrefix { origin, size, root }) = &self.recovered {
+        if let Some(RecoveredPrefix { origin, size, root }) = &self.recovered_prefix {
             writeln!(f, "recovered {origin} {size} {}", b64::encode_hash(root))?;
         }
         for lost in &self.lost_versions {
@@ -126,15 +126,15 @@ impl Manifest {
         writeln!(f, "opens {}", self.opens)?;
         writeln!(f, "closes {}", self.closes)?;
         for (level, hash) in [
-            ("receipt", self.receipt_policy),
-            ("final", self.final_policy),
+            ("receipt", self.receipt_policy_hash),
+            ("final", self.final_policy_hash),
         ] {
             writeln!(f, "policy {level} {}", b64::encode_hash(&hash))?;
         }
         for (name, CountedFile { count, hash }) in [("roll", self.roll), ("roster", self.roster)] {
             writeln!(f, "{name} {count} {}", b64::encode_hash(&hash))?;
         }
-        writeln!(f, "rules {}", b64::encode_hash(&self.rules))
+        writeln!(f, "rules {}", b64::encode_hash(&self.rules_hash))
     }
 }
 

@@ -34,7 +34,7 @@ impl MatchRate {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReproducedAwards {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.
-    pub clean: MatchRate,
+    pub consistent: MatchRate,
     /// Precincts with both alignments. A single delegate must have gone to a largest group.
     pub all: MatchRate,
 }
@@ -71,12 +71,13 @@ impl SnapshotChecks<'_> {
                 continue;
             }
             let has = |code| unit_codes.contains(&(&unit.id, code));
-            let is_reproduced = is_award_permitted(rules, unit, sheet, &alignments.reported)
-                && !has(FindingCode::SingleDelegateNotTop);
+            let is_reproduced =
+                is_award_permitted(rules, unit, sheet, &alignments.reported_delegates)
+                    && !has(FindingCode::SingleDelegateNotTop);
             reproduction.all.record(is_reproduced);
             let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
             if elects_several && !UNCLEAN_CODES.into_iter().any(has) {
-                reproduction.clean.record(is_reproduced);
+                reproduction.consistent.record(is_reproduced);
             }
         }
         reproduction
@@ -85,7 +86,7 @@ impl SnapshotChecks<'_> {
     pub(super) fn exact_sdes(self, totals: &Totals) -> ExactSdes {
         let mut exact_sdes = ExactSdes::default();
         for (unit, published, sheet) in self.units() {
-            if sheet.total(self.rules.form().result()) == 0 {
+            if sheet.total(self.rules.form().result_sum()) == 0 {
                 continue;
             }
             let sdes = unit_sdes(unit, sheet, totals, self.roster, self.rules);

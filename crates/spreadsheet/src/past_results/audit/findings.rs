@@ -95,7 +95,7 @@ impl<'a> SnapshotChecks<'a> {
     }
 
     /// The checks that this release cannot answer, with the reason.
-    pub(super) fn unanswerable(self) -> BTreeMap<FindingCode, &'static str> {
+    pub(super) fn unanswerable_checks(self) -> BTreeMap<FindingCode, &'static str> {
         let reason = "a release does not show the events of the night";
         let mut unanswerable = BTreeMap::from(EVENT_CHECKS.map(|code| (code, reason)));
         let has_attendance = |published: &PublishedUnit| published.attendees.is_some();

@@ -106,7 +106,7 @@ fn rows_of_office<'a>(
     };
     if rows.is_empty() {
         let offices: Vec<String> = offices.iter().map(|office| format!("`{office}`")).collect();
-        return Err(TableError::Offices {
+        return Err(TableError::OfficeNotChosen {
             path: path.display().to_string(),
             offices: offices.join(", "),
         });

@@ -23,7 +23,7 @@ pub enum DigestPosition {
     /// Everything derived from the leaves of a tree of this size.
     Leaves(TreeSize),
     /// Everything else, after the log entry with this index.
-    Entry(u64),
+    SideState(u64),
 }
 
 /// The result of comparing states in one exchange with a peer.
@@ -113,9 +113,9 @@ fn is_not_covered_by(position: DigestPosition, equal: DigestPosition) -> bool {
         (DigestPosition::Leaves(position), DigestPosition::Leaves(equal)) => {
             position.get() > equal.get()
         }
-        (DigestPosition::Entry(position), DigestPosition::Entry(equal)) => position > equal,
-        (DigestPosition::Leaves(_), DigestPosition::Entry(_))
-        | (DigestPosition::Entry(_), DigestPosition::Leaves(_)) => true,
+        (DigestPosition::SideState(position), DigestPosition::SideState(equal)) => position > equal,
+        (DigestPosition::Leaves(_), DigestPosition::SideState(_))
+        | (DigestPosition::SideState(_), DigestPosition::Leaves(_)) => true,
     }
 }
 
@@ -128,20 +128,23 @@ mod tests {
     /// One exchange after so many milliseconds: log entries with whether the digests were equal.
     fn compare(states: &mut StateMismatches, ms: u64, entries: &[(u64, bool)]) -> StateComparison {
         let entries = entries.iter();
-        let equal = entries.map(|(index, equal)| (DigestPosition::Entry(*index), *equal));
+        let equal = entries.map(|(index, equal)| (DigestPosition::SideState(*index), *equal));
         states.compare(PEER, &equal.collect(), Duration::from_millis(ms))
     }
 
     #[test]
     fn a_difference_counts_when_it_is_found_again_at_the_same_place() {
         let mut states = StateMismatches::default();
-        let first = StateComparison::Unconfirmed(DigestPosition::Entry(7));
+        let first = StateComparison::Unconfirmed(DigestPosition::SideState(7));
         assert_eq!(compare(&mut states, 0, &[(7, false)]), first);
         // The node may still be about to announce what it has written.
         assert_eq!(compare(&mut states, 499, &[(7, false)]), first);
-        assert_eq!(states.to_recheck(PEER), [DigestPosition::Entry(7)]);
+        assert_eq!(states.to_recheck(PEER), [DigestPosition::SideState(7)]);
         let again = compare(&mut states, 500, &[(7, false), (90, false)]);
-        assert_eq!(again, StateComparison::Differs(DigestPosition::Entry(7)));
+        assert_eq!(
+            again,
+            StateComparison::Differs(DigestPosition::SideState(7))
+        );
     }
 
     /// A node that pairs a digest with a wrong position does so at another position each time.
@@ -163,11 +166,11 @@ mod tests {
             compare(&mut states, 1_000, &[(8, true)]),
             StateComparison::Agrees
         );
-        assert_eq!(states.to_recheck(PEER), [DigestPosition::Entry(9)]);
+        assert_eq!(states.to_recheck(PEER), [DigestPosition::SideState(9)]);
         let found = compare(&mut states, 2_000, &[(7, false)]);
         assert_eq!(
             found,
-            StateComparison::Unconfirmed(DigestPosition::Entry(7))
+            StateComparison::Unconfirmed(DigestPosition::SideState(7))
         );
     }
 
@@ -175,11 +178,11 @@ mod tests {
     fn one_peer_confirms_nothing_about_another() {
         let mut states = StateMismatches::default();
         compare(&mut states, 0, &[(7, false)]);
-        let other = BTreeMap::from([(DigestPosition::Entry(7), false)]);
+        let other = BTreeMap::from([(DigestPosition::SideState(7), false)]);
         let found = states.compare(3, &other, Duration::from_secs(1));
         assert_eq!(
             found,
-            StateComparison::Unconfirmed(DigestPosition::Entry(7))
+            StateComparison::Unconfirmed(DigestPosition::SideState(7))
         );
         assert_eq!(
             states.compare(3, &BTreeMap::new(), Duration::from_secs(2)),

@@ -78,7 +78,7 @@ impl Installer<'_> {
             package,
             genesis: self.genesis,
             node: server.node_id.as_deref(),
-            time: SystemClock::start().unix().get(),
+            own_time: SystemClock::start().unix().get(),
         };
         server.faults.extend(facts.faults(&expected));
         server.has_other_election = facts.has_other_election(&self.genesis);

@@ -53,7 +53,7 @@ pub(super) struct Requirements<'e> {
     pub(super) genesis: tlog::Hash,
     pub(super) node: Option<&'e str>,
     /// This computer's time when the facts came, in Unix seconds.
-    pub(super) time: u64,
+    pub(super) own_time: u64,
 }
 
 impl MachineFacts {
@@ -82,7 +82,7 @@ impl MachineFacts {
                 self.resources_text()
             ));
         }
-        let skew = self.time.abs_diff(expected.time);
+        let skew = self.time.abs_diff(expected.own_time);
         if skew > MAX_SKEW_SECONDS {
             faults.push(format!("its clock differs by {skew} s from this computer's; install `chrony` on the one that is wrong"));
         }
@@ -157,7 +157,7 @@ mod tests {
             package: &package,
             genesis,
             node: Some("n5"),
-            time: 1_000,
+            own_time: 1_000,
         };
         let good = || MachineFacts {
             system: "debian".to_owned(),
