@@ -254,8 +254,8 @@ impl Core {
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;
             match policy.disclosure {
-                Disclosure::AnyFigures => access.check_all_figures()?,
-                Disclosure::ReleasedFiles => access.check_files(self)?,
+                Disclosure::Figures => access.check_all_figures()?,
+                Disclosure::Files => access.check_files(self)?,
                 Disclosure::NoFigures | Disclosure::Released | Disclosure::OneUnit => {}
             }
             parts.extensions.insert(access);

@@ -39,11 +39,11 @@ pub(crate) enum Disclosure {
     /// Published figures. The handler checks requests for more.
     Released,
     /// Published figures in a file. An embargo without `level 5` keeps them closed.
-    ReleasedFiles,
+    Files,
     /// Those of one unit or leaf. The handler checks whether the caller may read it.
     OneUnit,
     /// Any. Every policy starts with this, so that a new call is closed until its row says otherwise.
-    AnyFigures,
+    Figures,
 }
 
 pub(crate) type RoutePolicies = BTreeMap<&'static str, CallPolicy>;
@@ -120,7 +120,7 @@ const READ: CallPolicy = CallPolicy {
     needs_election: false,
     writes: false,
     any_origin: false,
-    disclosure: Disclosure::AnyFigures,
+    disclosure: Disclosure::Figures,
     is_admitted_if_behind: false,
 };
 
@@ -330,9 +330,9 @@ impl CallPolicy {
         self.disclosing(Disclosure::Released)
     }
 
-    /// The same rules for a call that shows [`Disclosure::ReleasedFiles`].
+    /// The same rules for a call that shows [`Disclosure::Files`].
     pub(crate) const fn published_files(self) -> Self {
-        self.disclosing(Disclosure::ReleasedFiles)
+        self.disclosing(Disclosure::Files)
     }
 
     /// The same rules for a call that shows [`Disclosure::OneUnit`].

@@ -142,9 +142,9 @@ fn operation(route: &Route) -> Value {
         "x-under-embargo": match route.policy.disclosure {
             Disclosure::NoFigures => "open",
             Disclosure::Released => "open, with published figures only",
-            Disclosure::ReleasedFiles => "open, with published figures only; without `level 5`, for headquarters and readers",
+            Disclosure::Files => "open, with published figures only; without `level 5`, for headquarters and readers",
             Disclosure::OneUnit => "for headquarters, readers and the unit's own keys; open once the unit is published",
-            Disclosure::AnyFigures => "for headquarters and readers",
+            Disclosure::Figures => "for headquarters and readers",
         },
         "responses": { "default": {
             "description": "A sentence with the problem and what to do. After 408, 429 or 503, wait as `Retry-After` says",
