@@ -33,8 +33,8 @@ pub(super) struct Cards {
 #[serde(deny_unknown_fields)]
 pub(super) struct ChairCard {
     pub(super) unit: String,
-    /// The chunks of letters and digits that are printed on the card.
-    pub(super) groups: String,
+    #[serde(rename = "groups")]
+    pub(super) printed_key: String,
 }
 
 /// The card of a person at headquarters.

@@ -168,7 +168,7 @@ fn correction_by_card(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<
     let unit = &cards.chair.unit;
     let sheet = night.original_folder.join("sheet.toml");
     let typed = night.path("typed.txt");
-    fs::write(&typed, &cards.chair.groups)?;
+    fs::write(&typed, &cards.chair.printed_key)?;
     let mut correct = cluster.tally()?;
     correct.args(["correct", "--yes", "--card", unit]);
     correct.arg(&sheet).stdin(File::open(typed)?);

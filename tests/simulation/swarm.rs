@@ -126,7 +126,8 @@ pub fn plan(seed: u64) -> Plan {
         config.probe_period = Duration::from_secs(5);
     }
     config.keep_entries = config.snapshot_every;
-    config.unused_snapshot_lag = config.snapshot_every + [3, 10][generator.below(2) as usize];
+    // Without this draw, the seeds in seeds.txt would give other runs.
+    generator.below(2);
     let replaces = kinds.iter().any(|kind| kind.replaces_node());
     let replaced = replaces.then(|| 1 + generator.below(nodes));
     let (faults, end_ms) = faults(&kinds, &mut generator);

@@ -30,7 +30,7 @@ pub(crate) fn is_known(command: &Command, level: RuleLevel) -> bool {
         Command::Chair { note } => parse_note::<ChairRequest>(note).is_none_or(|(_, request)| {
             !matches!(
                 request.wish,
-                ChairRequestKind::Answer { .. } | ChairRequestKind::Progress { .. }
+                ChairRequestKind::Question { .. } | ChairRequestKind::Progress { .. }
             )
         }),
         Command::Act { act, .. } => is_of_first_level(act),

@@ -121,7 +121,8 @@ pub enum ChairRequestKind {
         images: Vec<ImageInfo>,
     },
     /// She wants an answer to a question, on her page or by telephone.
-    Answer {
+    #[serde(rename = "answer")]
+    Question {
         /// The question.
         question: String,
     },

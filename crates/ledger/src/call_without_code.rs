@@ -23,7 +23,10 @@ pub(crate) fn has_proper_report<T: Tables>(tables: &T, status: &StatusRow) -> Re
     let Some(head) = &status.head else {
         return Ok(false);
     };
-    Ok(head.origin != HeadOrigin::ChangedCall && !is_call_without_code(tables, &head.leaf)?)
+    Ok(
+        head.origin != HeadOrigin::ChangedCodelessCall
+            && !is_call_without_code(tables, &head.leaf)?,
+    )
 }
 
 pub(crate) fn is_call_without_code<T: Tables>(tables: &T, report: &Head) -> Result<bool, Fault> {

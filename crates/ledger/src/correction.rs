@@ -57,7 +57,7 @@ pub(crate) fn record<T: Tables>(
         leaf: leaf.to_head(old_head.leaf.seq.saturating_add(1)),
         figures_leaf: leaf.index,
         origin: if stays_call {
-            HeadOrigin::ChangedCall
+            HeadOrigin::ChangedCodelessCall
         } else {
             HeadOrigin::CellsCorrected
         },
@@ -245,7 +245,7 @@ impl CorrectedCells {
         let head = head.filter(|it| {
             matches!(
                 it.origin,
-                HeadOrigin::CellsCorrected | HeadOrigin::ChangedCall
+                HeadOrigin::CellsCorrected | HeadOrigin::ChangedCodelessCall
             )
         });
         let mut next = head.map(|it| it.leaf.index);

@@ -18,7 +18,7 @@ use crate::{assess, dispute, publish_gates, second_entry};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalsToReset {
     /// Those that a reviewer had seen when accepting the old head.
-    Accepted,
+    SeenByReviewer,
     /// All: the person who made the new head had seen the records before it.
     All,
 }
@@ -76,7 +76,7 @@ impl<'c> HeadChange<'c> {
             &self.old_status.head,
         ) {
             _ if self.rules.level() < RuleLevel::DECISIONS_SETTLE.get() => false,
-            (Some(HeadOrigin::Adopted | HeadOrigin::ChangedCall), _) => true,
+            (Some(HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall), _) => true,
             (Some(HeadOrigin::Taken), Some(old_head)) => {
                 let old_figures = rows::head_figures(tables, old_head)?;
                 self.figures
@@ -93,7 +93,9 @@ impl<'c> HeadChange<'c> {
     fn reset_rivals<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
         let review_leaf = match self.rivals_to_reset {
             RivalsToReset::All => Some(self.leaf),
-            RivalsToReset::Accepted => self.old_status.settlement_leaf(FindingCode::RivalDiffers),
+            RivalsToReset::SeenByReviewer => {
+                self.old_status.settlement_leaf(FindingCode::RivalDiffers)
+            }
         };
         let Some(review_leaf) = review_leaf else {
             return Ok(());

@@ -280,11 +280,12 @@ fn checked_figures<T: Tables>(
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
                 submission.seq == row.leaf.seq && row.figures_leaf == row.leaf.index
             }
-            (HeadOrigin::CellsCorrected | HeadOrigin::ChangedCall, Leaf::CellCorrection(_)) => {
-                row.figures_leaf == row.leaf.index
-            }
             (
-                HeadOrigin::Adopted | HeadOrigin::ChangedCall,
+                HeadOrigin::CellsCorrected | HeadOrigin::ChangedCodelessCall,
+                Leaf::CellCorrection(_),
+            ) => row.figures_leaf == row.leaf.index,
+            (
+                HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall,
                 Leaf::Recanvass(count) | Leaf::Recount(count),
             ) => count.adopt == YesNo::Yes && row.figures_leaf == row.leaf.index,
             (HeadOrigin::Taken, Leaf::Review(review)) => {
@@ -297,7 +298,7 @@ fn checked_figures<T: Tables>(
                 | HeadOrigin::Taken
                 | HeadOrigin::Adopted
                 | HeadOrigin::CellsCorrected
-                | HeadOrigin::ChangedCall,
+                | HeadOrigin::ChangedCodelessCall,
                 _,
             ) => false,
         };

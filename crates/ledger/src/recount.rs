@@ -67,7 +67,7 @@ pub(crate) fn record<T: Tables>(
                 leaf: leaf.to_head(old_seq.saturating_add(1)),
                 figures_leaf: leaf.index,
                 origin: if stays_call {
-                    HeadOrigin::ChangedCall
+                    HeadOrigin::ChangedCodelessCall
                 } else {
                     HeadOrigin::Adopted
                 },

@@ -179,11 +179,11 @@ pub(crate) fn next_report_needs_review<T: Tables>(
     let Some(row) = &status.head else {
         return Ok(false);
     };
-    Ok(
-        !matches!(row.origin, HeadOrigin::Submitted | HeadOrigin::ChangedCall)
-            || status.standing() == Standing::Confirmed
-                && publish_gates::release_of(tables, unit)? == Release::Released,
-    )
+    Ok(!matches!(
+        row.origin,
+        HeadOrigin::Submitted | HeadOrigin::ChangedCodelessCall
+    ) || status.standing() == Standing::Confirmed
+        && publish_gates::release_of(tables, unit)? == Release::Released)
 }
 
 /// Whether the current report was confirmed once. The secretary may have replaced her entry since, by mistake.
@@ -325,7 +325,7 @@ impl Report<'_> {
             }),
             figures: Some(&self.submission.figures.worksheet),
             leaf: leaf.index,
-            rivals_to_reset: RivalsToReset::Accepted,
+            rivals_to_reset: RivalsToReset::SeenByReviewer,
         };
         change.apply(txn)?;
         let head = Some(head);

@@ -79,8 +79,6 @@ pub struct ReplicaConfig {
     /// Entries kept although a snapshot covers them, so that a node can catch up from the log after
     /// a short absence. At least `snapshot_every`.
     pub keep_entries: u64,
-    /// Has no effect. A node gets a snapshot exactly if it lacks entries that the log has dropped.
-    pub unused_snapshot_lag: u64,
 }
 
 impl ReplicaConfig {
@@ -114,7 +112,6 @@ impl ReplicaConfig {
             max_queued_proposals: 8192,
             snapshot_every: 20_000,
             keep_entries: 20_000,
-            unused_snapshot_lag: 60_000,
         }
     }
 
@@ -137,9 +134,6 @@ impl ReplicaConfig {
             api_batch_linger_ms: Some(0),
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
             max_in_snapshot_log_to_keep: self.keep_entries,
-            // openraft uses this only while it waits for a learner, which this crate never
-            // requests.
-            replication_lag_threshold: self.unused_snapshot_lag,
             // Purging less than a sixteenth of the kept entries at a time is not worth the
             // rewriting.
             purge_batch_size: self.keep_entries.div_ceil(16).min(1024),

@@ -97,7 +97,6 @@ fn settings(ordinal: u64) -> ReplicaConfig {
     config.append_stall_timeout = Duration::from_millis(640);
     config.snapshot_every = 20;
     config.keep_entries = 20;
-    config.unused_snapshot_lag = 30;
     config
 }
 

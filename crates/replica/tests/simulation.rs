@@ -302,7 +302,6 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         let mut plan = plan(seed);
         plan.config.snapshot_every = 15;
         plan.config.keep_entries = 15;
-        plan.config.unused_snapshot_lag = 25;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);

@@ -81,7 +81,7 @@ const fn origin_word(origin: HeadOrigin) -> &'static str {
         HeadOrigin::Taken => "taken",
         HeadOrigin::Adopted => "adopted",
         HeadOrigin::CellsCorrected => "corrected",
-        HeadOrigin::ChangedCall => "changed_call",
+        HeadOrigin::ChangedCodelessCall => "changed_call",
     }
 }
 

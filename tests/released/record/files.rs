@@ -43,7 +43,7 @@ pub(super) fn chair_card(folder: &Path, unit: &str) -> anyhow::Result<ChairCard>
     let groups = keyfile::card_chunks(&seed, election_in(folder)?.genesis().as_bytes());
     Ok(ChairCard {
         unit: unit.to_owned(),
-        groups: groups.join(" "),
+        printed_key: groups.join(" "),
     })
 }
 

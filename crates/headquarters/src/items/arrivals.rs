@@ -93,7 +93,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             ChairRequestKind::Call { .. }
             | ChairRequestKind::NoCall
-            | ChairRequestKind::Answer { .. }
+            | ChairRequestKind::Question { .. }
             | ChairRequestKind::Progress { .. } => note.to_owned(),
         };
         let request_hash = b64::encode_hash(&sha256(identity.as_bytes()));
@@ -126,7 +126,7 @@ impl<T: Tables> Rows<'_, T> {
                 id
             }
             ChairRequestKind::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,
-            ChairRequestKind::Answer { question } => self.add_question(unit, question)?.id,
+            ChairRequestKind::Question { question } => self.add_question(unit, question)?.id,
             ChairRequestKind::Progress { practised, read } => {
                 return self.record_progress(&unit, practised, read);
             }

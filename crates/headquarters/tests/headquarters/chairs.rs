@@ -138,7 +138,7 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
         practised: true,
         read: 0,
     };
-    let question = ChairRequestKind::Answer {
+    let question = ChairRequestKind::Question {
         question: "Where?".to_owned(),
     };
     for wish in [progress, question] {
@@ -350,7 +350,7 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     let question = "May we begin late?".to_owned();
     let reply = room.send_wish(
         0,
-        ChairRequestKind::Answer {
+        ChairRequestKind::Question {
             question: question.clone(),
         },
     );
@@ -403,7 +403,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
     room.request_call(0);
     room.send_wish(
         0,
-        ChairRequestKind::Answer {
+        ChairRequestKind::Question {
             question: "Where?".to_owned(),
         },
     );
@@ -427,7 +427,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
 
 fn ask(room: &mut Room, question: &str) {
     let question = question.to_owned();
-    room.send_wish(0, ChairRequestKind::Answer { question });
+    room.send_wish(0, ChairRequestKind::Question { question });
 }
 
 /// The chair's unanswered questions, as her page shows them.

@@ -342,7 +342,7 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
     };
     room.act(1, ask);
     let question = "When do we get the results?".to_owned();
-    let reply = room.send_wish(0, ChairRequestKind::Answer { question });
+    let reply = room.send_wish(0, ChairRequestKind::Question { question });
     assert!(
         matches!(reply, DeskReply::Done { item: Some(_) }),
         "{reply:?}"

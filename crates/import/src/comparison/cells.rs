@@ -45,7 +45,7 @@ impl<'a> CellFinder<'a> {
     ) -> Result<Cell, CellError> {
         let layout = self.layout;
         let columns = [
-            layout.any_contest_column,
+            layout.contest_heading_column,
             layout.district_column,
             layout.group_column,
             layout.column_name_column,

@@ -185,11 +185,11 @@ impl FigureResolver<'_> {
             let mut values = later.iter().map(|it| it.row.cell(index));
             values.any(|value| value != first_value && !is_equal(first_value, value))
         };
-        let any_contest_column = layout.any_contest_column.filter(|index| {
+        let contest_heading_column = layout.contest_heading_column.filter(|index| {
             layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
         });
         let name_column = layout.group_column.filter(|_| !self.may_repeat);
-        any_contest_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
+        contest_heading_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
     }
 
     fn leave_out_unclear(&mut self, occurrences: &[Occurrence<'_>], column: usize) {

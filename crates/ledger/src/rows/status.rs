@@ -37,7 +37,7 @@ pub enum HeadOrigin {
     /// A correction changed single cells: its leaf is the head.
     CellsCorrected,
     /// A correction or recanvass changed the figures of a call without a code, and they still count only as such.
-    ChangedCall,
+    ChangedCodelessCall,
 }
 
 /// A voucher of the roll, and the leaf that used it.
@@ -104,7 +104,7 @@ pub(crate) struct AttestRow {
 }
 
 impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
-impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => CellsCorrected, 4 => ChangedCall });
+impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => CellsCorrected, 4 => ChangedCodelessCall });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct OtherRecordRow { hash, standing, signers });
 impl_codec!(enum RecordStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });

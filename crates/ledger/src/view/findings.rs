@@ -313,7 +313,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         Ok(match row.origin {
-            HeadOrigin::Adopted | HeadOrigin::ChangedCall => None,
+            HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall => None,
             HeadOrigin::CellsCorrected => {
                 let report_leaf = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
                 let close = rows::FIRST_CLOSE

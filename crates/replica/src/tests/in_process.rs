@@ -45,7 +45,6 @@ impl InProcessCluster {
         config.blocking = BlockingExecutor::InPlace;
         config.snapshot_every = 15;
         config.keep_entries = 15;
-        config.unused_snapshot_lag = 25;
         let transport = Arc::new(InProcessTransport {
             from: ordinal,
             cluster: self.clone(),

@@ -57,7 +57,6 @@ pub(crate) fn plan(seed: u64) -> Plan {
     config.max_apply_entries = [1, 4, 128][generator.below(3) as usize];
     config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
     config.keep_entries = config.snapshot_every;
-    config.unused_snapshot_lag = config.snapshot_every + 10;
     config.proposal_deadline = Duration::from_secs(1);
     let fsync_micros = [50..200, 400..1_500, 3_000..9_000][generator.below(3) as usize].clone();
     let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);

@@ -26,7 +26,6 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         let mut plan = plan(seed);
         plan.config.snapshot_every = 5_000;
         plan.config.keep_entries = 5_000;
-        plan.config.unused_snapshot_lag = 5_010;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);

@@ -53,7 +53,7 @@ impl PreviewDetails {
             still_open,
             stays_uncoded_call: unit_view
                 .source
-                .is_some_and(|it| it.origin == HeadOrigin::ChangedCall),
+                .is_some_and(|it| it.origin == HeadOrigin::ChangedCodelessCall),
             refusal: None,
             broken_rules: errors.collect(),
             review_reasons: unit_view.review_codes,
