@@ -108,6 +108,13 @@ test("rowsOf lists the certified totals of one contest in the order of the paper
   assert.deepEqual([listed("governor"), listed("house")], [["ash", "elm"], ["fir"]]);
 });
 
+test("statusOf calls a certification current only if a node has said so", () => {
+  const totals = (leaf) => ({ certified: leaf === null ? null : { leaf }, official: "certified", whole: {} });
+  const revoked = { ...totals(null), revoked_certification: 7 };
+  const statuses = [totals(7), totals(9), revoked, null, totals(5), totals(null)].map((now) => pages.statusOf(7n, now));
+  assert.deepEqual(statuses, ["certified", "replaced", "revoked", "unchecked", "unchecked", "unchecked"]);
+});
+
 test("openFindingsOf keeps the same finding of two contests apart", () => {
   const contests = whole.parts.map(({ contest: { id, name } }) => ({ id, name }));
   const groups = whole.groups.map(({ id, name }) => ({ group: id, name }));

@@ -1,13 +1,13 @@
 /** The signers of a certification and its totals, to be compared with the printed statement. */
 import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import type { components } from "../schema.d.ts";
 import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { label } from "../shared/words/labels.ts";
 import { rowsHeading } from "../shared/words/report/index.ts";
-import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
+import type { Certification, GroupTotals, PageTotals } from "./certified.ts";
+import { fourDecimals, grouped, rowsOf, statusOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
 import { rulesAt } from "./election.ts";
 import { type Judgement, judgeText } from "./judge.ts";
@@ -38,26 +38,22 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
   );
 }
 
-/** A node's totals of one contest, or of the whole election. Null if no node answers. */
-function useTotals(contest?: string): components["schemas"]["PageTotals"] | null {
-  const [now, setNow] = useState<components["schemas"]["PageTotals"] | null>(null);
+/** A node's totals of one contest, or of the whole election. Undefined while it is asked, and null if no node answers. */
+function useTotals(contest?: string): PageTotals | null | undefined {
+  const [now, setNow] = useState<PageTotals | null>();
   useEffect(() => {
     const totals = askAnyNode(`/v1/page/totals${contest ? `?contest=${contest}` : ""}`, { cache: "no-cache" });
-    void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => undefined);
+    void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => setNow(null));
   }, [contest]);
   return now;
 }
 
 /** What a node says has become of the certification in this leaf. */
-function Since({ index }: { index: bigint }): JSX.Element | null {
+function Since({ index }: { index: bigint }): JSX.Element {
   const now = useTotals();
-  const newest = now?.certified?.leaf ?? now?.revoked_certification;
-  if (now === null || newest == null || newest < index) return null;
-  const canChange = [now.whole, ...(now.contests ?? [])].some((it) => it.announcement?.can_change);
-  const official = now.official === "certified" && canChange ? "open" : now.official;
-  const status = newest > index ? "replaced" : now.certified === null ? "revoked" : official;
-  const since = say.certification.now[status];
-  if (since === undefined) return null;
+  if (now === undefined) return <p role="status">{say.checking}</p>;
+  const status = statusOf(index, now);
+  const since = say.certification.now[status] ?? say.certification.now.unchecked;
   return status === "certified" ? <p>{since}</p> : <Says what="again">{since}</Says>;
 }
 

@@ -2,6 +2,7 @@
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { type Leaf, parseEntry } from "../../../verifier/src/leaf.ts";
 import type { Receipt } from "../../../verifier/src/receipt.ts";
+import type { components } from "../schema.d.ts";
 import { partGroup } from "../shared/caucus/contests.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { certifiedHashIn } from "../shared/lines.ts";
@@ -28,6 +29,21 @@ export function certificationIn({ entry, index }: Receipt, leaf: Leaf | null): C
   const hash = fromHash(certifiedHashIn(leaf.text) ?? "");
   if (hash === null) return null;
   return { keys: (parseEntry(entry).note?.signatures ?? []).map(({ name }) => name), totals: hex(hash), index };
+}
+
+export type PageTotals = components["schemas"]["PageTotals"];
+
+/**
+ * What has become of the certification in this leaf, by a node's totals. `now` is null if no node has answered. A node
+ * that does not have the certification yet cannot tell either.
+ */
+export function statusOf(index: bigint, now: PageTotals | null): string {
+  const newest = now?.certified?.leaf ?? now?.revoked_certification;
+  if (now === null || newest == null || newest < index) return "unchecked";
+  if (newest > index) return "replaced";
+  if (now.certified === null) return "revoked";
+  const canChange = [now.whole, ...(now.contests ?? [])].some((it) => it.announcement?.can_change);
+  return now.official === "certified" && canChange ? "open" : now.official;
 }
 
 /** The results of a totals leaf, in the order of the paper. Its other sums include the test line, so they are not read. */

@@ -44,6 +44,7 @@ export const en = {
       revoked: "This certification has ended, because one of its keys was revoked as stolen.",
       withheld: "Unofficial while the totals are incomplete: those below include precincts that are not published.",
       replaced: "The publishers have certified the results again since. That certification replaces this one.",
+      unchecked: "This page could not check whether this certification is still current. A newer one may have replaced it. Connect to a network and check again.",
     } as Record<string, string>,
     since: "See the current results",
   },

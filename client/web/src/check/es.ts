@@ -41,6 +41,7 @@ export const es: CheckWords = {
       revoked: "Esta certificación terminó, porque una de sus claves se revocó por robo.",
       withheld: "No oficial mientras los totales estén incompletos: los de abajo incluyen precintos sin publicar.",
       replaced: "Los editores certificaron los resultados de nuevo después. Esa certificación sustituye a esta.",
+      unchecked: "Esta página no pudo comprobar si esta certificación sigue vigente. Puede que otra más reciente la haya sustituido. Conéctese a una red y compruebe otra vez.",
     },
     since: "Ver los resultados actuales",
   },
