@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { printable } from "../dist/bytes.js";
 import { parseFingerprint } from "../dist/code.js";
-import { useEquation } from "../dist/ed25519.js";
+import { useEquation, useLadder } from "../dist/ed25519.js";
 import { causeOf, EXIT, Problem, recount } from "../dist/recount/index.js";
-import { nativeEd25519Verify } from "./equation.mjs";
+import { nativeEd25519Verify, nativeX25519 } from "./equation.mjs";
 
 const USAGE = "recount.mjs ARCHIVE [RESULTS.json...] --fingerprint CODE";
 const HELP = `Derive the results from the signed records of the log, and compare the published ones with them
@@ -72,6 +72,7 @@ function run() {
       readdirSync(join(archive, path), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : one.name)),
   };
   useEquation(nativeEd25519Verify);
+  useLadder(nativeX25519);
   return recount(folder, results.map(readResults), pinned);
 }
 

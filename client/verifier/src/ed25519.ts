@@ -16,14 +16,18 @@
 import { ED25519_TORSION_SUBGROUP, ed25519 } from "@noble/curves/ed25519.js";
 import { hexToBytes, numberToBytesLE } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { concat, hex } from "./bytes.js";
+import { concat, equal, hex } from "./bytes.js";
 
 const { Point } = ed25519;
 type Point = InstanceType<typeof Point>;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
+const P = 2n ** 255n - 19n;
+
+/** A point's y tells whether its order is small, so the point need not be decoded. */
+const yOf = (point: Uint8Array): bigint => littleEndian(point) % 2n ** 255n;
 
 function littleEndian(bytes: Uint8Array): bigint {
-  return bytes.reduceRight((number, byte) => (number << 8n) | BigInt(byte), 0n);
+  return BigInt(`0x0${hex(Uint8Array.from(bytes).reverse())}`);
 }
 
 /** Decodes a point with a canonical encoding that is not of small order. */
@@ -42,22 +46,22 @@ const MOST_ANSWERS = 1_024;
 
 export function verifyStrict(key: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (key.length !== 32 || signature.length !== 64) return false;
+  if (littleEndian(signature.subarray(32)) >= L) return false;
+  if (platform !== null) return platform(key, message, signature);
   // The key has S and a hash over R, A and the message, so two different signatures never share a result.
   const digest = sha512(concat(signature.subarray(0, 32), key, message));
   const question = hex(concat(digest, signature.subarray(32)));
   const known = answers.get(question);
   if (known !== undefined) return known;
-  const answer = equationHolds(key, message, digest, signature);
+  const answer = equationHolds(key, digest, signature);
   if (answers.size >= MOST_ANSWERS) answers.clear();
   answers.set(question, answer);
   return answer;
 }
 
-function equationHolds(key: Uint8Array, message: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean {
+function equationHolds(key: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean {
   const encodedR = signature.subarray(0, 32);
   const s = littleEndian(signature.subarray(32));
-  if (s >= L) return false;
-  if (platform !== null) return platform(key, message, signature);
   const a = sound(key);
   const r = sound(encodedR);
   if (a === null || r === null) return false;
@@ -78,13 +82,10 @@ export function useEquation(faster: Equation): boolean {
     return faster(key, message, concat(r.toBytes(), numberToBytesLE(s, 32)));
   };
   const ofOrderTwo = Point.fromAffine({ x: 0n, y: 2n ** 255n - 20n });
-  // A point's y tells whether its order is small, so no point needs to be decoded here.
-  const yOf = (point: Uint8Array): bigint => littleEndian(point) % 2n ** 255n;
   const small = ED25519_TORSION_SUBGROUP.map((point) => yOf(hexToBytes(point)));
-  const isSound = (point: Uint8Array): boolean => yOf(point) < 2n ** 255n - 19n && !small.includes(yOf(point));
+  const isSound = (point: Uint8Array): boolean => yOf(point) < P && !small.includes(yOf(point));
   const strict: Equation = (signer, text, signature) => isSound(signer) && isSound(signature.subarray(0, 32)) && faster(signer, text, signature);
   platform = accepts(Point.BASE) && !accepts(Point.BASE.add(ofOrderTwo)) ? strict : null;
-  answers.clear();
   return platform !== null;
 }
 
@@ -93,6 +94,34 @@ const soundKeys = new Set<string>();
 
 /** Whether a key may be used: canonical, not of small order, and in the prime-order group. */
 export function keyIsSound(key: Uint8Array): boolean {
-  if (!soundKeys.has(hex(key)) && key.length === 32 && sound(key)?.isTorsionFree()) soundKeys.add(hex(key));
-  return soundKeys.has(hex(key));
+  const text = hex(key);
+  if (!soundKeys.has(text) && key.length === 32 && hasPrimeOrder(key)) soundKeys.add(text);
+  return soundKeys.has(text);
+}
+
+/** X25519 of RFC 7748. It may return null if the result is zero. */
+export type Ladder = (scalar: Uint8Array, u: Uint8Array) => Uint8Array | null;
+
+let ladder: Ladder | null = null;
+
+/** Lets faster code check keys from now on. */
+export function useLadder(faster: Ladder): void {
+  ladder = faster;
+  soundKeys.clear();
+}
+
+/**
+ * X25519 uses the scalar 5L - 1 as it is: a multiple of 8 between 2^254 and 2^255. It removes a point's small-order
+ * component and negates the rest, so only points of order L keep their u. A y that is of no point has its u on the
+ * twist, whose order shares no factor with 5L or 5L - 2.
+ */
+const NEGATION = numberToBytesLE(5n * L - 1n, 32);
+
+function hasPrimeOrder(key: Uint8Array): boolean {
+  if (ladder === null) return sound(key)?.isTorsionFree() ?? false;
+  const y = yOf(key);
+  // The points with y = 1 and y = -1 have no u, or u = 0.
+  if (y === 1n || y >= P - 1n) return false;
+  const u = numberToBytesLE(Point.Fp.div(1n + y, Point.Fp.create(1n - y)), 32);
+  return equal(ladder(NEGATION, u) ?? new Uint8Array(), u);
 }

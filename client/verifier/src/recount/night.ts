@@ -26,6 +26,8 @@ export class Night {
   /** The number of leaves that were applied. */
   size = 0;
   private readonly ruleLines: string[];
+  /** Every report needs some of these, and twenty contests have hundreds of lines. */
+  private readonly valuesByKeyword = new Map<string, string[]>();
   readonly rules: Rules;
   readonly roster: Roster;
   readonly parts: Part[];
@@ -61,7 +63,11 @@ export class Night {
 
   /** The rest of each line of the rule file with this keyword. The parser has checked its grammar. */
   ruleValues(keyword: string): string[] {
-    return this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : []));
+    const values =
+      this.valuesByKeyword.get(keyword) ??
+      this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : []));
+    this.valuesByKeyword.set(keyword, values);
+    return values;
   }
 
   /** The rest of a line that says how a contest is won. Null if it has no such line. */

@@ -44,8 +44,8 @@ export class Records {
   readonly all: LogRecord[] = [];
   private readonly byHash = new Map<string, LogRecord>();
   private readonly manifests: { index: number; version: Version }[] = [];
-  /** The newest first. */
-  private readonly enrolled: Grant[] = [];
+  /** By the name of their key, the newest first. */
+  private readonly enrolled = new Map<string, Grant[]>();
   private readonly revoked = new Set<string | null>();
   /** The keys of the rolls by their text. Checking a key takes longer than checking a signature. */
   private readonly chairs = new Map<string | undefined, VerifierKey | null>();
@@ -93,10 +93,11 @@ export class Records {
       const text = version.roll.keys.get(`${unit} ${slot}`);
       const key = this.chairs.get(text) ?? chairKey(version, unit, slot);
       this.chairs.set(text, key);
-      const officials = version.manifest.keys.map((official) => ({ ...official, unit: null, slot: null, since }));
+      const named = version.manifest.keys.filter((official) => official.key.name === name);
+      const officials = named.map((official) => ({ ...official, unit: null, slot: null, since }));
       return key === null ? officials : [{ key, role: null, unit, slot, since }, ...officials];
     });
-    return [...this.enrolled, ...listed];
+    return [...(this.enrolled.get(name) ?? []), ...listed];
   }
 
   private addManifest({ index, text }: LogRecord): void {
@@ -109,7 +110,8 @@ export class Records {
   private enrol(record: LogRecord): void {
     const key = parseKey(field(record, "vkey") ?? "");
     const [role, unit, slot] = [field(record, "role"), field(record, "unit"), field(record, "slot")];
-    if (key !== null) this.enrolled.unshift({ key, role, unit, slot, since: record.index });
+    if (key === null) return;
+    this.enrolled.set(key.name, [{ key, role, unit, slot, since: record.index }, ...(this.enrolled.get(key.name) ?? [])]);
   }
 
   private parse(entry: Uint8Array, index: number): LogRecord {
