@@ -50,11 +50,11 @@ function read(file) {
 function readBundle(folder) {
   let names = [];
   try {
-    names = readdirSync(folder).map((name) => join(folder, name));
+    names = readdirSync(folder).filter((name) => !name.startsWith(".")).map((name) => join(folder, name));
   } catch (error) {
     usage(`cannot read the bundle: ${error.message}`);
   }
-  return names.filter((name) => statSync(name).isFile()).map(read);
+  return names.filter((name) => statSync(name).isFile()).map(read).map(tally.asWritten);
 }
 
 function judge(file, election, note, quiet) {

@@ -78,7 +78,7 @@ async function check() {
     const typed = find("fingerprint").value.trim();
     const pinned = typed === "" ? null : tally.parseFingerprint(typed);
     if (typed !== "" && pinned === null) throw new tally.BadBundle("the fingerprint was misread: its check letters do not fit");
-    const election = tally.openBundle(files, pinned);
+    const election = tally.openBundle(files.map(tally.asWritten), pinned);
     const code = tally.fingerprintOf(election.genesis);
     rows.push(pinned === null
       ? row("not_checked", `No fingerprint was given, so the bundle itself was not checked: ${code}. Compare this code with the published one.`)

@@ -1,7 +1,9 @@
 // Verifies the stored receipts, which the tests of the Rust verifier use as well, and changed copies of them.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { readFileSync, readdirSync } from "node:fs";
+import { execFile, spawnSync } from "node:child_process";
+import { mkdtempDisposableSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { test } from "node:test";
 import { ed25519 } from "@noble/curves/ed25519.js";
@@ -257,4 +259,16 @@ test("a cosignature of a time above 2^63 - 1 is none", () => {
   };
   assert.equal(cosigned(2n ** 63n - 1n), 2n ** 63n - 1n);
   for (const beyond of [2n ** 63n, 2n ** 64n - 1n]) assert.equal(cosigned(beyond), null);
+});
+
+test("verify.mjs reads a bundle with added files and other line ends", () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "tally-bundle-"));
+  for (const name of readdirSync(`${KEPT}bundle`)) {
+    writeFileSync(join(folder.path, name), tally.fromUtf8(kept(`bundle/${name}`)).replaceAll("\n", "\r\n"));
+  }
+  writeFileSync(join(folder.path, "._manifest-1.note"), "\0Mac OS X");
+  symlinkSync("missing", join(folder.path, ".#roster.txt"));
+  const words = [COMMAND, `${KEPT}good.receipt`, "--bundle", folder.path, "--fingerprint", PINNED];
+  const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
+  assert.equal(status, 0, stderr);
 });

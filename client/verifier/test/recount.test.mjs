@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
@@ -286,6 +287,34 @@ test("recount refuses an archive with a changed entry, a short file or too few c
   assert.throws(damaged("entries", flip), { exit: 10, why: /do not lead to the root/ });
   assert.throws(damaged("entries", shorten), { exit: 10, why: /does not have \d+ entries/ });
   assert.throws(damaged("checkpoint", keepOneNode), { exit: 10, why: /too few nodes/ });
+});
+
+/** @type {(bytes: Uint8Array) => Uint8Array} */
+const withWindowsLineEnds = (bytes) => Uint8Array.from([...bytes].flatMap((byte) => (byte === 10 ? [13, 10] : byte)));
+
+/** @type {(change?: (path: string, bytes: Uint8Array) => Uint8Array) => object} As git and other programs leave it. */
+function copied(change = (_, bytes) => bytes) {
+  const { read, list } = folder("contests", (path, bytes) => withWindowsLineEnds(change(path, bytes)));
+  const added = [".DS_Store", "._manifest-1.note", "._manifest-1.receipt", "Thumbs.db", "desktop.ini"];
+  const copies = ["manifest-1 (1).note", "manifest-1 (1).receipt"];
+  return {
+    read: (path) => (added.includes(basename(path)) ? utf8("\0Mac OS X") : read(path.replace(" (1)", ""))),
+    list: (path) => [...added, ...copies, ...list(path)],
+  };
+}
+
+test("recount says the same of a copy with added files and other line ends", () => {
+  const expected = run("contests", contests("certified"));
+  check(expected, 0);
+  assert.deepEqual(run("contests", contests("certified"), copied()), expected);
+});
+
+test("recount refuses a changed byte in any file of such a copy", () => {
+  const names = ["checkpoint", "tile/", ...readdirSync(at("contests/archive/bundle")).map((name) => `bundle/${name}`)];
+  for (const name of names) {
+    const flip = (path, bytes) => (path.startsWith(name) ? bytes.with(5, bytes[5] ^ 1) : bytes);
+    assert.throws(() => run("contests", contests("certified"), copied(flip)), { exit: 10 }, name);
+  }
 });
 
 test("Records refuses leaves that the listed keys have not signed, even if the nodes have", () => {

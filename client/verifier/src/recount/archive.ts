@@ -1,13 +1,16 @@
 /**
  * Opens the folder that `tally log archive` writes: the bundle, the checkpoint and the entries (c2sp.org/tlog-tiles).
- * The tree is rebuilt from the entries, so the tiles of hashes are not read.
+ * The tree is rebuilt from the entries, so the tiles of hashes are not read. What computers do to a copy is no
+ * forgery: line ends are restored, and hidden files and those that no manifest names are passed over.
  */
-import { base64, equal, fromUtf8, sha256 } from "../bytes.js";
+import { asWritten, base64, equal, fromUtf8, sha256 } from "../bytes.js";
 import { type Fingerprint, fingerprintOf, pins } from "../code.js";
 import { BadBundle, type Election, inForce, openBundle, type Version } from "../election.js";
+import { isManifestText } from "../leaf.js";
 import { leafHash, rootOf } from "../merkle.js";
 import { claims, Malformed, parseCheckpoint, type SignedCheckpoint } from "../note.js";
 import { satisfied } from "../policy.js";
+import { parseReceipt } from "../receipt.js";
 import { causeOf, EXIT, invalidArchive, Problem } from "./problem.js";
 
 /** Paths are relative to the folder. Both functions throw if the path cannot be read. */
@@ -30,10 +33,9 @@ export interface Archive {
 const ENTRIES_IN_FILE = 256;
 
 export function openArchive(folder: Folder, pinned: Fingerprint): Archive {
-  const checkpoint = required("checkpoint", EXIT.usage, () => folder.read("checkpoint"));
-  const files = required("bundle", EXIT.usage, () =>
-    folder.list("bundle").map((name) => folder.read(`bundle/${name}`)),
-  );
+  const checkpoint = required("checkpoint", EXIT.usage, () => asWritten(folder.read("checkpoint")));
+  const names = required("bundle", EXIT.usage, () => folder.list("bundle")).filter((name) => !name.startsWith("."));
+  const files = names.map((name) => required("bundle", EXIT.usage, () => asWritten(folder.read(`bundle/${name}`))));
   const election = electionOf(files, pinned);
   const { signed, version } = verifiedCheckpoint(checkpoint, election);
   const entries = readEntries(folder, Number(signed.checkpoint.size));
@@ -41,12 +43,25 @@ export function openArchive(folder: Folder, pinned: Fingerprint): Archive {
   if (!equal(rootOf(hashes), signed.checkpoint.root)) {
     throw invalidArchive("its entries do not lead to the root that the nodes have signed");
   }
+  const damaged = names.find((name, at) => isDamaged(name, files[at] ?? new Uint8Array(), hashes));
+  if (damaged !== undefined) throw invalidArchive(`\`bundle/${damaged}\` is not what its name says`);
   const { nodes, witnesses } = version.manifest;
   const cosigners = [...nodes.map(({ id, cosigner }) => ({ id, key: cosigner })), ...witnesses]
     .filter(({ key }) => signed.lines.some((line) => claims(key, line)))
     .map(({ id }) => id);
   const texts = new Map(files.map((file) => [base64(sha256(file)), fromUtf8(file)]));
   return { election, entries, hashes, cosigners, file: (hash) => texts.get(hash) ?? "" };
+}
+
+/** Whether a file is named as a manifest or as a receipt of this log, but is none. */
+function isDamaged(name: string, file: Uint8Array, hashes: Uint8Array[]): boolean {
+  if (!name.endsWith(".receipt")) return name.endsWith(".note") && !isManifestText(file);
+  try {
+    const { leaf, index } = parseReceipt(file);
+    return !equal(leaf, hashes[Number(index)] ?? new Uint8Array());
+  } catch {
+    return true;
+  }
 }
 
 function required<T>(path: string, exit: number, read: () => T): T {
@@ -97,7 +112,9 @@ function readEntries(folder: Folder, size: number): Uint8Array[] {
   while (entries.length < size) {
     const width = Math.min(ENTRIES_IN_FILE, size - entries.length);
     const path = entriesPath(entries.length / ENTRIES_IN_FILE, width);
-    const found = split(required(path, EXIT.incomplete, () => folder.read(path)));
+    const file = required(path, EXIT.incomplete, () => folder.read(path));
+    // Git on Windows takes some of these files for text, and puts a carriage return before each line feed.
+    const found = split(file) ?? split(file.filter((byte, at) => byte !== 0x0d || file[at + 1] !== 0x0a));
     if (found?.length !== width) throw invalidArchive(`\`${path}\` does not have ${width} entries`);
     entries.push(...found);
   }
