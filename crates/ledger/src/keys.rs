@@ -9,6 +9,7 @@ use tlog::VerifierKey;
 
 use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
+use crate::key_index::{KeyGroup, keys_in};
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
@@ -188,7 +189,7 @@ pub(crate) fn check_registrars<T: Tables>(
     leaving: Option<&KeyReference>,
 ) -> Result<(), ApplyError> {
     let registrar = KeyPurpose::Role(Role::Registrar);
-    let mut keys = rows::KEYS.all(tables)?;
+    let mut keys = keys_in(tables, &KeyGroup::Role(Role::Registrar))?;
     keys.retain(|(key, row)| Some(key) != leaving && row.is_active_in(&registrar));
     if keys.len() < MIN_REGISTRARS {
         return Err(Refusal::FewRegistrars.into());
@@ -213,18 +214,11 @@ fn has_other_identity<T: Tables>(
     key: &VerifierKey,
     place: &KeyPurpose,
 ) -> Result<bool, Fault> {
-    let public_key = public_key_text(&key.to_string()).map(ToString::to_string);
     let reference = KeyReference::from(key);
-    let keys = rows::KEYS.all(tables)?;
+    let keys = keys_in(tables, &KeyGroup::of_vkey(&key.to_string()))?;
     Ok(keys.iter().any(|(other, row)| {
-        public_key_text(&row.vkey.text) == public_key.as_deref()
-            && (*other != reference || row.grants.iter().any(|grant| grant.place != *place))
+        *other != reference || row.grants.iter().any(|grant| grant.place != *place)
     }))
-}
-
-/// The type and public key in a key's text: the part after its name and id.
-pub(crate) fn public_key_text(vkey: &str) -> Option<&str> {
-    vkey.splitn(3, '+').nth(2)
 }
 
 /// Every unit about which this key signed a leaf. [`rows::USED_NOTE_IDS`] has a row for each leaf that the key signed.

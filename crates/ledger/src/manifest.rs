@@ -18,6 +18,7 @@ use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
+use crate::key_index::KeyGroup;
 use crate::old_rules::reader_role_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, ManifestRow, VoucherRow};
@@ -369,8 +370,7 @@ fn change_keys<T: Tables>(
     let names = names_of_keys(txn)?;
     for (key, place) in new_set.difference(&old_set) {
         let name = KeyReference::from(key);
-        let vkey = key.to_string();
-        let names_of_key = keys::public_key_text(&vkey).and_then(|public| names.get(public));
+        let names_of_key = names.get(&KeyGroup::of_vkey(&key.to_string()));
         if let Some(other) = names_of_key.into_iter().flatten().find(|it| **it != name) {
             let name = &name.name;
             let other = &other.name;
@@ -384,12 +384,12 @@ fn change_keys<T: Tables>(
 
 /// For each public key, the names under which it may sign or was revoked. Under another name it would count as a second
 /// signer, or a revoked key could sign again.
-fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyReference>>, Fault> {
-    let mut names: BTreeMap<String, Vec<KeyReference>> = BTreeMap::new();
+fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<KeyGroup, Vec<KeyReference>>, Fault> {
+    let mut names: BTreeMap<KeyGroup, Vec<KeyReference>> = BTreeMap::new();
     for (name, row) in rows::KEYS.all(tables)? {
-        let is_ended = row.revoked.is_none() && !row.is_in_force();
-        if let Some(public) = keys::public_key_text(&row.vkey.text).filter(|_| !is_ended) {
-            names.entry(public.to_string()).or_default().push(name);
+        if row.revoked.is_some() || row.is_in_force() {
+            let public_key = KeyGroup::of_vkey(&row.vkey.text);
+            names.entry(public_key).or_default().push(name);
         }
     }
     Ok(names)

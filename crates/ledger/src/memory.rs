@@ -1,6 +1,6 @@
 //! The state in memory, for tests, replays and audits of the public log.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Bound;
@@ -10,6 +10,7 @@ use receipt::Leaf;
 use tlog::{Hash, leaf_hash};
 
 use crate::changes::{Changes, Row};
+use crate::key_index::{KeyGroup, KeyIndex};
 use crate::tables::{Fault, Table, Tables, Visit, read_rules};
 use crate::value::{CachedValue, Value};
 
@@ -21,6 +22,7 @@ pub struct Memory {
     rules: BTreeMap<Vec<u8>, Arc<ElectionRules>>,
     /// The leaves that are manifests, by their hashes. Parsing one checks every key in it.
     manifests: BTreeMap<Hash, Arc<Leaf>>,
+    key_index: KeyIndex,
 }
 
 impl Memory {
@@ -52,6 +54,8 @@ impl Memory {
             self.manifests
                 .insert(*leaf_hash(entry).as_hash(), Arc::new(leaf));
         }
+        self.key_index
+            .add(row.table, &row.key, row.value.as_deref());
         let rows = self.tables.entry(row.table).or_default();
         match row.value {
             Some(value) => rows.insert(row.key, value),
@@ -82,6 +86,10 @@ impl Tables for Memory {
             }
         }
         Ok(())
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        Some(self.key_index.find(group))
     }
 
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {

@@ -1,13 +1,16 @@
 //! Unwritten changes on top of tables, so that later commands of a batch see the earlier ones.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::{Bound, ControlFlow};
 
+use caucus::Roster;
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::changes::{Changes, Row};
+use crate::key_index::{KeyGroup, KeyIndex};
 use crate::rows::history::PendingChanges;
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::{CachedValue, Value};
@@ -18,6 +21,8 @@ pub struct Overlay<'a, T> {
     base: &'a T,
     /// In the order of [`Table::ALL`].
     rows: Box<[PendingRows; Table::ALL.len()]>,
+    /// Of the changed keys.
+    key_index: KeyIndex,
     /// What the current leaf does to units.
     pub(crate) unit_changes: PendingChanges,
 }
@@ -38,6 +43,7 @@ impl<'a, T: Tables> Overlay<'a, T> {
         Self {
             base,
             rows: Box::new([const { PendingRows::new() }; Table::ALL.len()]),
+            key_index: KeyIndex::default(),
             unit_changes: PendingChanges::default(),
         }
     }
@@ -60,6 +66,7 @@ impl<'a, T: Tables> Overlay<'a, T> {
     }
 
     pub(crate) fn set_row(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
+        self.key_index.add(table, &key, value.as_deref());
         let row = PendingRow {
             value,
             is_undigested: true,
@@ -85,6 +92,14 @@ impl<'a, T: Tables> Overlay<'a, T> {
         for row in self.rows.iter_mut().flat_map(BTreeMap::values_mut) {
             row.is_undigested = false;
         }
+    }
+
+    fn changes_roster(&self) -> bool {
+        let rows_of = |table: &Table| self.rows.get(table.position());
+        Table::OF_ROSTER
+            .iter()
+            .filter_map(rows_of)
+            .any(|rows| !rows.is_empty())
     }
 
     /// The overlay's change of a row, if there is one.
@@ -152,6 +167,22 @@ impl<T: Tables> Tables for Overlay<'_, T> {
 
     fn remember(&self, hash: &Hash, parsed: &CachedValue) {
         self.base.remember(hash, parsed);
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        let mut keys = self.base.indexed_keys(group)?;
+        keys.extend(self.key_index.find(group));
+        Some(keys)
+    }
+
+    fn kept_roster(&self) -> Option<Arc<Roster>> {
+        self.base.kept_roster().filter(|_| !self.changes_roster())
+    }
+
+    fn keep_roster(&self, roster: &Arc<Roster>) {
+        if !self.changes_roster() {
+            self.base.keep_roster(roster);
+        }
     }
 }
 

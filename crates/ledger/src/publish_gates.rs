@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{CountyId, Unit, UnitKind};
+use caucus::{CountyId, Roster, Unit, UnitKind};
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
@@ -41,7 +41,9 @@ pub(crate) fn county_gate<T: Tables>(
 pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope>, Fault> {
     if let Scope::County(id) = scope
         && RuleLevel::WHOLE_COUNTIES.is_in_rule_file(tables)?
-        && let Some(roster) = View::new(tables).shared_roster()?
+        && !rows::UNITS.scan(tables, &[], 1)?.is_empty()
+        // The sections of a county follow from the counties' lines alone.
+        && let Ok(roster) = Roster::new(rows::counties(tables)?, [])
     {
         return Ok(roster
             .sections_of(id)

@@ -1,7 +1,7 @@
 //! Rebuilds the state from the leaves and the manifests' files alone. Auditors do this with the public log, and a node
 //! does it with its own log before it cosigns.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
@@ -15,6 +15,7 @@ use crate::apply::apply_examined;
 use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::examined::{ExaminedNote, KnownKeys};
+use crate::key_index::KeyGroup;
 use crate::memory::Memory;
 use crate::outcome::Outcome;
 use crate::replay_cache::{CachedTables, ReplayCache};
@@ -203,6 +204,10 @@ impl Tables for UnverifiedMemory {
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         self.0.scan(table, prefix, visit)
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        self.0.indexed_keys(group)
     }
 
     fn accepts(&self, _: &VerifierKey, _: &str, _: &SignatureLine) -> bool {

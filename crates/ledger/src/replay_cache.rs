@@ -1,11 +1,13 @@
 //! A cache for replays, so that the same bytes are not parsed twice. It contains the rules in force and the newest
 //! leaves: a correction subtracts the figures of the leaf that it replaces from the sums.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
 use core::cell::RefCell;
 
 use tlog::{Hash, SignatureLine, VerifierKey};
 
+use crate::key_index::KeyGroup;
 use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::{CachedValue, Value};
 
@@ -50,6 +52,10 @@ impl Tables for CachedTables<'_> {
 
     fn accepts(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         self.tables.accepts(key, text, line)
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        self.tables.indexed_keys(group)
     }
 
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {

@@ -5,13 +5,16 @@
 //!
 //! Rows are bytes, and this crate has their codec. So adapters stay simple, and all compute the same digests.
 
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::sync::Arc;
+use alloc::vec::Vec;
 use core::ops::ControlFlow;
 
 use caucus::{ElectionRules, Roster};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
+use crate::key_index::KeyGroup;
 use crate::value::{CachedValue, Value};
 
 /// Declares the tables with their stable number, their stable name, and the origin of their rows.
@@ -29,6 +32,9 @@ pub enum Table {
         impl Table {
             /// All tables, in ascending order of their numbers.
             pub const ALL: &'static [Table] = &[$(Table::$table,)*];
+
+            /// The tables from which the roster is read.
+            pub const OF_ROSTER: [Table; 2] = [Table::County, Table::Unit];
 
             /// The table's number. It is part of every digest.
             pub const fn id(self) -> u8 {
@@ -181,6 +187,11 @@ pub trait Tables {
     /// when it arrives, when it is applied, and when another replaces it.
     fn remember(&self, _hash: &Hash, _parsed: &CachedValue) {}
 
+    /// What the adapter's [`KeyIndex`](crate::KeyIndex) finds. Without one, every search reads all keys.
+    fn indexed_keys(&self, _group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        None
+    }
+
     /// The cached roster in force, if the adapter has it and no county or unit has changed since.
     fn kept_roster(&self) -> Option<Arc<Roster>> {
         None
@@ -232,6 +243,10 @@ impl<T: Tables + ?Sized> Tables for &T {
 
     fn remember(&self, hash: &Hash, parsed: &CachedValue) {
         (**self).remember(hash, parsed);
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        (**self).indexed_keys(group)
     }
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {

@@ -58,9 +58,10 @@ pub use unit::{
 use crate::apply_error::ApplyError;
 use crate::changes::EMPTY_DIGEST;
 use crate::command::UnixMillis;
+use crate::key_index::{KeyGroup, keys_in};
 use crate::keys;
 use crate::outcome::{Head, LeafRef};
-use crate::rows::{self, UnitCounts, VoucherRow};
+use crate::rows::{self, RowKey, UnitCounts, VoucherRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::totals::{self, HeldUnitCounts};
@@ -229,6 +230,11 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(units.map(|(_, unit)| unit).collect())
     }
 
+    /// A unit's line of the whole election's roster in force.
+    pub fn listed_unit(&self, id: &UnitId) -> Result<Option<Unit>, Fault> {
+        rows::UNITS.get(self.tables, id)
+    }
+
     pub fn unit_counts(&self) -> Result<UnitCounts, Fault> {
         if self.contest.is_some() {
             return self.counts_of_contest();
@@ -366,7 +372,7 @@ impl<'a, T: Tables> View<'a, T> {
     /// The keys that may sign for a role now, as text.
     pub fn keys_of(&self, role: Role) -> Result<Vec<String>, Fault> {
         let place = KeyPurpose::Role(role);
-        let keys = rows::KEYS.all(self.tables)?.into_iter();
+        let keys = keys_in(self.tables, &KeyGroup::Role(role))?.into_iter();
         let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
@@ -420,8 +426,12 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(keys)
     }
 
-    pub fn vouchers(&self) -> Result<Vec<VoucherView>, Fault> {
-        let rows = rows::VOUCHERS.all(self.tables)?.into_iter();
+    /// The vouchers of one unit, or of all.
+    pub fn vouchers(&self, unit: Option<&UnitId>) -> Result<Vec<VoucherView>, Fault> {
+        let prefix = unit.map_or_default(RowKey::to_prefix);
+        let rows = rows::VOUCHERS
+            .scan(self.tables, &prefix, usize::MAX)?
+            .into_iter();
         Ok(rows.map(|(key, row)| VoucherView::new(key, row)).collect())
     }
 
@@ -434,12 +444,11 @@ impl<'a, T: Tables> View<'a, T> {
     /// A unit's key with this public half, whether it may still sign or not. The card itself does not say that.
     pub fn key_on_card(&self, public_key: &[u8; 32]) -> Result<Option<KeyReference>, Fault> {
         let tagged_key: Vec<u8> = [1].iter().chain(public_key).copied().collect();
-        let public_key = b64::encode(&tagged_key);
-        let keys = rows::KEYS.all(self.tables)?.into_iter();
+        let public_key = KeyGroup::PublicKey(b64::encode(&tagged_key));
+        let keys = keys_in(self.tables, &public_key)?.into_iter();
         let mut unit_keys = keys.filter(|(_, row)| {
             let is_of_unit = |place: &KeyPurpose| matches!(place, KeyPurpose::Slot { .. });
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
-                && keys::public_key_text(&row.vkey.text) == Some(public_key.as_str())
         });
         Ok(unit_keys.next().map(|(key, _)| key))
     }

@@ -12,6 +12,8 @@ mod corrections;
 mod embargo;
 mod examined;
 mod extremes;
+#[cfg(test)]
+mod growth;
 mod manifests;
 mod nights;
 #[cfg(test)]

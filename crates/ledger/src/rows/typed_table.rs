@@ -1,5 +1,6 @@
 //! Tables whose keys and values have types.
 
+use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::marker::PhantomData;
@@ -93,6 +94,19 @@ impl<K: RowKey, V: CacheableRow> TypedTable<K, V> {
 
     pub(crate) fn has<T: Tables>(self, tables: &T, key: &K) -> Result<bool, Fault> {
         Ok(tables.read(self.table, &key.to_key())?.is_some())
+    }
+
+    /// Those of the rows with these encoded keys that exist.
+    pub(crate) fn get_each<T: Tables>(
+        self,
+        tables: &T,
+        keys: &BTreeSet<Vec<u8>>,
+    ) -> Result<Vec<(K, V)>, Fault> {
+        let read_row = |key: &Vec<u8>| {
+            let decode = |value: &Value| Ok((K::read_key(&mut &**key)?, V::from_row(value)?));
+            read(tables, self.table, key, decode).transpose()
+        };
+        keys.iter().filter_map(read_row).collect()
     }
 
     /// All rows, ascending by key.

@@ -5,12 +5,11 @@ use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
 use caucus::{UnitId, UnitKind, Worksheet};
-use receipt::leaf::{
-    Decision, KeyPurpose, KeyReference, Leaf, LeafKind, Role, Scope, StatedReason,
-};
+use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Role, Scope, StatedReason};
 use tlog::{LeafIndex, UnixSeconds};
 
 use super::View;
+use crate::key_index::{KeyGroup, keys_in};
 use crate::outcome::{Head, LeafRef};
 use crate::rows::history::UnitChange;
 use crate::tables::{Fault, Table, Tables, corrupt};
@@ -142,13 +141,10 @@ impl<T: Tables> View<'_, T> {
 
     /// The first leaf that enrols this key. It reads only the leaves that registrars have signed.
     pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
-        let registrar = KeyPurpose::Role(Role::Registrar);
         let mut leaves = BTreeSet::new();
-        for (signer, row) in rows::KEYS.all(self.tables)? {
-            if row.grants.iter().any(|grant| grant.place == registrar) {
-                let signed = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;
-                leaves.extend(signed.into_iter().map(|(_, index)| index));
-            }
+        for (signer, _) in keys_in(self.tables, &KeyGroup::Role(Role::Registrar))? {
+            let signed = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;
+            leaves.extend(signed.into_iter().map(|(_, index)| index));
         }
         for index in leaves {
             let leaf = rows::parsed_leaf(self.tables, index)?;

@@ -5,13 +5,13 @@
 //! commit changes the cache first and the rows behind it next. A reader of the state at one moment passes the number of
 //! commits that this moment certainly includes. If a table has changed since, the reader cannot use the cache.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use foldhash::fast::RandomState;
-use ledger::{Changes, Table, Value, Visit};
+use ledger::{Changes, KeyGroup, KeyIndex, Table, Value, Visit};
 use parking_lot::RwLock;
 use store::StateDb;
 
@@ -39,6 +39,8 @@ type CachedTables = BTreeMap<Table, CachedTable>;
 #[derive(Debug, Default)]
 pub(super) struct TableCache {
     tables: RwLock<CachedTables>,
+    /// It stays if the table of keys is too large for the cache. `None` while a state is installed.
+    key_index: RwLock<Option<KeyIndex>>,
     /// The number of commits that the rows behind the cache have.
     written: AtomicU64,
 }
@@ -127,6 +129,10 @@ impl TableCache {
         Ok(())
     }
 
+    pub(super) fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        Some(self.key_index.read().as_ref()?.find(group))
+    }
+
     /// The last commit that changed one of the tables, if none has changed after `as_of` commits.
     pub(super) fn last_change<const N: usize>(
         &self,
@@ -142,6 +148,11 @@ impl TableCache {
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
     pub(super) fn commit<R>(&self, changes: Changes, add: impl FnOnce(Changes) -> R) -> R {
         let commit = self.next_commit();
+        if let Some(key_index) = &mut *self.key_index.write() {
+            for row in &changes.rows {
+                key_index.add(row.table, &row.key, row.value.as_deref());
+            }
+        }
         apply_changes(&mut self.tables.write(), &changes, commit);
         let added = add(changes);
         self.written.store(commit, Ordering::Release);
@@ -151,6 +162,7 @@ impl TableCache {
     /// Empties the cache, so that every read uses the database.
     pub(super) fn clear(&self) {
         self.tables.write().clear();
+        *self.key_index.write() = None;
     }
 
     /// Caches the tables of the first state, or of one that replaces it.
@@ -172,6 +184,12 @@ impl TableCache {
             tables.insert(*table, cached);
             evict_to(&mut tables, MAX_BYTES);
         }
+        let mut key_index = KeyIndex::default();
+        database.scan(Table::Key.name(), &[], &mut |key, value| {
+            key_index.add(Table::Key, key, Some(value));
+            ControlFlow::Continue(())
+        })?;
+        *self.key_index.write() = Some(key_index);
         *self.tables.write() = tables;
         self.written.store(commit, Ordering::Release);
         Ok(())
@@ -247,12 +265,14 @@ fn apply_changes(tables: &mut CachedTables, changes: &Changes, commit: u64) {
     evict_to(tables, MAX_BYTES);
 }
 
-/// Removes the largest tables until the others fit. The units' statuses go last, because every results page reads all.
+/// Removes the largest tables until the others fit. The units' statuses go late, because every results page reads all.
+/// The roster's tables go last, because the kept roster is valid only while they are cached.
 fn evict_to(tables: &mut CachedTables, max_bytes: usize) {
     while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
-        && let Some((&largest, _)) = tables
-            .iter()
-            .max_by_key(|(table, cached)| (**table != Table::UnitStatus, cached.bytes))
+        && let Some((&largest, _)) = tables.iter().max_by_key(|(table, cached)| {
+            let is_roster = Table::OF_ROSTER.contains(table);
+            (!is_roster, **table != Table::UnitStatus, cached.bytes)
+        })
     {
         tables.remove(&largest);
     }

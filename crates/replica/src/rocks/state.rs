@@ -5,6 +5,7 @@
 //! describes.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
 use std::num::NonZeroUsize;
@@ -17,7 +18,7 @@ use parking_lot::Mutex;
 
 use caucus::Roster;
 use headquarters::Headquarters;
-use ledger::{CachedValue, Changes, Fault, Overlay, Table, Tables, Value, Visit};
+use ledger::{CachedValue, Changes, Fault, KeyGroup, Overlay, Table, Tables, Value, Visit};
 use lru::LruCache;
 use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
 use tlog::{Hash, SignatureLine, VerifierKey};
@@ -39,8 +40,6 @@ const DECODED_CAPACITY: NonZeroUsize = NonZeroUsize::new(4_096).unwrap();
 
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
 const MAX_BUFFERED_ROWS: usize = 8_192;
-
-const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
 
 #[derive(Debug)]
 pub struct RocksState {
@@ -186,6 +185,10 @@ impl Tables for RocksState {
             .verifies_without_caching(key, text, line)
     }
 
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        self.cache.indexed_keys(group)
+    }
+
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.decoded.lock().get(hash).cloned()
     }
@@ -270,6 +273,10 @@ impl Tables for TablesSnapshot<'_> {
         self.state.verified_lines.verifies(key, text, line)
     }
 
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        self.state.indexed_keys(group)
+    }
+
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.state.recall(hash)
     }
@@ -280,7 +287,7 @@ impl Tables for TablesSnapshot<'_> {
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {
         let RocksState { cache, roster, .. } = self.state;
-        roster.get(cache.last_change(self.commits, ROSTER_TABLES).ok()?)
+        roster.get(cache.last_change(self.commits, Table::OF_ROSTER).ok()?)
     }
 
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
@@ -291,7 +298,7 @@ impl Tables for TablesSnapshot<'_> {
                 .lock()
                 .resize(capacity.max(DECODED_CAPACITY));
         }
-        if let Ok(last_change) = cache.last_change(self.commits, ROSTER_TABLES) {
+        if let Ok(last_change) = cache.last_change(self.commits, Table::OF_ROSTER) {
             roster.put(last_change, Arc::clone(new_roster));
         }
     }
@@ -506,6 +513,42 @@ mod tests {
         let newer = image_at(&state, 9);
         state.set_if_newer(&older);
         assert_eq!(state.image().unwrap().unwrap().applied, newer.applied);
+    }
+
+    #[test]
+    fn indexed_keys_finds_keys_after_commit_restart_and_install() {
+        let folders = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let open = |number: usize| {
+            RocksState::open(&DataDir::lock(folders[number].path()).unwrap()).unwrap()
+        };
+        let fixture = testkit::Fixture::small();
+        let time = ledger::UnixMillis::new(1);
+        let manifest =
+            ledger::Command::manifest(time, fixture.manifest.bytes(), fixture.files.clone());
+        let state = open(0);
+        let (_, changes) = ledger::apply(&state, &manifest).unwrap();
+        state.commit(changes, Bytes::from_static(b"1")).unwrap();
+        let unit = &fixture.night.reports[0].unit;
+        let vkeys = ledger::View::new(&state).keys_of_unit(unit).unwrap();
+        let group = KeyGroup::PublicKey(vkeys[0].splitn(3, '+').nth(2).unwrap().to_owned());
+        let found = |state: &RocksState| state.read_snapshot(|it| it.indexed_keys(&group).unwrap());
+        let committed = found(&state);
+        assert_eq!(committed.len(), 1);
+
+        let image = image_at(&state, 5);
+        let other = open(1);
+        let mut incoming = other.receive().unwrap();
+        for file in image.files().unwrap() {
+            let bytes = fs::read(image.folder.path.join(&file.name)).unwrap();
+            incoming.create(&file.name).unwrap();
+            incoming.write(&bytes).unwrap();
+        }
+        let received = incoming.finish(image.applied().unwrap()).unwrap();
+        other.install(received).unwrap();
+        assert_eq!(found(&other), committed);
+
+        drop(state);
+        assert_eq!(found(&open(0)), committed);
     }
 
     #[test]
