@@ -39,30 +39,28 @@ impl<T: Tables> Headquarters<'_, T> {
             Ok(codes) => codes,
             Err(error) => return Ok(Err(Refusal::malformed(error.to_string()))),
         };
-        let mut vouchers = self.rows.ledger().vouchers()?;
-        if let Some(unit) = unit {
-            vouchers.retain(|voucher| voucher.unit.as_str() == unit);
-        }
+        let Ok(unit) = unit.map(UnitId::parse).transpose() else {
+            return Ok(Ok(None));
+        };
+        let vouchers = self.rows.ledger().vouchers(unit.as_ref())?;
         let units: BTreeSet<UnitId> = vouchers.iter().map(|it| it.unit.clone()).collect();
         if units.len().saturating_mul(codes.len()) > MAX_COMPARISONS {
             return Ok(Ok(None));
         }
         let hashes: BTreeSet<_> = vouchers.iter().map(|voucher| voucher.hash).collect();
-        let pairs = codes
+        let mut pairs = codes
             .iter()
             .flat_map(|code| units.iter().map(move |unit| (unit, code, code.hash(unit))));
-        let matched_code = pairs.into_iter().find(|(_, _, hash)| hashes.contains(hash));
-        let roster = self.rows.ledger().shared_roster()?;
-        Ok(Ok(matched_code.map(|(unit, code, hash)| {
-            let roster_unit = roster.as_ref().and_then(|roster| roster.unit(unit));
-            let mut matching = vouchers.iter().filter(|voucher| voucher.hash == hash);
-            let used = matching.any(|voucher| voucher.used_by.is_some());
-            FoundCode {
-                unit: unit.to_string(),
-                name: roster_unit.map_or_else(|| unit.to_string(), |unit| unit.name.clone()),
-                code: code.to_string(),
-                used,
-            }
+        let Some((unit, code, hash)) = pairs.find(|(_, _, hash)| hashes.contains(hash)) else {
+            return Ok(Ok(None));
+        };
+        let listed_unit = self.rows.ledger().listed_unit(unit)?;
+        let mut matching = vouchers.iter().filter(|voucher| voucher.hash == hash);
+        Ok(Ok(Some(FoundCode {
+            unit: unit.to_string(),
+            name: listed_unit.map_or_else(|| unit.to_string(), |unit| unit.name),
+            code: code.to_string(),
+            used: matching.any(|voucher| voucher.used_by.is_some()),
         })))
     }
 }

@@ -262,6 +262,12 @@ impl<T: Tables> Rows<'_, T> {
 
     fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, CommandError> {
         let ledger = self.ledger();
+        if let Addressees::Unit(id) = to
+            && let Ok(unit) = caucus::UnitId::parse(id)
+            && ledger.listed_unit(&unit)?.is_some()
+        {
+            return Ok(BTreeSet::from([unit.to_string()]));
+        }
         let mut units = BTreeSet::new();
         let roster = ledger.shared_roster()?;
         let is_by_county = self.has_rule_level(RuleLevel::WHOLE_COUNTIES)?;
@@ -282,7 +288,7 @@ impl<T: Tables> Rows<'_, T> {
                     let current_report = ledger.head(&unit.id)?;
                     current_report.is_none()
                 }
-                Addressees::Unit(id) => unit.id.as_str() == id,
+                Addressees::Unit(_) => false,
             };
             if is_addressed {
                 units.insert(unit.id.to_string());

@@ -95,10 +95,8 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn summarize(&self, item: Item) -> Result<OpenItem, Fault> {
-        let roster = self.rows.ledger().shared_roster()?;
-        let name = roster
-            .zip(item.unit_id())
-            .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
+        let unit = item.unit_id().map(|id| self.rows.ledger().listed_unit(&id));
+        let name = unit.transpose()?.flatten().map(|unit| unit.name);
         let last_remark = item.remarks.iter().rfind(|remark| !remark.is_question);
         let handed_over = last_remark.filter(|_| item.for_supervisor);
         let (kind, from) = match &item.content {
