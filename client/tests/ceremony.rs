@@ -3,6 +3,8 @@
 #[cfg(test)]
 mod calendar;
 #[cfg(test)]
+mod cards;
+#[cfg(test)]
 mod contests;
 #[cfg(test)]
 mod installed;

@@ -1,6 +1,7 @@
 //! Cards that are printed after the election was signed, used as their holders would: typed from the paper.
 
 use serde_json::json;
+use testkit::Program;
 
 use crate::slips::{LiveNight, OPERATORS, PAGES, REGISTRAR_1, REGISTRAR_2, REGISTRARS};
 
@@ -143,8 +144,10 @@ async fn printed_sheets_follow_the_roster(night: &LiveNight) {
         .run_ok("election sheets --unit 7 --out large.pdf")
         .await;
     let boxes = |pdf| {
-        let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
-        String::from_utf8_lossy(&pdf).matches(" re\n").count()
+        let convert = Program::new("pdftops").args([pdf, "-"]);
+        let postscript = convert.folder(&night.folder).run().exits(0).stdout;
+        // `h` closes the outline of a box.
+        postscript.lines().filter(|line| *line == "h").count()
     };
     assert!(boxes("large.pdf") > boxes("small.pdf"));
 }
@@ -159,33 +162,9 @@ fn write_sheet(night: &LiveNight, unit: &str, votes: u32) {
 
 /// The text of each sheet of a PDF, with a line for each piece that is drawn.
 fn pdf_page_texts(night: &LiveNight, pdf: &str) -> Vec<String> {
-    let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
-    let text_of = |stream: &str| {
-        stream
-            .lines()
-            .filter_map(drawn_text)
-            .collect::<Vec<_>>()
-            .join("\n")
-    };
-    let pdf = String::from_utf8_lossy(&pdf);
-    pdf.split("endstream")
-        .map(text_of)
-        .filter(|text| !text.is_empty())
-        .collect()
-}
-
-/// The text that a line of a PDF draws. Text with accents is written in hexadecimal.
-fn drawn_text(line: &str) -> Option<String> {
-    let Some(hex) = line.strip_prefix('<') else {
-        return Some(line.strip_prefix('(')?.strip_suffix(") Tj")?.to_owned());
-    };
-    let hex = hex.strip_suffix("> Tj")?;
-    let letter = |at| {
-        u8::from_str_radix(hex.get(at..at + 2)?, 16)
-            .ok()
-            .map(char::from)
-    };
-    (0..hex.len()).step_by(2).map(letter).collect()
+    let convert = Program::new("pdftotext").args(["-raw", pdf, "-"]);
+    let text = convert.folder(&night.folder).run().exits(0).stdout;
+    text.split_terminator('\u{c}').map(str::to_owned).collect()
 }
 
 /// The groups or codes of a sheet. Each is drawn just before its number.

@@ -52,7 +52,7 @@ fn election(rules: &ElectionRules, roster: &str) -> (CeremonyStage, Election) {
     (stage, Election::open(&bundle, fingerprint).unwrap())
 }
 
-fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
+pub(crate) fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
     let mut words = line.split(' ');
     let output = Command::new(words.next().unwrap())
         .args(words)

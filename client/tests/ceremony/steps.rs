@@ -9,6 +9,7 @@ use receipt::{Election, Fingerprint, VersionStart};
 use serde_json::Value;
 use testkit::ProgramOutput;
 
+use super::sheets::poppler;
 use crate::tally;
 
 /// The folder in which the program runs.
@@ -431,8 +432,7 @@ fn cards_on_both_sides_keep_people_apart() {
     let stage = CeremonyStage::new();
     stage.tally("election new --development desk --units 2");
     stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf");
-    let pdf = std::fs::read(stage.path("cards.pdf")).unwrap();
-    let text = String::from_utf8_lossy(&pdf);
+    let text = String::from_utf8(poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
     let kinds = [
         "Cover",
         "Chair's key card",
@@ -443,9 +443,9 @@ fn cards_on_both_sides_keep_people_apart() {
     let kind_of = |page: &str| {
         kinds
             .into_iter()
-            .find(|kind| page.contains(&format!("({kind}")))
+            .find(|kind| page.lines().any(|line| line.starts_with(kind)))
     };
-    let pages: Vec<&str> = text.split("endstream").filter_map(kind_of).collect();
+    let pages: Vec<&str> = text.split('\u{c}').filter_map(kind_of).collect();
     let unit = [1, 2, 3, 0, 4, 0].map(|index| kinds[index]);
     assert_eq!(pages, [unit, unit].concat()[..11]);
 }
@@ -510,9 +510,8 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     let printed =
         stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf --paper a4");
     assert_eq!(printed[0]["cards"], 8);
-    let pdf = std::fs::read(stage.path("cards.pdf")).unwrap();
-    let text = String::from_utf8_lossy(&pdf);
-    assert_eq!(text.matches("(REHEARSAL / ENSAYO) Tj").count(), 8);
+    let text = String::from_utf8(poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
+    assert_eq!(text.matches("REHEARSAL / ENSAYO").count(), 8);
     let secret = stage.text("desk/chairs/P-0001.s.key");
     let key = tlog::SignerKey::from_secret_text(secret.trim_end()).unwrap();
     let genesis = stage.text("desk/fingerprint.txt");
@@ -522,7 +521,7 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     assert!(
         groups
             .iter()
-            .all(|group| text.contains(&format!("{group}) Tj")))
+            .all(|group| text.contains(&format!("{group}\n")))
     );
     let from_card = |input: &str, out: &str| {
         let name = key.verifier().name();

@@ -1,12 +1,14 @@
 //! Orders the pages of cards, so that no sheet has two people's secrets if the printer prints on both sides. Viewers
 //! ignore a PDF's wish for one side, and some printers skip empty pages. So every back has a text.
 
+use std::borrow::Cow;
+
 use crate::pdf::{Card, NoticeKind};
 
 /// Each card on an odd page. Its back has the telephone codes of its owner, or else a cover without any secret.
 ///
 /// Codes belong to the first card that has the same first detail: a precinct's chair comes before its other keys.
-pub(crate) fn pages(cards: &[Card]) -> Vec<Card> {
+pub(crate) fn pages(cards: &[Card]) -> Vec<Cow<'_, Card>> {
     let mut sheets: Vec<(&Card, Option<&Card>)> = Vec::new();
     let mut chair_sheet = 0;
     for card in cards {
@@ -26,12 +28,10 @@ pub(crate) fn pages(cards: &[Card]) -> Vec<Card> {
         }
     }
     let sides = sheets.iter().flat_map(|(front, back)| {
-        [
-            (*front).clone(),
-            back.cloned().unwrap_or_else(|| cover(front)),
-        ]
+        let back = back.map_or_else(|| Cow::Owned(cover(front)), Cow::Borrowed);
+        [Cow::Borrowed(*front), back]
     });
-    let mut pages: Vec<Card> = sides.collect();
+    let mut pages: Vec<_> = sides.collect();
     if sheets.last().is_some_and(|(_, back)| back.is_none()) {
         pages.pop();
     }
@@ -86,7 +86,7 @@ mod tests {
             ("A", "A"),
             ("#A#", "#-A#"),
         ] {
-            let side = |page: &Card| {
+            let side = |page: &Cow<'_, Card>| {
                 assert_eq!(page.qr_text.as_ref(), page.secret_chunks.first());
                 page.qr_text.clone().unwrap_or_else(|| "-".to_owned())
             };

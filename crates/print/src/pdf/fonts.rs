@@ -9,6 +9,8 @@ use pdf_writer::{Content, Name, Pdf, Rect, Ref, Str};
 use subsetter::GlyphRemapper;
 use ttf_parser::{Face, GlyphId};
 
+use crate::pdf::Error;
+
 const REGULAR_TTF: &[u8] = include_bytes!("../../fonts/NotoSans-Regular.ttf");
 const BOLD_TTF: &[u8] = include_bytes!("../../fonts/NotoSans-Bold.ttf");
 
@@ -19,9 +21,11 @@ const IDENTITY: SystemInfo<'static> = SystemInfo {
     supplement: 0,
 };
 
-/// Objects of an embedded font: the font, its glyphs, their description, the font file, and the map from glyphs
-/// to letters.
-pub(crate) const OBJECTS_PER_FONT: usize = 5;
+const STANDARD_FONTS: [(Typeface, &str); 3] = [
+    (Typeface::Plain, "Helvetica"),
+    (Typeface::Bold, "Helvetica-Bold"),
+    (Typeface::Monospace, "Courier-Bold"),
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Typeface {
@@ -33,7 +37,7 @@ pub(crate) enum Typeface {
 }
 
 impl Typeface {
-    pub(crate) const fn name(self) -> Name<'static> {
+    const fn name(self) -> Name<'static> {
         Name(match self {
             Self::Plain => b"P",
             Self::Bold => b"B",
@@ -103,19 +107,37 @@ impl Fonts {
         Some(widths.sum())
     }
 
-    pub(crate) fn used_fonts(&self) -> impl Iterator<Item = &EmbeddedFont> {
-        let fonts = [&self.regular, &self.bold].into_iter();
-        fonts.filter(|font| !font.characters.is_empty())
+    /// Writes the standard fonts, and the embedded ones that were used. Returns the name and the id of each.
+    pub(crate) fn write(
+        &self,
+        pdf: &mut Pdf,
+        next_id: &mut Ref,
+    ) -> Result<Vec<(Name<'_>, Ref)>, Error> {
+        let mut ids = Vec::new();
+        for (typeface, base) in STANDARD_FONTS {
+            let id = next_id.bump();
+            pdf.type1_font(id)
+                .base_font(Name(base.as_bytes()))
+                .encoding_predefined(Name(b"WinAnsiEncoding"));
+            ids.push((typeface.name(), id));
+        }
+        for font in [&self.regular, &self.bold] {
+            if !font.characters.is_empty() {
+                ids.push((font.name, font.write(pdf, next_id).ok_or(Error::Font)?));
+            }
+        }
+        Ok(ids)
     }
 }
 
-/// Whether the standard fonts have all letters of a text. Wrapping asks this for every word, so ASCII is not looked up.
+/// Whether the standard fonts have all letters of a text. Wrapping asks this for every word, so Latin-1 is not looked up.
 fn fits_standard_fonts(text: &str) -> bool {
-    text.is_ascii() || windows_1252(&text.replace(|letter: char| letter.is_ascii(), "")).is_some()
+    let is_latin_1 = |letter| matches!(letter, '\0'..='\x7F' | '\u{A0}'..='\u{FF}');
+    text.is_ascii() || text.chars().all(is_latin_1) || windows_1252(text).is_some()
 }
 
-pub(crate) struct EmbeddedFont {
-    pub(crate) name: Name<'static>,
+struct EmbeddedFont {
+    name: Name<'static>,
     base_name: &'static [u8],
     file: &'static [u8],
     /// Always present: the file is part of the program, and a test reads it.
@@ -160,11 +182,9 @@ impl EmbeddedFont {
         bytes
     }
 
-    /// Writes the font as [`OBJECTS_PER_FONT`] objects, starting with `first_id`. Returns none if the font cannot be reduced
-    /// to the glyphs that were used.
-    pub(crate) fn write(&self, pdf: &mut Pdf, first_id: i32) -> Option<()> {
-        let [font, glyphs, descriptor, file, unicode_map] =
-            [0, 1, 2, 3, 4].map(|index| Ref::new(first_id.saturating_add(index)));
+    /// Writes the font and returns its id. Returns none if the font cannot be reduced to the glyphs that were used.
+    fn write(&self, pdf: &mut Pdf, next_id: &mut Ref) -> Option<Ref> {
+        let [font, glyphs, descriptor, file, unicode_map] = std::array::from_fn(|_| next_id.bump());
         let face = self.face.as_ref()?;
         let subset = subsetter::subset(self.file, 0, &self.glyphs).ok()?;
         // The prefix marks a font that does not contain all its glyphs.
@@ -205,6 +225,6 @@ impl EmbeddedFont {
             map.pair(*number, *character);
         }
         pdf.cmap(unicode_map, &map.finish());
-        Some(())
+        Some(font)
     }
 }

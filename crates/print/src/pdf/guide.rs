@@ -2,6 +2,7 @@
 
 use qrcode::types::QrResult;
 
+use crate::pdf::drawing::Drawing;
 use crate::pdf::fonts::{Fonts, Typeface};
 use crate::pdf::page::{MARGIN, Page};
 use crate::pdf::{PageContent, Paper};
@@ -42,13 +43,13 @@ impl PageContent for Guide {
         texts.chain(titles).map(String::as_str).collect()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Drawing> {
         let mut size = MAX_TYPE_SIZE;
         loop {
             let mut page = Page::new(paper, fonts);
             self.write(&mut page, size);
             if page.y >= MARGIN || size <= MIN_TYPE_SIZE {
-                return Ok(page.finish());
+                return Ok(page.drawing);
             }
             size -= 0.5;
         }
@@ -87,7 +88,7 @@ impl Guide {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pdf::guides;
+    use crate::pdf::tests::operators;
 
     fn guide(steps: usize) -> Guide {
         let step = |number: usize| (number.to_string(), "Copy the numbers. ".repeat(6));
@@ -105,8 +106,7 @@ mod tests {
     #[test]
     fn a_long_guide_stays_on_its_page() {
         for steps in [3, 20, 35] {
-            let pdf = guides(Paper::Letter, &[guide(steps)]).unwrap();
-            let text = String::from_utf8_lossy(&pdf);
+            let text = operators(Paper::Letter, &guide(steps));
             let heights = text.lines().filter_map(|line| {
                 let coordinates = line.strip_suffix(" Td")?;
                 coordinates.split(' ').next_back()?.parse::<f32>().ok()

@@ -1,10 +1,10 @@
 //! One page, drawn from the top down.
 
-use pdf_writer::Content;
 use qrcode::types::QrResult;
-use qrcode::{Color, EcLevel, QrCode};
 
+use crate::pdf::drawing::Drawing;
 use crate::pdf::fonts::{Fonts, Typeface};
+use crate::pdf::qr_image::QrImage;
 use crate::pdf::{Card, Notice, NoticeKind, Paper};
 
 /// The margin at every edge, because printers cannot print there.
@@ -35,7 +35,7 @@ const CHUNK_TYPE_SIZE: f32 = 20.0;
 /// The width of a character relative to its height. All characters of Courier have the same width.
 const COURIER_WIDTH: f32 = 0.6;
 
-pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
+pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Drawing> {
     let mut page = Page::new(paper, fonts);
     if !card.banner.is_empty() {
         // The banner must not be cut off at the edge.
@@ -48,6 +48,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec
     if let Some(notice) = &card.notice {
         page.draw_notice(notice);
     }
+    page.drawing.end_part();
     for (index, (name, value)) in card.details.iter().enumerate() {
         // The first detail says whose card it is, which people must see from afar.
         let (font, size) = if index == 0 {
@@ -86,8 +87,9 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec
         bottom = bottom.min(page.y);
     }
     page.y = bottom;
+    page.drawing.end_part();
     draw_foot(&mut page, card)?;
-    Ok(page.finish())
+    Ok(page.drawing)
 }
 
 /// Draws the instructions and the second code. They need a smaller type to share the page.
@@ -130,7 +132,7 @@ fn max_length(column: &[String]) -> f32 {
 /// A page that is written from the top down.
 pub(crate) struct Page<'f> {
     fonts: &'f mut Fonts,
-    content: Content,
+    pub(crate) drawing: Drawing,
     width: f32,
     /// The top of the next line.
     pub(crate) y: f32,
@@ -141,14 +143,10 @@ impl<'f> Page<'f> {
         let (width, height) = paper.size();
         Self {
             fonts,
-            content: Content::new(),
+            drawing: Drawing::new(),
             width: width - 2.0 * MARGIN,
             y: height - MARGIN,
         }
-    }
-
-    pub(crate) fn finish(self) -> Vec<u8> {
-        self.content.finish().into_vec()
     }
 
     /// Draws a rule in a bar as wide as the page, in the largest type that fits.
@@ -161,24 +159,18 @@ impl<'f> Page<'f> {
         let lines = u16::try_from(notice.lines.len()).unwrap_or(u16::MAX);
         let height = f32::from(lines) * size * 1.3 + 2.0 * PADDING;
         let bottom = self.y - height;
-        self.content.save_state();
-        self.content.rect(MARGIN, bottom, self.width, height);
+        let content = self.drawing.content.save_state();
+        content.rect(MARGIN, bottom, self.width, height);
         match notice.kind {
-            NoticeKind::Secret => {
-                self.content.fill_nonzero();
-                self.content.set_fill_gray(1.0);
-            }
-            NoticeKind::ReadAloud => {
-                self.content.set_line_width(2.0);
-                self.content.stroke();
-            }
-        }
+            NoticeKind::Secret => content.fill_nonzero().set_fill_gray(1.0),
+            NoticeKind::ReadAloud => content.set_line_width(2.0).stroke(),
+        };
         // This leaves room below the text for its descenders.
         self.y -= PADDING - 3.0;
         for line in &notice.lines {
             self.line(Typeface::Bold, size, MARGIN + PADDING, line);
         }
-        self.content.restore_state();
+        self.drawing.content.restore_state();
         self.y = bottom - 8.0;
     }
 
@@ -189,8 +181,9 @@ impl<'f> Page<'f> {
 
     /// Writes text on the same line as the last one.
     pub(crate) fn write_inline(&mut self, typeface: Typeface, size: f32, x: f32, text: &str) {
+        let content = &mut self.drawing.content;
         self.fonts
-            .write_text(&mut self.content, typeface, size, (x, self.y), text);
+            .write_text(content, typeface, size, (x, self.y), text);
     }
 
     /// Writes a paragraph at the distance `indent` from the margin, broken between words into lines.
@@ -202,28 +195,19 @@ impl<'f> Page<'f> {
 
     /// Draws a thin horizontal line at the current height.
     pub(crate) fn draw_divider(&mut self, x: f32, width: f32) {
-        self.content
+        self.drawing
+            .content
             .set_line_width(0.25)
             .move_to(x, self.y)
             .line_to(x + width, self.y)
             .stroke();
     }
 
-    /// Draws a QR code as filled squares, with its upper left corner at the margin.
-    pub(crate) fn draw_qr(&mut self, text: &str, width: f32) -> QrResult<()> {
-        // With level M, a scanner can read the code if up to 15 % of it is dirty.
-        let qr = QrCode::with_error_correction_level(text, EcLevel::M)?;
-        let side = u16::try_from(qr.width()).unwrap_or(u16::MAX);
-        let square = width / f32::from(side);
-        let positions = (0..side).flat_map(|row| (0..side).map(move |column| (column, row)));
-        let squares = positions.zip(qr.into_colors());
-        for ((column, row), _) in squares.filter(|(_, color)| *color == Color::Dark) {
-            let x = MARGIN + f32::from(column) * square;
-            let y = self.y - (f32::from(row) + 1.0) * square;
-            self.content.rect(x, y, square, square);
-        }
-        self.content.fill_nonzero();
-        self.y -= width;
+    /// Draws a QR code with its upper left corner at the margin.
+    pub(crate) fn draw_qr(&mut self, text: &str, side: f32) -> QrResult<()> {
+        let code = QrImage::of_text(text)?;
+        self.y -= side;
+        self.drawing.draw_qr(code, (MARGIN, self.y), side);
         Ok(())
     }
 }

@@ -19,6 +19,7 @@ use receipt::{Election, ElectionKind};
 
 use self::canvas::Canvas;
 use self::layout::Grid;
+use crate::pdf::drawing::Drawing;
 use crate::pdf::fonts::Fonts;
 use crate::pdf::{Error, PageContent, Paper};
 
@@ -141,12 +142,14 @@ impl PageContent for SheetPage<'_> {
         Vec::new()
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Drawing> {
         let mut canvas = Canvas::new(paper, fonts);
         self.draw_marks_and_qr(&mut canvas)?;
         self.draw_heading(&mut canvas);
+        canvas.drawing.end_part();
         self.draw_figures(&mut canvas);
+        canvas.drawing.end_part();
         self.draw_foot(&mut canvas);
-        Ok(canvas.finish())
+        Ok(canvas.drawing)
     }
 }

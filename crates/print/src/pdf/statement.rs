@@ -2,9 +2,11 @@
 
 mod layout;
 
+use flate2::Compression;
 use qrcode::types::QrResult;
 
 use self::layout::{Element, Layout};
+use crate::pdf::drawing::Drawing;
 use crate::pdf::fonts::{Fonts, Typeface};
 use crate::pdf::page::{MARGIN, Page};
 use crate::pdf::{Error, PageContent, Paper};
@@ -114,11 +116,14 @@ struct NumberedPage<'s> {
 }
 
 impl PageContent for NumberedPage<'_> {
+    /// Nodes and auditors must get the same bytes, and the compressor differs from one build to another.
+    const COMPRESSION: Option<Compression> = None;
+
     fn texts_to_check(&self) -> Vec<&str> {
         vec![self.banner, &self.footer]
     }
 
-    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
+    fn draw(&self, paper: Paper, fonts: &mut Fonts) -> QrResult<Drawing> {
         let mut page = Page::new(paper, fonts);
         page.y += 4.0;
         page.write_inline(Typeface::Bold, 18.0, MARGIN, self.banner);
@@ -134,6 +139,6 @@ impl PageContent for NumberedPage<'_> {
         }
         page.y = MARGIN - 18.0;
         page.write_inline(Typeface::Plain, 8.0, MARGIN, &self.footer);
-        Ok(page.finish())
+        Ok(page.drawing)
     }
 }

@@ -5,6 +5,7 @@ use pdf_writer::types::LineCapStyle;
 
 use super::layout::{HEIGHT, Rect, WIDTH, len_u16};
 use crate::pdf::Paper;
+use crate::pdf::drawing::Drawing;
 use crate::pdf::fonts::{Fonts, Typeface};
 use crate::pdf::page::{text_width, wrap_lines};
 
@@ -21,7 +22,7 @@ const MAX_WORD_LENGTH: usize = 36;
 
 pub(super) struct Canvas<'f> {
     pub(super) fonts: &'f mut Fonts,
-    content: Content,
+    pub(super) drawing: Drawing,
 }
 
 impl<'f> Canvas<'f> {
@@ -29,31 +30,32 @@ impl<'f> Canvas<'f> {
         let (width, height) = paper.size();
         let left = (width - f32::from(WIDTH)) / 2.0;
         let top = height.midpoint(HEIGHT.into());
-        let mut content = Content::new();
-        content
+        let mut drawing = Drawing::new();
+        drawing
+            .content
             .transform([1.0, 0.0, 0.0, 1.0, left, top])
             .set_line_width(0.6);
-        Self { fonts, content }
-    }
-
-    pub(super) fn finish(self) -> Vec<u8> {
-        self.content.finish().into_vec()
+        Self { fonts, drawing }
     }
 
     pub(super) fn fill(&mut self, shade: f32, areas: impl IntoIterator<Item = Rect>) {
-        self.content.set_fill_gray(shade);
+        self.drawing.content.set_fill_gray(shade);
         self.add_rects(areas).fill_nonzero().set_fill_gray(BLACK);
     }
 
     pub(super) fn draw_boxes(&mut self, areas: impl IntoIterator<Item = Rect>) {
-        self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
+        self.drawing
+            .content
+            .set_fill_gray(1.0)
+            .set_stroke_gray(GREY);
         self.add_rects(areas)
             .fill_nonzero_and_stroke()
             .set_fill_gray(BLACK);
     }
 
     pub(super) fn draw_cutting_line(&mut self, area: Rect) {
-        self.content
+        self.drawing
+            .content
             .save_state()
             .set_stroke_gray(BLACK)
             .set_dash_pattern([4.0, 3.0], 0.0);
@@ -63,7 +65,8 @@ impl<'f> Canvas<'f> {
     /// Draws the lower edge of an area.
     pub(super) fn underline(&mut self, shade: f32, area: Rect) {
         let y = -area.y - area.height;
-        self.content
+        self.drawing
+            .content
             .set_stroke_gray(shade)
             .move_to(area.x, y)
             .line_to(area.x + area.width, y)
@@ -85,15 +88,16 @@ impl<'f> Canvas<'f> {
         let size = (0.85 * area.height).min(area.width / width);
         let x = area.x + (area.width - width * size) / 2.0;
         let y = area.y + area.height / 2.0 + 0.35 * size;
-        self.content.set_fill_rgb(0.08, 0.16, 0.55);
+        self.drawing.content.set_fill_rgb(0.08, 0.16, 0.55);
         self.write_at(Typeface::Plain, size, x, y, digits);
-        self.content.set_fill_gray(BLACK);
+        self.drawing.content.set_fill_gray(BLACK);
     }
 
     /// Covers most of an area with a slanted smear of ink.
     pub(super) fn draw_blot(&mut self, area: Rect) {
         let inner = area.inset(area.height / 2.0, area.height * 0.42);
-        self.content
+        self.drawing
+            .content
             .save_state()
             .set_stroke_rgb(0.08, 0.16, 0.55)
             .set_line_cap(LineCapStyle::RoundCap)
@@ -105,16 +109,17 @@ impl<'f> Canvas<'f> {
     }
 
     fn write_at(&mut self, typeface: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
+        let content = &mut self.drawing.content;
         self.fonts
-            .write_text(&mut self.content, typeface, size, (x, -baseline), text);
+            .write_text(content, typeface, size, (x, -baseline), text);
     }
 
     fn add_rects(&mut self, areas: impl IntoIterator<Item = Rect>) -> &mut Content {
+        let content = &mut self.drawing.content;
         for area in areas {
-            self.content
-                .rect(area.x, -area.y - area.height, area.width, area.height);
+            content.rect(area.x, -area.y - area.height, area.width, area.height);
         }
-        &mut self.content
+        content
     }
 }
 

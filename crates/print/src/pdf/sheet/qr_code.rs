@@ -22,12 +22,13 @@
 
 use qrcode::bits::Bits;
 use qrcode::types::QrResult;
-use qrcode::{Color, EcLevel, QrCode, Version};
+use qrcode::{QrCode, Version};
 use receipt::Fingerprint;
 
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
-use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH, len_u16};
+use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH};
+use crate::pdf::qr_image::{EC_LEVEL, QrImage};
 
 impl SheetPage<'_> {
     pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> QrResult<()> {
@@ -38,8 +39,10 @@ impl SheetPage<'_> {
         };
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
-        let qr = self.qr_code(3).or_else(|_| self.qr_code(4));
-        canvas.fill(BLACK, dark_runs(&qr?));
+        let qr = self.qr_code(3).or_else(|_| self.qr_code(4))?;
+        let code = QrImage::of_squares(qr.version(), &qr.into_colors());
+        let corner = (QR_AREA.x, -QR_AREA.y - QR_AREA.height);
+        canvas.drawing.draw_qr(code, corner, QR_AREA.width);
         Ok(())
     }
 
@@ -58,8 +61,8 @@ impl SheetPage<'_> {
         if let Some(unit) = self.sheet.unit {
             bits.push_byte_data(format!(" {}", unit.id).as_bytes())?;
         }
-        bits.push_terminator(EcLevel::M)?;
-        QrCode::with_bits(bits, EcLevel::M)
+        bits.push_terminator(EC_LEVEL)?;
+        QrCode::with_bits(bits, EC_LEVEL)
     }
 
     fn grid_digits(&self) -> String {
@@ -85,22 +88,4 @@ impl SheetPage<'_> {
         };
         format!("{page:02}{pages:02}{list_digits}{rows:02}{top:03}{pitch:02}{column_width:03}")
     }
-}
-
-/// The dark squares. Neighbours in a row are joined, which halves their part of the file.
-fn dark_runs(qr: &QrCode) -> Vec<Rect> {
-    let mut runs = Vec::new();
-    for (row, colors) in (0_u16..).zip(qr.to_colors().chunks(qr.width())) {
-        let square = QR_AREA.width / f32::from(len_u16(colors));
-        let mut x = QR_AREA.x;
-        let y = QR_AREA.y + f32::from(row) * square;
-        for run in colors.chunk_by(PartialEq::eq) {
-            let width = f32::from(len_u16(run)) * square;
-            if run.contains(&Color::Dark) {
-                runs.push(Rect::new(x, y, width, square));
-            }
-            x += width;
-        }
-    }
-    runs
 }
