@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use caucus::{Finding, Refusal, Roster, Standing, UnitId};
 use headquarters::{Headquarters, PersonNumber, SecretHash};
-use ledger::{Fault, Preview, ReadAccess, Release, Tables, View};
+use ledger::{CachedValue, Fault, Preview, ReadAccess, Release, Tables, View};
 use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
@@ -109,7 +109,7 @@ fn compute<T: Tables>(
     node: &NodeFacts<'_>,
 ) -> Result<ActEffect, Fault> {
     let view = View::new(tables);
-    let before = night_state(&view)?;
+    let before = cached_night_state(tables)?;
     let mut effect = ActEffect {
         tree_size: view.tree_size()?.get(),
         before: Some(before.clone()),
@@ -227,7 +227,10 @@ fn preview<T: Tables>(
             let overlay = ledger::as_if_gates_set(&tables_after, extra_scopes, release)?;
             let after = View::new(&overlay);
             let index = LeafIndex::new(effect.tree_size);
-            effect.after = Some(night_state(&after)?);
+            effect.after = Some(match (leaf, effect.before.clone()) {
+                (Leaf::Enrol(_), Some(before)) => with_key_counts(before, &after)?,
+                _ => night_state(&after)?,
+            });
             list_units(effect, leaf, Some(index), &view, &after)?;
             if let Leaf::Review(_)
             | Leaf::Recanvass(_)
@@ -275,6 +278,21 @@ fn outcomes_to_show<T: Tables>(
     Ok(can_change.then_some(Visibility::Released))
 }
 
+/// Computing the state reads every precinct, and registrars preview the enrolment of each volunteer in turn.
+fn cached_night_state<T: Tables>(tables: &T) -> Result<NightState, Fault> {
+    let view = View::new(tables);
+    let digest = view.leaf_digest(view.tree_size()?)?.map(|it| it.to_hex());
+    let level = view.rule_level()?.get();
+    let key = sha256(format!("night state {} {level}", digest.unwrap_or_default()).as_bytes());
+    if let Some(Ok(cached)) = tables.recall(&key).map(Arc::downcast) {
+        return Ok(Arc::unwrap_or_clone(cached));
+    }
+    let state = night_state(&view)?;
+    let cached: CachedValue = Arc::new(state.clone());
+    tables.remember(&key, &cached);
+    Ok(state)
+}
+
 fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
     let units = roster.as_ref().map(|it| results::precincts(view, it));
@@ -289,10 +307,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         Some(certification) if certification.has_changed_since => "corrected",
         Some(_) => "certified",
     };
-    let rules = view.shared_rules()?;
-    let roles = rules.iter().flat_map(|rules| Role::of_rules(rules));
-    let keys = roles.map(|role| Ok((role.to_string(), to_u64(view.keys_of(role)?.len()))));
-    Ok(NightState {
+    let state = NightState {
         units: to_u64(units.len()),
         reported: to_u64(reported.count()),
         verified: count_with(Standing::Confirmed),
@@ -303,8 +318,17 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         closed: view.first_close()?.is_some(),
         shows_reports: view.gate(&Scope::All)?.release == Release::Released,
         certification: certification.to_owned(),
-        keys: keys.collect::<Result<_, Fault>>()?,
-    })
+        ..NightState::default()
+    };
+    with_key_counts(state, view)
+}
+
+fn with_key_counts<T: Tables>(state: NightState, view: &View<'_, T>) -> Result<NightState, Fault> {
+    let rules = view.shared_rules()?;
+    let roles = rules.iter().flat_map(|rules| Role::of_rules(rules));
+    let keys = roles.map(|role| Ok((role.to_string(), to_u64(view.keys_of(role)?.len()))));
+    let keys = keys.collect::<Result<_, Fault>>()?;
+    Ok(NightState { keys, ..state })
 }
 
 const fn release_decision(leaf: &Leaf) -> Option<(&Gate, Release)> {

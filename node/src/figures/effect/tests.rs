@@ -582,3 +582,83 @@ fn desks_have_a_text_for_every_code() {
     let missing: Vec<_> = proto::warning::Code::ALL.iter().filter(lacks).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
+
+/// A state with the caches of a node, which counts the rows of precincts that are read.
+struct CachingTables<'a> {
+    state: &'a Memory,
+    cache: std::cell::RefCell<std::collections::BTreeMap<tlog::Hash, CachedValue>>,
+    unit_rows: std::cell::Cell<usize>,
+}
+
+impl CachingTables<'_> {
+    fn count(&self, table: ledger::Table) {
+        if [ledger::Table::Unit, ledger::Table::UnitStatus].contains(&table) {
+            self.unit_rows.update(|rows| rows + 1);
+        }
+    }
+}
+
+impl Tables for CachingTables<'_> {
+    fn read(&self, table: ledger::Table, key: &[u8]) -> Result<Option<ledger::Value>, Fault> {
+        self.count(table);
+        self.state.read(table, key)
+    }
+
+    fn scan(
+        &self,
+        table: ledger::Table,
+        prefix: &[u8],
+        visit: ledger::Visit<'_>,
+    ) -> Result<(), Fault> {
+        self.count(table);
+        self.state.scan(table, prefix, visit)
+    }
+
+    fn recall(&self, hash: &tlog::Hash) -> Option<CachedValue> {
+        self.cache.borrow().get(hash).cloned()
+    }
+
+    fn remember(&self, hash: &tlog::Hash, parsed: &CachedValue) {
+        self.cache.borrow_mut().insert(*hash, Arc::clone(parsed));
+    }
+}
+
+#[test]
+fn compute_reads_no_precinct_for_a_second_enrolment() {
+    let mut night = PreviewedNight::all_reported();
+    let [first, second] = [8, 9].map(|number| {
+        let key = night.fixture.key(&Person::Staff(Role::Operator, number));
+        let Gate { header, reason, .. } = night.gate(Scope::All);
+        Leaf::Enrol(Enrol {
+            header,
+            purpose: receipt::leaf::KeyPurpose::Role(Role::Operator),
+            key: key.verifier().clone(),
+            replaces: None,
+            reason,
+        })
+    });
+    let tables = CachingTables {
+        state: &night.state,
+        cache: std::cell::RefCell::default(),
+        unit_rows: std::cell::Cell::new(0),
+    };
+    let node = NodeFacts {
+        now: night.fixture.header("now").time,
+        early_reports: Vec::new(),
+        recorded_at: &|_| None,
+    };
+    let [(_, first_rows), (effect, second_rows)] = [&first, &second].map(|leaf| {
+        let query = EffectQuery {
+            leaf: Some(leaf.clone()),
+            ..EffectQuery::default()
+        };
+        (
+            compute(&tables, query, &node).unwrap(),
+            tables.unit_rows.take(),
+        )
+    });
+    assert!(first_rows >= 20);
+    assert_eq!(second_rows, 0);
+    assert_ne!(effect.before, effect.after);
+    assert_eq!(night.sign_and_apply(&second, Role::Registrar), effect);
+}
