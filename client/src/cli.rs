@@ -163,6 +163,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let output = Output {
         json: cli.json,
         quiet: cli.quiet,
+        hides_progress: cli.quiet,
         is_nested_command: false,
     };
     match dispatch(cli.command, output) {
@@ -200,6 +201,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
         let output = Output {
             json,
             quiet: true,
+            hides_progress: true,
             is_nested_command: false,
         };
         output.failure(&CliError::usage(what).advise("see `tally --help`"));

@@ -74,12 +74,9 @@ impl Step {
             .options("--second-pages", &addresses.second)
     }
 
-    /// Runs it. The user sees only its questions and warnings.
+    /// Runs it. The user sees only its questions, warnings and progress.
     pub(super) fn run(self, output: Output) -> CliResult<()> {
-        self.run_verbose(Output {
-            quiet: true,
-            ..output
-        })
+        self.run_verbose(output.with_quiet(true))
     }
 
     /// Runs it, and shows its messages too.

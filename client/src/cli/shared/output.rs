@@ -15,11 +15,14 @@ use super::{CliError, CliResult, Exit, Facts, OrFail};
 
 /// Prints a command's results and messages.
 #[derive(Debug, Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "each setting is independent")]
 pub(crate) struct Output {
     /// Print results as one line of JSON instead of text.
     pub(crate) json: bool,
     /// Print no messages.
     pub(crate) quiet: bool,
+    /// Print no progress either. Only the user asks for this: a quiet step of another command still shows its progress.
+    pub(crate) hides_progress: bool,
     /// Print no result, because the command is a step of another one.
     pub(crate) is_nested_command: bool,
 }

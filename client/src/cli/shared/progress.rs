@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use super::Output;
 
-/// The time before the first line, and between two lines.
+const FIRST_REPORT_DELAY: Duration = Duration::from_secs(1);
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A step with fewer items is slow only on an overloaded machine, and its output stays the same there.
 const MIN_ITEMS: usize = 100;
 
-/// Prints a line every two seconds until it is dropped.
+/// Prints a line after a second, and then every two seconds until it is dropped.
 #[derive(Debug)]
 pub(crate) struct Progress {
     done: Arc<AtomicUsize>,
@@ -28,8 +28,11 @@ impl Progress {
         let step = format!("{step} {items} {noun}");
         let counter = Arc::clone(&done);
         let start = Instant::now();
+        let output = output.with_quiet(output.hides_progress);
         let report = move || {
-            while stop_signal.recv_timeout(REPORT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            let mut delay = FIRST_REPORT_DELAY;
+            while stop_signal.recv_timeout(delay) == Err(RecvTimeoutError::Timeout) {
+                delay = REPORT_INTERVAL;
                 let seconds = start.elapsed().as_secs();
                 output.say(&match counter.load(Ordering::Relaxed) {
                     0 => format!("{step}: {seconds} s so far"),

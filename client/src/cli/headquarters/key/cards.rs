@@ -115,11 +115,11 @@ impl KeyCards {
         let election = &trust::open_bundle(&self.trust)?.election;
         let units = self.units(election)?;
         let urls = self.layout.addresses(election)?;
+        let progress = Progress::start(output, "drawing the cards of", units.len(), "precincts");
         let mut cards = Vec::new();
         for unit in units {
             cards.extend(self.unit_cards(output, election, unit, urls.as_ref())?);
         }
-        let progress = Progress::start(output, "drawing", cards.len(), "cards");
         file_io::write_private(&self.out, &self.layout.draw(&cards)?)?;
         drop(progress);
         let facts = Facts::default()
