@@ -24,6 +24,7 @@ mod scale;
 mod signatures;
 mod tally;
 mod target;
+mod waits;
 mod wrk;
 
 use std::path::{Path, PathBuf};
@@ -40,6 +41,7 @@ pub use options::BenchOptions;
 pub use readers::{ReaderCost, ReaderKind};
 pub use real_night::RealNight;
 pub use report::BenchReport;
+pub use waits::Waits;
 
 use disk::Disk;
 use generator::{LoadSettings, Pace};
@@ -143,6 +145,11 @@ pub async fn run_night(options: &BenchOptions, units: u32) -> anyhow::Result<Who
 /// Measures first reports between distant nodes, whose leader is killed halfway.
 pub async fn run_real_night(options: &BenchOptions) -> anyhow::Result<RealNight> {
     real_night::run(create_data_folder(options)?.path(), options).await
+}
+
+/// Times the commands and routes of a night at several sizes.
+pub async fn run_waits(options: &BenchOptions) -> anyhow::Result<Waits> {
+    waits::run(create_data_folder(options)?.path(), options).await
 }
 
 /// Measures the activity of idle nodes.

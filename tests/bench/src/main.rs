@@ -27,6 +27,10 @@ async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
     if options.real_night {
         let night = bench::run_real_night(options).await?;
         print(options, &night, &night.to_json());
+    } else if options.waits {
+        let waits = bench::run_waits(options).await?;
+        print(options, &waits, &waits.to_json());
+        anyhow::ensure!(!waits.has_failure(), "a step has failed or was stopped");
     } else if options.scale {
         let growth = bench::run_scale(options).await?;
         print(options, &growth, &growth.to_json());

@@ -22,6 +22,8 @@ examples:
   ./ops/bench --clients 1,64 --seconds 5 --svg latency.svg
   ./ops/bench --clients 64 --half-seconds 600    ten minutes at half load
   ./ops/bench --scale --leaves 100000 --csv growth.csv --svg growth.svg
+  ./ops/bench --waits              every command and route of a night, at 1,765 and 17,650 precincts
+  ./ops/bench --waits --precincts 40,400 --contests 1 --compare old-programs
   ./ops/bench --readers 1000       what it costs to show everybody the results
   ./ops/bench --boards 1000        the same in browsers
   ./ops/bench --cache 10000 --seconds 60    the results page behind nginx
@@ -84,6 +86,21 @@ pub struct BenchOptions {
     /// Measure instead the results page behind nginx, with N connections of wrk, while 50 reports a second come in
     #[arg(long, value_name = "N", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "night", "elections", "idle", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u16).range(1..=25_000))]
     pub cache: Option<u16>,
+    /// Measure instead the time and the peak memory of every command and route of a rehearsal
+    #[arg(long, conflicts_with_all = ["compare_etcd", "real_night", "no_safeguards", "scale", "readers", "boards", "night", "elections", "idle", "cache", "clients", "rounds", "seconds", "svg"])]
+    pub waits: bool,
+    /// With --waits: the sizes of the election. The last is compared with the first
+    #[arg(long, value_name = "N,N", requires = "waits", value_delimiter = ',', default_values_t = [1_765, 17_650], value_parser = clap::value_parser!(u32).range(2..=100_000))]
+    pub precincts: Vec<u32>,
+    /// With --waits: the numbers of contests
+    #[arg(long, value_name = "N,N", requires = "waits", value_delimiter = ',', default_values_t = [1, 20], value_parser = clap::value_parser!(u8).range(1..=30))]
+    pub contests: Vec<u8>,
+    /// With --waits: also measure `tally`, `tally-node` and `verifier/bin/recount.mjs` of this folder
+    #[arg(long, value_name = "DIR", requires = "waits")]
+    pub compare: Option<PathBuf>,
+    /// With --waits: stop a command after this time
+    #[arg(long, value_name = "S", requires = "waits", default_value_t = 600)]
+    pub limit_seconds: u16,
     /// Print one line of JSON on standard output; the table goes to standard error
     #[arg(long)]
     pub json: bool,

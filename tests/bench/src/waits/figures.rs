@@ -1,0 +1,204 @@
+//! The waits of all nights, as one table for each number of contests.
+
+use std::fmt;
+use std::time::Duration;
+
+use comfy_table::{Table, presets};
+use serde_json::{Value, json};
+use tests::process::ChildProcess;
+
+use super::timed::peak_kib;
+
+/// The measurement of one command or route.
+#[derive(Debug, Clone)]
+pub(super) enum Wait {
+    Done {
+        time: Duration,
+        kib: u64,
+    },
+    /// It has reached the limit of time or of memory.
+    Stopped {
+        time: Duration,
+        kib: u64,
+    },
+    Failed(String),
+    NotTimed(String),
+}
+
+/// One night.
+#[derive(Debug)]
+pub(super) struct Run {
+    pub(super) contests: u8,
+    pub(super) precincts: u32,
+    /// Whether it had the programs of `--compare`.
+    pub(super) is_compared: bool,
+    pub(super) waits: Vec<(String, Wait)>,
+}
+
+#[derive(Debug)]
+pub struct Waits(pub(super) Vec<Run>);
+
+impl Wait {
+    /// Work of the nodes. Its memory is the peak of the largest node so far.
+    pub(super) fn of_nodes(time: Duration, nodes: &[ChildProcess]) -> Self {
+        let peaks = nodes.iter().filter_map(|node| peak_kib(node.id()?));
+        let kib = peaks.max().unwrap_or(0);
+        Self::Done { time, kib }
+    }
+
+    /// The ratios of time and memory to those of `base`.
+    fn ratio_to(&self, base: &Self) -> Option<String> {
+        let (sign, time, kib, base_time, base_kib) = match (self, base) {
+            (
+                Self::Done { time, kib },
+                Self::Done {
+                    time: base_time,
+                    kib: base_kib,
+                },
+            ) => ("", time, kib, base_time, base_kib),
+            (
+                Self::Done { time, kib },
+                Self::Stopped {
+                    time: base_time,
+                    kib: base_kib,
+                },
+            ) => ("< ", time, kib, base_time, base_kib),
+            _ => return None,
+        };
+        let float = |kib: &u64| f64::from(u32::try_from(*kib).unwrap_or(u32::MAX));
+        let time = time.div_duration_f64(*base_time);
+        let memory = float(kib) / float(base_kib);
+        Some(format!("{sign}{time:.2}, {sign}{memory:.2}"))
+    }
+
+    fn to_json(&self) -> Value {
+        match self {
+            Self::Done { time, kib } | Self::Stopped { time, kib } => json!({
+                "ms": time.as_millis(),
+                "peak_kib": kib,
+                "stopped": matches!(self, Self::Stopped { .. }),
+            }),
+            Self::Failed(why) => json!({ "failed": why }),
+            Self::NotTimed(why) => json!({ "not_timed": why }),
+        }
+    }
+}
+
+impl fmt::Display for Wait {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Done { time, kib } => {
+                write!(formatter, "{:.3} s, {} MiB", time.as_secs_f64(), kib / 1024)
+            }
+            Self::Stopped { time, kib } => write!(
+                formatter,
+                "stopped at {} s, {} MiB",
+                time.as_secs(),
+                kib / 1024
+            ),
+            Self::Failed(why) => write!(formatter, "FAILED: {why}"),
+            Self::NotTimed(why) => write!(formatter, "not timed: {why}"),
+        }
+    }
+}
+
+impl Run {
+    fn wait(&self, name: &str) -> Option<&Wait> {
+        let found = self.waits.iter().find(|(other, _)| other == name);
+        found.map(|(_, wait)| wait)
+    }
+}
+
+impl Waits {
+    /// Whether a command or route of this release has failed, or was stopped.
+    pub fn has_failure(&self) -> bool {
+        let own_runs = self.0.iter().filter(|run| !run.is_compared);
+        let mut waits = own_runs.flat_map(|run| &run.waits);
+        waits.any(|(_, wait)| matches!(wait, Wait::Failed(_) | Wait::Stopped { .. }))
+    }
+
+    /// One line with every figure.
+    pub fn to_json(&self) -> String {
+        let runs = self.0.iter().map(|run| {
+            let waits = run.waits.iter();
+            let waits: Value = waits
+                .map(|(name, wait)| (name.clone(), wait.to_json()))
+                .collect();
+            json!({
+                "contests": run.contests,
+                "precincts": run.precincts,
+                "compared": run.is_compared,
+                "waits": waits,
+            })
+        });
+        json!({ "runs": runs.collect::<Value>() }).to_string()
+    }
+}
+
+impl fmt::Display for Waits {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for runs in self.0.chunk_by(|one, other| one.contests == other.contests) {
+            writeln!(formatter, "{}\n", table_of(runs))?;
+        }
+        write!(
+            formatter,
+            "Ratios are of time, then of memory. A route's memory is the peak of the largest node so far."
+        )
+    }
+}
+
+/// A column of the table: the figures of a run, or their ratios to those of a second run.
+type Column<'r> = (String, &'r Run, Option<&'r Run>);
+
+fn table_of(runs: &[Run]) -> Table {
+    let columns = columns_of(runs);
+    let mut table = Table::new();
+    table.load_style(presets::NOTHING);
+    let title = runs
+        .first()
+        .map(|run| format!("contests: {}", run.contests));
+    table.set_header(
+        title
+            .into_iter()
+            .chain(columns.iter().map(|(heading, ..)| heading.clone())),
+    );
+    let mut names: Vec<&String> = Vec::new();
+    for (name, _) in runs.iter().flat_map(|run| &run.waits) {
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    for name in names {
+        let cell = |(_, run, base): &Column<'_>| match (base, run.wait(name)?) {
+            (Some(base), wait) => wait.ratio_to(base.wait(name)?),
+            (None, Wait::Failed(_)) => Some("FAILED".to_owned()),
+            (None, Wait::NotTimed(_)) => Some("not timed".to_owned()),
+            (None, wait @ (Wait::Done { .. } | Wait::Stopped { .. })) => Some(wait.to_string()),
+        };
+        let cells = columns
+            .iter()
+            .map(|column| cell(column).unwrap_or_default());
+        table.add_row([name.clone()].into_iter().chain(cells));
+    }
+    table
+}
+
+fn columns_of(runs: &[Run]) -> Vec<Column<'_>> {
+    let (compared, own): (Vec<&Run>, Vec<&Run>) = runs.iter().partition(|run| run.is_compared);
+    let mut columns = Vec::new();
+    for &run in &own {
+        columns.push((format!("{} precincts", run.precincts), run, None));
+    }
+    if let [small, .., large] = own[..] {
+        columns.push((
+            format!("{} : {}", large.precincts, small.precincts),
+            large,
+            Some(small),
+        ));
+    }
+    for (run, other) in own.into_iter().zip(compared) {
+        columns.push((format!("compared, {}", other.precincts), other, None));
+        columns.push(("own : compared".to_owned(), run, Some(other)));
+    }
+    columns
+}
