@@ -52,6 +52,10 @@ fn keys_of_and_key_on_card_read_no_more_in_a_larger_election() {
         let card = view.key_on_card(chair.verifier().public_bytes()).unwrap();
         assert_eq!(card, Some(chair.verifier().into()));
         assert_eq!(view.keys_of(Role::Operator).unwrap().len(), 3);
+        let mut without_index = ReadCounter::new(&night.state);
+        without_index.has_index = false;
+        View::new(&without_index).keys_of(Role::Operator).unwrap();
+        assert!(without_index.rows.get() > 3 * usize::try_from(size).unwrap());
         counter.rows.get()
     });
     assert_eq!(small, large);
