@@ -8,6 +8,8 @@ mod drill;
 #[cfg(test)]
 mod evening;
 #[cfg(test)]
+mod full_disk;
+#[cfg(test)]
 mod headquarters;
 #[cfg(test)]
 mod interrupted_start;

@@ -170,7 +170,7 @@ impl Cluster {
             LogKeys::Shared => keyed,
             LogKeys::OfEachNode => with_own_log_keys(keyed, &mut random, now)?,
         });
-        let paths = setup::write(&keyed, &spec.folder, now)?;
+        let paths = setup::write(&keyed, &spec.folder, None, now)?;
         let election = Arc::new(Election::open(&keyed.bundle, keyed.fingerprint)?);
         let addresses: Vec<NodeAddress> = keyed
             .plan

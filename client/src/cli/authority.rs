@@ -37,8 +37,8 @@ use super::shared::{amendments, container, file_io, input_files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    ActCommand, Advise, BundleFlags, CliError, CliResult, Exit, Facts, NetworkAndBundleFlags,
-    NetworkFlags, OrFail, Output, Progress, contests,
+    ActCommand, BundleFlags, CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, NetworkFlags,
+    OrFail, Output, Progress, contests,
 };
 
 #[derive(Debug, Subcommand)]
@@ -255,12 +255,9 @@ impl NewElection {
             None => setup::make(plan, &mut SystemRandom, now),
         };
         let election = election.or_fail(Exit::Usage, "cannot create this election")?;
-        let written = setup::write(&election, development, now)
-            .or_fail(Exit::Failed, "the election was not written")
-            .advise("give a folder that is empty or does not exist yet")?;
+        let calendar = self.zone_flag.day_and_zone(election.plan.opens);
+        let written = setup::write(&election, development, calendar, now)?;
         drop(progress);
-        self.zone_flag
-            .write_to_configs(&written, election.plan.opens)?;
         print_result(output, &election, &written)
     }
 

@@ -49,7 +49,7 @@ fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
     let (folder, file, inventory) = log_with_backup(&fixture, 300);
     let out = folder.path().join("out");
-    let read = read(&file, FileRetention::WriteSynced(&out)).unwrap();
+    let read = read(&file, FileRetention::Write(&out)).unwrap();
     assert_eq!(read, inventory);
     assert_eq!(read.size, TreeSize::new(300));
     for item in &inventory.files {
@@ -100,7 +100,7 @@ fn one_that_was_compressed_since_is_what_was_saved() {
     let compressed = gzip(&file);
     let out = folder.path().join("out");
     assert_eq!(
-        read(&compressed, FileRetention::WriteSynced(&out)).unwrap(),
+        read(&compressed, FileRetention::Write(&out)).unwrap(),
         inventory
     );
     // A truncated or changed compressed file is refused as well.

@@ -12,6 +12,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
+use files::whole::{self, Access, Unfinished};
 pub use proto::convert::bundle::{from_wire, to_wire};
 use proto::v1;
 use receipt::{
@@ -22,7 +23,6 @@ use tlog::{Hash, LeafIndex, UnixSeconds};
 
 use crate::answer::NodeFailure;
 use crate::connection::{self, Connections};
-use crate::disk::replace_file;
 use crate::text_repair::repair_text;
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
@@ -42,9 +42,22 @@ pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
     Ok(Bundle::from_files(files))
 }
 
-/// Writes a bundle into a folder and creates the folder if it is missing.
+/// Writes a bundle into a folder and creates the folder if it is missing. A failure leaves the folder as it was.
 pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
-    std::fs::create_dir_all(folder)?;
+    let mut files = named_files(bundle);
+    files.retain(|name, bytes| !whole::has_bytes(&folder.join(name), bytes));
+    if files.is_empty() {
+        return Ok(());
+    }
+    let changes = Unfinished::folder(folder, Access::Everyone)?;
+    for (name, bytes) in files {
+        whole::write_inside(&changes.path().join(name), bytes, Access::Everyone)?;
+    }
+    changes.replace_without_flush()
+}
+
+fn named_files(bundle: &Bundle) -> BTreeMap<String, &[u8]> {
+    let mut files = BTreeMap::new();
     let mut names: BTreeMap<Hash, String> = BTreeMap::new();
     let mut versions = BTreeSet::new();
     for (bundled, manifest) in manifests(bundle) {
@@ -56,9 +69,9 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             None => format!("manifest-{}", manifest.version),
             Some(code) => format!("manifest-{}-{code}", manifest.version),
         };
-        replace_file(&folder.join(format!("{name}.note")), bundled.note.bytes())?;
+        files.insert(format!("{name}.note"), bundled.note.bytes());
         if let Some(receipt) = &bundled.receipt {
-            replace_file(&folder.join(format!("{name}.receipt")), receipt)?;
+            files.insert(format!("{name}.receipt"), receipt);
         }
         for (file_kind, hash) in files_by_kind(&manifest) {
             names.entry(hash).or_insert_with(|| match &code_suffix {
@@ -73,9 +86,9 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             .cloned()
             .or_else(|| Some(amendment_name(Bundle::amendment_in(bytes)?.index())))
             .unwrap_or_else(|| format!("{}.txt", hash.to_hex()));
-        replace_file(&folder.join(name), bytes)?;
+        files.insert(name, bytes);
     }
-    Ok(())
+    files
 }
 
 /// The manifests of a bundle, ascending by version. Other notes are left out.

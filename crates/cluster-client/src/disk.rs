@@ -3,10 +3,11 @@
 //! Tests implement the trait to simulate power cuts. The power may fail between any two of its calls, and
 //! what was not synced may then be lost, torn or complete.
 
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io::{self, Read as _, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
+
+use files::whole::{self, UNFINISHED};
 
 /// A flat directory of files.
 pub trait Disk {
@@ -24,13 +25,10 @@ pub trait Disk {
     fn sync_directory(&self) -> io::Result<()>;
 }
 
-/// The end of a file's name until the file is complete.
-pub const TEMPORARY_SUFFIX: &str = ".unfinished";
-
 /// Writes `bytes` to the file `name` durably. After a power cut there is either the old file or the whole
 /// new one. After this function has returned, there is the new one.
 pub fn write_durably(disk: &impl Disk, name: &str, bytes: &[u8]) -> io::Result<()> {
-    let temporary = format!("{name}{TEMPORARY_SUFFIX}");
+    let temporary = format!("{name}{UNFINISHED}");
     match disk.remove(&temporary) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         Ok(()) | Err(_) => {}
@@ -61,14 +59,7 @@ impl Directory {
     /// durable, because a note is not safe in a directory that a power cut removes.
     pub fn open(path: &Path) -> io::Result<Directory> {
         let path = std::path::absolute(path)?;
-        let new_folders: Vec<&Path> = path
-            .ancestors()
-            .take_while(|folder| !folder.exists())
-            .collect();
-        std::fs::create_dir_all(&path)?;
-        for parent in new_folders.iter().filter_map(|folder| folder.parent()) {
-            File::open(parent)?.sync_all()?;
-        }
+        whole::create_folder(&path)?;
         Ok(Directory { path })
     }
 
@@ -96,7 +87,7 @@ impl Disk for Directory {
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        create_new(&self.path.join(name), 0o666)?.write_all(bytes)
+        File::create_new(self.path.join(name))?.write_all(bytes)
     }
 
     fn sync(&self, name: &str) -> io::Result<()> {
@@ -132,13 +123,6 @@ pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
     Ok((input.limit() > 0).then_some(bytes))
 }
 
-pub fn folder_of(file: &Path) -> &Path {
-    match file.parent() {
-        Some(folder) if folder != Path::new("") => folder,
-        Some(_) | None => Path::new("."),
-    }
-}
-
 /// The files of a folder that have this extension, sorted by name.
 pub fn files_with_extension(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
@@ -146,45 +130,4 @@ pub fn files_with_extension(folder: &Path, extension: &str) -> io::Result<Vec<Pa
     files.retain(|file| file.extension().is_some_and(|it| it == extension));
     files.sort();
     Ok(files)
-}
-
-/// Creates a file with this mode for writing; fails if it exists.
-pub fn create_new(path: &Path, mode: u32) -> io::Result<File> {
-    OpenOptions::new()
-        .write(true)
-        .create_new(true)
-        .mode(mode)
-        .open(path)
-}
-
-/// Writes a file that only its owner may read: secret keys.
-pub fn write_secret(path: &Path, text: &str) -> io::Result<()> {
-    OpenOptions::new()
-        .write(true)
-        .create(true)
-        .truncate(true)
-        .mode(0o600)
-        .open(path)?
-        .write_all(text.as_bytes())
-}
-
-/// Writes a file so that a web server never serves a part of it. A file with these bytes is left alone.
-pub fn replace_file(file: &Path, bytes: &[u8]) -> io::Result<()> {
-    if std::fs::read(file).is_ok_and(|old| old == bytes) {
-        return Ok(());
-    }
-    let temporary = file.with_added_extension("new");
-    std::fs::write(&temporary, bytes)?;
-    std::fs::rename(temporary, file)
-}
-
-/// Writes or replaces a whole file durably, and creates its folder. Only the file's owner may read it.
-pub fn replace_secret(path: &Path, bytes: &[u8]) -> io::Result<()> {
-    let parent = folder_of(path);
-    let disk = Directory::open(parent)?;
-    let mut file = tempfile::NamedTempFile::new_in(parent)?;
-    file.write_all(bytes)?;
-    file.as_file().sync_all()?;
-    file.persist(path)?;
-    disk.sync_directory()
 }

@@ -26,7 +26,7 @@ use std::path::PathBuf;
 use tlog::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
-pub use disk::{overwrite, read, write_new};
+pub use disk::{read, write_new};
 pub use passphrase::{Passphrase, SYSTEMD_CREDENTIAL, credential_file};
 pub use sealed::{SaltAndIv, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
@@ -55,17 +55,11 @@ enum Content {
     Sealed(String),
 }
 
-/// Why a key file cannot be read, written or opened. No error text contains a secret.
+/// Why a key file cannot be read or opened. No error text contains a secret.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("read the key file `{}`", path.display())]
     Read {
-        path: PathBuf,
-        #[source]
-        source: std::io::Error,
-    },
-    #[error("write the key file `{}`", path.display())]
-    Write {
         path: PathBuf,
         #[source]
         source: std::io::Error,

@@ -3,16 +3,17 @@
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, Write as _};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use caucus::UnitId;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::disk::{Directory, LARGEST_INPUT, read_input, replace_secret};
+use cluster_client::disk::{Directory, LARGEST_INPUT, read_input};
 use cluster_client::outbox::{Entry, Outbox};
 use cluster_client::shell;
 use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
 use files::dates::timestamp;
+use files::whole::{self, Access};
 use print::pdf::Paper;
 use print::pdf::statement::Statement;
 use receipt::Election;
@@ -59,13 +60,17 @@ pub struct Drill {
     pub saved: SavedPlan,
 }
 
+pub(crate) fn command(verb: &str, folder: &Path) -> String {
+    format!("tally drill {verb} {}", shell::path(folder))
+}
+
 impl Drill {
     /// A file's path as a word of a command.
     pub fn quoted_path(&self, name: &str) -> String {
         shell::path(self.folder.join(name))
     }
 
-    /// Writes the plan. Call it last, so that a folder with a plan is complete.
+    /// Writes the plan.
     pub fn save(&self) -> Result<(), FolderError> {
         let json = serde_json::to_vec_pretty(&self.saved).map_err(unwritable(&self.folder))?;
         self.write(PLAN_FILE, &json)
@@ -114,11 +119,11 @@ impl Drill {
 
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), FolderError> {
         let path = self.folder.join(name);
-        replace_secret(&path, bytes).map_err(unwritable(&path))
+        whole::replace(&path, bytes, Access::Owner).map_err(unwritable(&path))
     }
 
     pub fn command(&self, verb: &str) -> String {
-        format!("tally drill {verb} {}", shell::path(&self.folder))
+        command(verb, &self.folder)
     }
 
     pub fn id_seed(&self) -> u64 {

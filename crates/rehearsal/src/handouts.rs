@@ -1,5 +1,6 @@
 //! What people get before a drill: the leader's timetable, the players' pages, and the list of their numbers.
 
+use std::path::Path;
 use std::time::Duration;
 
 use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, counted};
@@ -8,7 +9,7 @@ use drill::{Channel, Mistake, Player, UnitPlan};
 use print::pdf;
 use print::pdf::statement::{Block, Column, Statement};
 
-use crate::drill_folder::{CHAIRS_LIST, Drill};
+use crate::drill_folder::{CHAIRS_LIST, Drill, command};
 use crate::error::{FolderError, unwritable};
 use crate::units::TelephoneCodes;
 use crate::words::{self, format_clock, unit_label};
@@ -30,6 +31,8 @@ pub(crate) fn rehearsal_document(footer: &str, blocks: Vec<Block>) -> Statement 
 #[derive(Debug)]
 pub struct Handouts<'a> {
     pub drill: &'a Drill,
+    /// The name that the drill's folder will have when it is finished.
+    pub folder: &'a Path,
     pub rules: &'a ElectionRules,
     pub roster: &'a Roster,
     /// The codes that players read.
@@ -82,7 +85,7 @@ impl Handouts<'_> {
                 "0:00",
                 &format!(
                     "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
-                    drill.command("run")
+                    command("run", self.folder)
                 ),
             ),
         ];
@@ -93,7 +96,7 @@ impl Handouts<'_> {
         }
         rows.extend([
             row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
-            row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
+            row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", command("score", self.folder))),
         ]);
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let units = plan.units.iter();

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::UnitId;
-use cluster_client::disk::{read_input, replace_secret};
+use cluster_client::disk::read_input;
 use files::text;
+use files::whole::{self, Access};
 
 use crate::error::{FolderError, unwritable};
 
@@ -27,5 +28,6 @@ pub fn mark_played<'u>(
     played.extend(units.cloned());
     let lines: Vec<&str> = played.iter().map(UnitId::as_str).collect();
     let path = keys_folder.join(PLAYED_FILE);
-    replace_secret(&path, (lines.join("\n") + "\n").as_bytes()).map_err(unwritable(&path))
+    let text = lines.join("\n") + "\n";
+    whole::replace(&path, text.as_bytes(), Access::Owner).map_err(unwritable(&path))
 }

@@ -40,6 +40,5 @@ pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;
 pub use write::{
-    DevCluster, WriteError, WrittenPaths, node_config, write, write_calendar, write_chairs,
-    write_draft, write_node,
+    DevCluster, WriteError, WrittenPaths, node_config, write, write_chairs, write_draft, write_node,
 };

@@ -20,7 +20,7 @@ use admin::certificate;
 use admin::certificate::{CertificateAuthority, NodeName};
 use caucus::{ElectionId, UnitId};
 use cluster_client::bundle;
-use cluster_client::disk::write_secret;
+use files::whole::{self, Access, Unfinished};
 use receipt::Fingerprint;
 use tlog::{Hash, SignerKey, UnixSeconds, b64};
 
@@ -41,75 +41,59 @@ pub struct WrittenPaths {
 
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
-    /// The folder is not empty. Keys are never overwritten.
-    #[error("`{}` is not empty", .0.display())]
-    NotEmpty(PathBuf),
-    #[error("write `{}`", .path.display())]
-    Disk {
-        path: PathBuf,
-        #[source]
-        source: io::Error,
-    },
+    /// The folder is not empty, or cannot be written. Keys are never overwritten.
+    #[error(transparent)]
+    Disk(#[from] io::Error),
     #[error("make the certificates")]
     Certificate(#[from] certificate::Error),
 }
 
-/// Writes the whole folder, which must be empty or not exist yet.
+/// Writes the whole folder, which must be empty or not exist yet. `calendar` is the day of the caucuses and their time
+/// zone, such as `America/Chicago`, in which pages show times.
 pub fn write(
     election: &KeyedElection,
     folder: &Path,
+    calendar: Option<(String, String)>,
     now: UnixSeconds,
 ) -> Result<WrittenPaths, WriteError> {
-    ensure_empty(folder)?;
-    write_files(&election.files, &election.genesis, folder)?;
-    write_file(&folder.join("manifest.note"), election.manifest.bytes())?;
-    let bundle = folder.join("bundle");
-    bundle::write_folder(&election.bundle, &bundle).map_err(disk_error(&bundle))?;
-    write_people(election, folder)?;
-    write_chairs(&election.units, folder)?;
-    let node_configs = write_nodes(election, folder, now)?;
-    write_file(&folder.join("tally.env"), env_file_text(election, folder))?;
+    let unfinished = Unfinished::empty_folder(folder, Access::Everyone)?;
+    let hidden = unfinished.path();
+    write_files(&election.files, &election.genesis, hidden)?;
+    write_file(&hidden.join("manifest.note"), election.manifest.bytes())?;
+    bundle::write_folder(&election.bundle, &hidden.join("bundle"))?;
+    write_people(election, hidden)?;
+    write_chairs(&election.units, hidden)?;
+    let configs = write_nodes(election, hidden, now)?;
+    if let Some((day, time_zone)) = calendar {
+        let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
+        for config in configs {
+            whole::refresh(
+                &config,
+                (std::fs::read_to_string(&config)? + &section).as_bytes(),
+            )?;
+        }
+    }
+    write_file(&hidden.join("tally.env"), env_file_text(election, folder))?;
+    unfinished.finish()?;
+    let config = |node: &NodePlan| folder.join(format!("nodes/{}/node.toml", node.id));
     Ok(WrittenPaths {
         folder: folder.to_owned(),
-        node_configs,
+        node_configs: election.plan.nodes.iter().map(config).collect(),
         ca_file: folder.join("ca.crt"),
-        bundle,
+        bundle: folder.join("bundle"),
     })
 }
 
-/// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
-/// times in that zone.
-pub fn write_calendar(
-    written: &WrittenPaths,
-    day: &str,
-    time_zone: &str,
-) -> Result<(), WriteError> {
-    let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
-    for config in &written.node_configs {
-        let text = std::fs::read_to_string(config).map_err(disk_error(config))?;
-        write_file(config, text + &section)?;
-    }
-    Ok(())
-}
-
 /// Writes an unsigned manifest with its files; the folder must be empty or not exist yet.
-pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
-    ensure_empty(folder)?;
-    write_files(&draft.files, &draft.manifest.genesis(), folder)?;
-    write_file(&folder.join("manifest.txt"), draft.manifest.text())
-}
-
-fn ensure_empty(folder: &Path) -> Result<(), WriteError> {
-    make_folder(folder)?;
-    let mut entries = std::fs::read_dir(folder).map_err(disk_error(folder))?;
-    match entries.next() {
-        Some(_) => Err(WriteError::NotEmpty(folder.to_owned())),
-        None => Ok(()),
-    }
+pub fn write_draft(draft: &Draft, folder: &Path) -> io::Result<()> {
+    let folder = Unfinished::empty_folder(folder, Access::Everyone)?;
+    write_files(&draft.files, &draft.manifest.genesis(), folder.path())?;
+    write_file(&folder.path().join("manifest.txt"), draft.manifest.text())?;
+    folder.finish()
 }
 
 /// Writes the files that a manifest names, and the fingerprint that verifiers pin.
-fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), WriteError> {
+fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> io::Result<()> {
     let fingerprint = Fingerprint::of(*genesis);
     let fingerprint_text = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
     for (name, text) in files.with_names() {
@@ -118,10 +102,9 @@ fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), Write
     write_file(&folder.join("fingerprint.txt"), fingerprint_text)
 }
 
-fn write_people(election: &KeyedElection, folder: &Path) -> Result<(), WriteError> {
+fn write_people(election: &KeyedElection, folder: &Path) -> io::Result<()> {
     for (role, keys) in &election.people {
         let folder = folder.join("keys").join(role.to_string());
-        make_folder(&folder)?;
         for key in keys {
             let name = key.verifier().name().as_str();
             let last = name.rsplit('/').next().unwrap_or(name);
@@ -131,10 +114,9 @@ fn write_people(election: &KeyedElection, folder: &Path) -> Result<(), WriteErro
     Ok(())
 }
 
-/// Writes the keys and vouchers of units into the folder `chairs`.
-pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result<(), WriteError> {
+/// Writes the keys and vouchers of units into `chairs`, in an unfinished folder.
+pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> io::Result<()> {
     let folder = folder.join("chairs");
-    make_folder(&folder)?;
     for (unit, keys) in units {
         write_key(&folder.join(format!("{unit}.key")), &keys.a)?;
         write_key(&folder.join(format!("{unit}.b.key")), &keys.b)?;
@@ -197,7 +179,6 @@ pub fn write_node(
         id: plan.id.as_str(),
         ordinal: plan.ordinal,
     };
-    make_folder(folder)?;
     write_key(&folder.join("log.key"), &keys.log_key)?;
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
@@ -288,25 +269,14 @@ fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }
 
-fn make_folder(folder: &Path) -> Result<(), WriteError> {
-    std::fs::create_dir_all(folder).map_err(disk_error(folder))
+fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> io::Result<()> {
+    whole::write_inside(path, bytes, Access::Everyone)
 }
 
-fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), WriteError> {
-    std::fs::write(path, bytes).map_err(disk_error(path))
-}
-
-fn write_key(path: &Path, key: &SignerKey) -> Result<(), WriteError> {
+fn write_key(path: &Path, key: &SignerKey) -> io::Result<()> {
     write_secret_file(path, &format!("{}\n", key.to_secret_text()))
 }
 
-fn write_secret_file(path: &Path, text: &str) -> Result<(), WriteError> {
-    write_secret(path, text).map_err(disk_error(path))
-}
-
-fn disk_error(path: &Path) -> impl Fn(io::Error) -> WriteError {
-    move |source| WriteError::Disk {
-        path: path.to_owned(),
-        source,
-    }
+fn write_secret_file(path: &Path, text: &str) -> io::Result<()> {
+    whole::write_inside(path, text, Access::Owner)
 }

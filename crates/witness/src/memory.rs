@@ -16,10 +16,9 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use cluster_client::disk::{
-    Directory, Disk, TEMPORARY_SUFFIX, read_if_any, write_durably, write_secret,
-};
+use cluster_client::disk::{Directory, Disk, read_if_any, write_durably};
 use cluster_client::random::Random;
+use files::whole::{self, Access};
 use tlog::witness::LastSeen;
 use tlog::{
     CosignerKey, EMPTY_ROOT, Hash, KeyName, Origin, SignedCheckpoint, TreeSize, UnixSeconds, b64,
@@ -99,10 +98,11 @@ impl Memory<Directory> {
             }
             let key = CosignerKey::from_seed(name.clone(), random.seed());
             // The identity comes last: a key that was never announced has signed nothing.
-            let temporary = format!("{KEY}{TEMPORARY_SUFFIX}");
-            write_secret(&folder.join(&temporary), &key.to_secret_text())?;
-            disk.sync(&temporary)?;
-            disk.rename(&temporary, KEY)?;
+            whole::write_new(
+                &folder.join(KEY),
+                key.to_secret_text().as_bytes(),
+                Access::Owner,
+            )?;
             write_durably(
                 &disk,
                 IDENTITY,
@@ -207,7 +207,7 @@ impl<D: Disk> Memory<D> {
 
     pub fn contradictions(&self) -> io::Result<Vec<String>> {
         let is_complete =
-            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY_SUFFIX);
+            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(whole::UNFINISHED);
         Ok(self.disk.list()?.into_iter().filter(is_complete).collect())
     }
 }

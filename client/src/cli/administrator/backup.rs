@@ -18,7 +18,7 @@ use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliError, CliResult, Output, trust};
+use crate::cli::shared::{CliError, CliResult, Output, file_io, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
@@ -140,7 +140,7 @@ impl VerifyBackup {
 /// Unpacks a backup into a temporary folder and verifies it.
 pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
-    let inventory = read_backup(file, FileRetention::WriteUnsynced(temporary.path()))?;
+    let inventory = read_backup(file, FileRetention::Write(temporary.path()))?;
     let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
     Ok((inventory, log))
 }
@@ -150,6 +150,9 @@ fn read_backup(file: &Path, retention: FileRetention<'_>) -> CliResult<Inventory
     read(file, retention).map_err(|error| match &error {
         ReadError::Disk(_) => {
             CliError::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
+        }
+        ReadError::Unpack(error) => {
+            file_io::write_failure("cannot write the files of the backup", error)
         }
         ReadError::Damaged { .. } => CliError::invalid(format!("`{}` is damaged", file.display()))
             .caused_by(&error)

@@ -7,8 +7,8 @@ use admin::certificate::{CertificateAndKey, CertificateAuthority, Description, N
 use caucus::ElectionId;
 use clap::{Args, Subcommand};
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::disk::write_secret;
 use files::keyfile::Passphrase;
+use files::whole::Access;
 use serde_json::json;
 
 use crate::cli::shared::{
@@ -174,19 +174,25 @@ fn write_pairs(
     passphrase: Option<&Passphrase>,
 ) -> CliResult<Vec<String>> {
     container::expect_persistent(folder)?;
-    std::fs::create_dir_all(folder).or_unwritable(folder)?;
-    let mut written = Vec::new();
+    let mut files = Vec::new();
     for (name, pair) in pairs {
-        let key = folder.join(format!("{name}.key"));
-        let certificate = folder.join(format!("{name}.crt"));
-        file_io::expect_absent(&key, "choose another folder; keys are never overwritten")?;
-        let sealed = passphrase
-            .map(|it| secrets::seal_pem(&pair.key, it))
-            .transpose()?;
-        write_secret(&key, sealed.as_ref().unwrap_or(&pair.key)).or_unwritable(&key)?;
-        std::fs::write(&certificate, &pair.certificate).or_unwritable(&certificate)?;
-        written.extend([certificate.display().to_string(), key.display().to_string()]);
+        let key_file = format!("{name}.key");
+        let advice = "choose another folder; keys are never overwritten";
+        file_io::expect_absent(&folder.join(&key_file), advice)?;
+        let key = passphrase.map_or_else(
+            || Ok(pair.key.clone()),
+            |it| secrets::seal_pem(&pair.key, it),
+        )?;
+        files.push((
+            format!("{name}.crt"),
+            pair.certificate.clone(),
+            Access::Everyone,
+        ));
+        files.push((key_file, key, Access::Owner));
     }
+    let paths = files.iter().map(|(name, ..)| folder.join(name));
+    let written = paths.map(|path| path.display().to_string()).collect();
+    file_io::add_files(folder, files)?;
     Ok(written)
 }
 

@@ -2,14 +2,14 @@
 //! and group, `root:tally`: programs of the group can read them, and only root can write them.
 
 use std::fs::{File, Permissions};
-use std::io::{self, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as _, chown};
+use std::io;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 
-use cluster_client::disk::create_new;
 use cluster_client::shell;
+use files::whole::{self, Access, Unfinished};
 
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, file_io};
 
 const FOLDER_MODE: u32 = 0o750;
 const FILE_MODE: u32 = 0o640;
@@ -68,64 +68,58 @@ impl EtcFolder {
     pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> CliResult<PathBuf> {
         self.require_absent(name)?;
         let path = self.path(name);
-        let temporary = self.path(&format!(".{name}.unfinished"));
-        let written = self.write_folder(&temporary, files);
-        let added = written.and_then(|()| {
-            std::fs::rename(&temporary, &path)?;
-            File::open(&self.folder)?.sync_all()
-        });
-        added.map(|()| path.clone()).map_err(|error| {
-            let _ = std::fs::remove_dir_all(&temporary);
-            cannot_write(&path, &error)
-        })
-    }
-
-    pub(crate) fn add(&self, name: &str, bytes: &[u8]) -> CliResult<PathBuf> {
-        self.require_absent(name)?;
-        let path = self.path(name);
-        self.replace(&path, bytes)?;
+        let add = || {
+            let folder = Unfinished::empty_folder(&path, Access::Owner)?;
+            for (name, bytes) in files {
+                let file = folder.path().join(name);
+                whole::write_inside(&file, bytes, Access::Owner)?;
+                self.set_owner_and_mode(&File::open(file)?, FILE_MODE)?;
+            }
+            self.set_owner_and_mode(folder.handle(), FOLDER_MODE)?;
+            folder.finish()
+        };
+        add().map_err(|error| cannot_write(&path, &error))?;
         Ok(path)
     }
 
-    /// Replaces a file atomically.
-    pub(crate) fn replace(&self, path: &Path, bytes: &[u8]) -> CliResult<()> {
-        let temporary = path.with_added_extension("unfinished");
-        let _ = std::fs::remove_file(&temporary);
-        let written = self.write(&temporary, bytes);
-        let replaced = written.and_then(|()| std::fs::rename(&temporary, path));
-        replaced.map_err(|error| cannot_write(path, &error))
+    /// Adds all these files, or none.
+    pub(crate) fn add(&self, files: &[(&str, Vec<u8>)]) -> CliResult<()> {
+        let begin = |(name, bytes): &(&str, Vec<u8>)| {
+            self.require_absent(name)?;
+            self.begin(&self.path(name), bytes)
+        };
+        file_io::finish(&files.iter().map(begin).collect::<CliResult<Vec<_>>>()?)
     }
 
-    fn write_folder(&self, path: &Path, files: &[NewFile]) -> io::Result<()> {
-        if path.exists() {
-            std::fs::remove_dir_all(path)?;
+    /// Replaces files when all new ones are written, so that a full disk does not part a key from its certificate.
+    pub(crate) fn replace(&self, files: &[(PathBuf, String)]) -> CliResult<()> {
+        let begun = files
+            .iter()
+            .map(|(path, text)| self.begin(path, text.as_bytes()));
+        for (file, (path, _)) in begun.collect::<CliResult<Vec<_>>>()?.into_iter().zip(files) {
+            file.replace().map_err(|error| cannot_write(path, &error))?;
         }
-        std::fs::DirBuilder::new().mode(0o700).create(path)?;
-        for (name, bytes) in files {
-            self.write(&path.join(name), bytes)?;
-        }
-        self.set_owner_and_mode(path, FOLDER_MODE)?;
-        File::open(path)?.sync_all()
+        Ok(())
     }
 
-    fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
-        let mut file = create_new(path, 0o600)?;
-        file.write_all(bytes)?;
-        self.set_owner_and_mode(path, FILE_MODE)?;
-        file.sync_all()
+    fn begin(&self, path: &Path, bytes: &[u8]) -> CliResult<Unfinished> {
+        let failure = |error| cannot_write(path, &error);
+        let file = Unfinished::file(path, bytes, Access::Owner).map_err(failure)?;
+        self.set_owner_and_mode(file.handle(), FILE_MODE)
+            .map_err(failure)?;
+        Ok(file)
     }
 
     /// Sets the owner before the permissions, so that the file is never readable for the group of the user who runs
     /// this.
-    fn set_owner_and_mode(&self, path: &Path, mode: u32) -> io::Result<()> {
-        chown(path, Some(self.user), Some(self.group))?;
-        std::fs::set_permissions(path, Permissions::from_mode(mode))
+    fn set_owner_and_mode(&self, file: &File, mode: u32) -> io::Result<()> {
+        fchown(file, Some(self.user), Some(self.group))?;
+        file.set_permissions(Permissions::from_mode(mode))
     }
 }
 
 fn cannot_write(path: &Path, error: &io::Error) -> CliError {
-    let failure = CliError::new(Exit::Failed, format!("cannot write `{}`", path.display()));
-    let failure = failure.caused_by(error);
+    let failure = file_io::write_failure(format!("cannot write `{}`", path.display()), error);
     if error.kind() == io::ErrorKind::PermissionDenied {
         return failure.advise("run the command as root, for example with `sudo`");
     }

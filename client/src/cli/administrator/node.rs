@@ -12,13 +12,14 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile::{Passphrase, SecretKey};
+use files::whole::Access;
 use receipt::NodeId;
 use serde_json::json;
 use setup::make_log_key;
 use tlog::{CosignerKey, Origin, SignerKey};
 
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, container, file_io};
 
 /// Make a node's keys and set up its folder, on its own machine.
 #[derive(Debug, Subcommand)]
@@ -108,17 +109,15 @@ impl Keygen {
         } else {
             Some(self.new_passphrase(output)?)
         };
-        let files = [("log.key", &log), ("cosigner.key", &cosigner)]
-            .map(|(file, key)| (self.out.join(file), key));
-        for (file, _) in &files {
+        container::expect_persistent(&self.out)?;
+        let mut files = Vec::new();
+        for (name, key) in [("log.key", &log), ("cosigner.key", &cosigner)] {
             let advice = "keys are never overwritten; if a key was lost, add a new node";
-            file_io::expect_absent(file, advice)?;
+            file_io::expect_absent(&self.out.join(name), advice)?;
+            let text = secrets::key_text(key, passphrase.as_ref())?;
+            files.push((name, text, Access::Owner));
         }
-        file_io::make_folder(&self.out)?;
-        for (file, key) in &files {
-            secrets::write_key(file, key, passphrase.as_ref())?;
-        }
-        let [(log_file, _), (cosigner_file, _)] = &files;
+        file_io::add_files(&self.out, files)?;
         let keyword = if self.spare { "spare" } else { "node" };
         let id = &self.id;
         let log = log.verifier();
@@ -126,8 +125,8 @@ impl Keygen {
         let line = format!("{keyword} {ordinal} {id} {log} {cosigner}");
         let json = json!({
             "line": line,
-            "log_key": log_file.display().to_string(),
-            "cosigner_key": cosigner_file.display().to_string(),
+            "log_key": self.out.join("log.key").display().to_string(),
+            "cosigner_key": self.out.join("cosigner.key").display().to_string(),
         });
         output.say("keep the secret keys here; give this line to the authority, for the manifest:");
         output.result("tally.node-keys/v1", &json, || line)

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use cluster_client::connection::NodeAddress;
+use files::whole::Access;
 use serde_json::json;
 
-use crate::cli::shared::file_io::{self, EmptyFolder};
 use crate::cli::shared::page_files::{exported_file, uncompressed_files};
-use crate::cli::shared::{CliError, CliResult, Exit, Output};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io};
 
 /// Write the pages as files, for a web server that no node controls.
 #[derive(Debug, Subcommand)]
@@ -48,20 +48,15 @@ impl ExportPages {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let nodes = self.nodes.iter().map(|node| format!("https://{node}"));
         let nodes: Vec<String> = nodes.collect();
-        let target = EmptyFolder::require(&self.folder)?;
-        let mut file_count = 0_usize;
-        for (name, file) in uncompressed_files() {
-            write_page(&self.folder, &name, &exported_file(&name, &file, &nodes))
-                .inspect_err(|_| target.clear())?;
-            file_count = file_count.saturating_add(1);
-        }
+        file_io::expect_empty(&self.folder)?;
+        let file_count = uncompressed_files().count();
         if file_count == 0 {
             return Err(
                 CliError::new(Exit::Failed, "this program was built without the pages")
                     .advise("run `./ops/pages` in the checkout, then build `tally` again"),
             );
         }
-        file_io::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;
+        file_io::write_folder(&self.folder, Access::Everyone, |it| write_pages(it, &nodes))?;
         let folder = self.folder.display().to_string();
         let result = json!({ "folder": folder, "files": file_count, "nodes": nodes });
         output.result("tally.pages-exported/v1", &result, || {
@@ -72,13 +67,15 @@ impl ExportPages {
     }
 }
 
-fn write_page(folder: &Path, name: &str, file: &[u8]) -> CliResult<()> {
-    let path = match name {
-        "board.html" => folder.join("index.html"),
-        _ => folder.join(name),
-    };
-    file_io::make_folder(path.parent().unwrap_or(folder))?;
-    file_io::write_new(&path, file)
+fn write_pages(folder: &Path, nodes: &[String]) -> CliResult<()> {
+    for (name, file) in uncompressed_files() {
+        let path = match &*name {
+            "board.html" => folder.join("index.html"),
+            name => folder.join(name),
+        };
+        file_io::write_inside(&path, exported_file(&name, &file, nodes))?;
+    }
+    file_io::write_inside(&folder.join("README.txt"), readme(nodes))
 }
 
 fn readme(nodes: &[String]) -> String {

@@ -8,7 +8,7 @@ use caucus::{
     AwardRules, ElectionRules, FindingCode, ResultRow, Results, Score, Severity, SheetRules, Sum,
 };
 use clap::Args;
-use cluster_client::disk::folder_of;
+use files::whole::folder_of;
 use serde_json::{Value, json};
 use spreadsheet::TableError;
 use spreadsheet::past_results::{

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use cluster_client::connection::{CallResult, Connections};
+use files::whole::Access;
 use proto::v1;
 use results::Download;
 use serde_json::{Value, json};
@@ -196,7 +197,9 @@ fn save_all(
     downloads: &[ExportFile],
     (is_confirmed, provenance): (bool, &str),
 ) -> CliResult {
-    let mut targets = Vec::new();
+    let mut files = Vec::new();
+    let mut values = Vec::new();
+    let mut lines = Vec::new();
     for (metadata, bytes) in downloads {
         // A name must not lead out of the folder.
         let name = Path::new(&metadata.file_name);
@@ -206,16 +209,11 @@ fn save_all(
         }
         let path = folder.join(name);
         file_io::expect_absent(&path, "give another folder with --out")?;
-        targets.push((path, metadata, bytes));
-    }
-    file_io::make_folder(folder)?;
-    let mut values = Vec::new();
-    let mut lines = Vec::new();
-    for (path, metadata, bytes) in targets {
-        file_io::write_new(&path, bytes)?;
+        files.push((name, bytes, Access::Everyone));
         values.push(file_json(&path, metadata, is_confirmed));
         lines.push(file_text(&path, metadata));
     }
+    file_io::add_files(folder, files)?;
     let text = || format!("{}\n{provenance}", lines.join("\n"));
     output.result("tally.exported-all/v1", &json!({ "files": values }), text)
 }

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use cluster_client::connection::{Connections, Error};
 use cluster_client::verify_receipt;
+use files::whole::Access;
 use proto::v1;
 use receipt::Election;
 use serde::Serialize;
@@ -16,8 +17,8 @@ use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, Wording, current_report, file_io,
-    trust, unit_name,
+    CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, current_report, file_io, trust,
+    unit_name,
 };
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
@@ -185,15 +186,14 @@ fn check_receipt(
 
 /// Writes every note and the receipt to new files.
 fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> CliResult<()> {
-    let what = format!("cannot create the folder `{}`", folder.display());
-    std::fs::create_dir_all(folder).or_fail(Exit::Failed, what)?;
+    let mut files = Vec::new();
     for entry in &wire.trail {
         let name = format!("{:07}-{}.note", entry.leaf_index, entry.r#type);
-        file_io::write_new(&folder.join(name), &entry.note)?;
+        files.push((name, entry.note.to_vec(), Access::Everyone));
     }
     if let (FoundReceipt::Receipt(receipt), Some(current_report)) = (lookup, &wire.head) {
         let name = format!("{:07}.receipt", current_report.leaf_index);
-        file_io::write_new(&folder.join(name), &receipt.to_bytes())?;
+        files.push((name, receipt.to_bytes(), Access::Everyone));
     }
-    Ok(())
+    file_io::add_files(folder, files)
 }

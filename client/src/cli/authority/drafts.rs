@@ -8,6 +8,7 @@ use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
+use files::whole::{self, Access, Unfinished};
 use receipt::Fingerprint;
 use setup::{Draft, WriteError};
 use tlog::b64;
@@ -136,9 +137,18 @@ impl MakeChairKeys {
         let unit_keys =
             setup::make_unit_keys(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = setup::make_roll(&unit_keys)?;
-        setup::write_chairs(&unit_keys, &self.out).map_err(|error| write_failure(&error))?;
+        let write = || {
+            let added = Unfinished::folder(&self.out, Access::Everyone)?;
+            setup::write_chairs(&unit_keys, added.path())?;
+            whole::write_inside(
+                &added.path().join("roll.txt"),
+                roll.to_string(),
+                Access::Everyone,
+            )?;
+            added.finish()
+        };
+        write().map_err(file_io::unwritten(&self.out))?;
         drop(progress);
-        file_io::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
             .with("election", self.election.as_str())
             .with("units", unit_keys.len())
@@ -160,12 +170,15 @@ impl WriteSuccessors {
         let now = SystemClock::start().unix();
         let successors = setup::successors(&manifest, self.depth, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
+        let added =
+            Unfinished::folder(&folder, Access::Everyone).map_err(file_io::unwritten(&folder))?;
         let mut versions = Vec::new();
         for successor in &successors {
-            let version_folder = folder.join(successor.name());
+            let version_folder = added.path().join(successor.name());
             write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
             versions.push(successor.name());
         }
+        added.finish().map_err(file_io::unwritten(&folder))?;
         let facts = Facts::default()
             .with("folder", &folder)
             .with("versions", &versions);
@@ -185,7 +198,7 @@ fn save_and_print(
     folder: &Path,
     differences: Vec<String>,
 ) -> CliResult {
-    setup::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
+    setup::write_draft(draft, folder).map_err(file_io::unwritten(folder))?;
     let content = &draft.manifest;
     let hash = tlog::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
@@ -207,8 +220,13 @@ fn save_and_print(
     Ok(Exit::Done)
 }
 
-fn write_failure(error: &WriteError) -> CliError {
-    CliError::new(Exit::Failed, "the files were not written")
-        .caused_by(error)
-        .advise("give a folder that is empty or does not exist yet")
+impl From<WriteError> for CliError {
+    fn from(error: WriteError) -> CliError {
+        match error {
+            WriteError::Disk(error) => {
+                file_io::write_failure("the election was not written", &error)
+            }
+            WriteError::Certificate(error) => error.into(),
+        }
+    }
 }

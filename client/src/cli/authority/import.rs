@@ -132,14 +132,14 @@ pub(crate) struct ImportOptions {
 
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let folder = file_io::EmptyFolder::require(&self.out)?;
+        file_io::expect_empty(&self.out)?;
         let mut imported = self.options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
         imported.rules = self
             .options
             .apply_protections(imported.rules, None, &opening)?;
         opening.say_planned_release(output, &imported.rules);
-        imported.write(&self.out).inspect_err(|_| folder.clear())?;
+        imported.write(&self.out)?;
         let contests = self.options.contests.as_deref();
         imported.print_result(output, &self.list, contests, &self.out)
     }

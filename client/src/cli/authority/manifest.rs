@@ -59,20 +59,16 @@ pub(super) fn read_version(folder: &Path) -> CliResult<Manifest> {
     }
 }
 
-/// Writes the text of a later version and its two policies, for the authority to sign.
+/// Writes the text of a later version and its two policies into an unfinished folder, for the authority to sign.
 pub(crate) fn write_unsigned(
     folder: &Path,
     manifest: &Manifest,
     policies: &[String; 2],
 ) -> CliResult<()> {
     let [receipt_policy, final_policy] = policies;
-    file_io::make_folder(folder)?;
-    file_io::write_new(
-        &folder.join("policy.receipt.txt"),
-        receipt_policy.as_bytes(),
-    )?;
-    file_io::write_new(&folder.join("policy.final.txt"), final_policy.as_bytes())?;
-    file_io::write_new(&folder.join("manifest.txt"), manifest.text().as_bytes())
+    file_io::write_inside(&folder.join("policy.receipt.txt"), receipt_policy)?;
+    file_io::write_inside(&folder.join("policy.final.txt"), final_policy)?;
+    file_io::write_inside(&folder.join("manifest.txt"), manifest.text())
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.

@@ -18,8 +18,7 @@ use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, Facts, OrFail, Output, Progress, container, file_io, trust,
-    warn,
+    CliError, CliResult, Exit, Facts, OrFail, Output, Progress, container, file_io, trust, warn,
 };
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
@@ -100,11 +99,9 @@ impl PromoteRehearsal {
             let failure = CliError::usage(what).why_each(reused_names);
             return Err(failure.advise("give other names with --election and --origin"));
         }
-        let written = setup::write(&live, &self.out, now)
-            .or_fail(Exit::Failed, "the election was not written")
-            .advise("give a folder that is empty or does not exist yet")?;
+        let calendar = self.zone_flag.day_and_zone(live.plan.opens);
+        setup::write(&live, &self.out, calendar, now)?;
         drop(progress);
-        self.zone_flag.write_to_configs(&written, live.plan.opens)?;
         warn(&format!(
             "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
              chair, publisher or node. For a night that counts, run `tally election setup` instead",

@@ -318,7 +318,7 @@ impl ExportOutbox {
                 let target = self.folder.join(&name);
                 let bytes = file_io::read(&outbox.disk().path().join(name))?;
                 // An earlier copy has the same or an older answer, so it may be overwritten.
-                std::fs::write(&target, bytes).or_unwritable(&target)?;
+                file_io::replace(&target, &bytes)?;
                 copied.push(target.display().to_string());
             }
         }

@@ -1,12 +1,12 @@
 //! The folder in which a guided command keeps its files between two runs.
 
-use std::fs::{self, File, TryLockError};
+use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use cluster_client::disk::replace_secret;
 use cluster_client::shell;
+use files::whole::{self, Access};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -53,6 +53,11 @@ impl Folder {
         created.or_unwritable(&self.0)
     }
 
+    /// Fills the folder, which must be new or empty, whole or not at all.
+    pub(super) fn fill<T>(&self, work: impl FnOnce(&Self) -> CliResult<T>) -> CliResult<T> {
+        file_io::write_folder(&self.0, Access::Owner, |hidden| work(&Self::at(hidden)))
+    }
+
     /// Fails if other users could read a secret file here, as on a Windows drive under WSL. The folder need not exist.
     pub(super) fn expect_private(&self) -> CliResult<()> {
         let path = std::path::absolute(&self.0).or_unwritable(&self.0)?;
@@ -71,13 +76,7 @@ impl Folder {
 
     /// Keeps a second command out until the result is dropped.
     pub(super) fn lock(&self) -> CliResult<File> {
-        let folder = File::open(&self.0).or_unreadable(&self.0)?;
-        if matches!(folder.try_lock(), Err(TryLockError::WouldBlock)) {
-            let what = format!("`tally` is running in `{}` already", self.0.display());
-            return Err(CliError::usage(what).advise("stop it with Ctrl-C in its terminal first"));
-        }
-        // Some shared and removable disks have no locks.
-        Ok(folder)
+        file_io::lock_folder(&self.0)
     }
 
     pub(super) fn read(&self, name: &str) -> CliResult<String> {
@@ -91,7 +90,7 @@ impl Folder {
     /// Writes or replaces a whole file, which only its owner can read.
     pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> CliResult<()> {
         let path = self.path(name);
-        replace_secret(&path, bytes.as_ref()).or_unwritable(&path)
+        whole::replace(&path, bytes.as_ref(), Access::Owner).map_err(file_io::unwritten(&path))
     }
 
     pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> CliResult<()> {
@@ -117,7 +116,9 @@ impl Folder {
     pub(super) fn list(&self, name: &str) -> Vec<String> {
         let entries = fs::read_dir(self.path(name)).into_iter().flatten();
         let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-        let mut names: Vec<String> = names.collect();
+        let mut names: Vec<String> = names
+            .filter(|it| !it.ends_with(whole::UNFINISHED))
+            .collect();
         names.sort();
         names
     }

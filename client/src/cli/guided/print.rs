@@ -1,6 +1,5 @@
 //! The PDFs for the precincts: the chairs' cards, the guides and the reporting sheets.
 
-use std::fs::File;
 use std::path::Path;
 
 use print::pdf::Paper;
@@ -10,7 +9,7 @@ use super::folder::Folder;
 use super::step::Step;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{CliResult, OrFail, Output, file_io};
+use crate::cli::shared::{CliResult, Output, file_io};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
@@ -41,11 +40,6 @@ pub(super) fn cards_and_guides(
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;
-        // A live election deletes the chairs' keys next.
-        let path = folder.path(file);
-        File::open(&path)
-            .and_then(|pdf| pdf.sync_all())
-            .or_unwritable(&path)?;
     }
     Ok(())
 }

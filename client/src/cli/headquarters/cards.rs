@@ -6,6 +6,7 @@ use admin::desks::{Card, DeskClient, enrolment_leaf, lists_with_codes, lists_wit
 use clap::Args;
 use cluster_client::random::SystemRandom;
 use files::text;
+use files::whole::{Access, Unfinished};
 use headquarters::CardHolders;
 use import::card_numbers::{self, NumberedPerson};
 use import::people::{read_people, role_name};
@@ -104,19 +105,23 @@ impl StaffCards {
         warn_of_key_holders(&election, &assignees);
         self.confirm_replacements(output, &assignees)?;
         self.confirm_roles(output, &assignees)?;
-        let cards = self.write_cards(&election, &assignees)?;
+        let (cards, pdf) = self.begin_cards(&election, &assignees)?;
         let staff_lists = lists_with_keys(&election, &cards, time, registrar);
         let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
+        // Both files are written before the nodes end any old card, and get their names when the new cards work.
+        let lists_file = self.lists_file();
+        let lists = restore::with_lists(&lists_file, &staff_lists)?;
         for list in &staff_lists {
             let answer = desks.ask(None, list).await;
             answer.map_err(|error| {
-                desk_failure("the cards do not work yet", &error).advise(format!(
-                    "delete `{}` and run the command again",
-                    self.out.display()
-                ))
+                desk_failure(
+                    "the cards do not work, so their file was not written",
+                    &error,
+                )
             })?;
         }
-        restore::save_lists(&staff_lists, &self.lists_file())?;
+        lists.replace().map_err(file_io::unwritten(&lists_file))?;
+        pdf.finish().map_err(file_io::unwritten(&self.out))?;
         let signing = if registrars.len() > 1 {
             self.admit_keys(output, &cards, registrars).await?
         } else {
@@ -206,11 +211,11 @@ impl StaffCards {
         Err(CliError::new(Exit::Interrupted, "no card was made"))
     }
 
-    fn write_cards(
+    fn begin_cards(
         &self,
         election: &Election,
         assignees: &[NumberedPerson],
-    ) -> CliResult<Vec<Card>> {
+    ) -> CliResult<(Vec<Card>, Unfinished)> {
         let card = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
@@ -219,8 +224,7 @@ impl StaffCards {
         let addresses = url.map(|url| self.second_pages.addresses(url, election));
         let addresses = addresses.transpose()?;
         let pdf = draw(election, &cards, addresses.as_ref(), self.paper)?;
-        file_io::write_private(&self.out, &pdf)?;
-        Ok(cards)
+        Ok((cards, file_io::begin(&self.out, &pdf, Access::Owner)?))
     }
 
     /// Two registrars admit the signing keys of all cards.

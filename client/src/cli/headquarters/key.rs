@@ -11,8 +11,8 @@ use std::path::PathBuf;
 use caucus::{ElectionId, Slot, UnitId};
 use clap::{Args, Subcommand};
 use cluster_client::random::{Random as _, SystemRandom};
-use files::keyfile;
 use files::keyfile::SecretKey;
+use files::whole::{self, Access};
 use tlog::{KeyName, SignerKey, VerifierKey};
 
 use crate::cli::shared::{
@@ -156,7 +156,8 @@ impl Encrypt {
         let failure = |error| secrets::key_file_error(&self.file, &error);
         let key = file.open(None).map_err(failure)?;
         let text = secrets::seal(&key, &self.passphrases.new_passphrase(output)?)?;
-        keyfile::overwrite(&self.file, &text).map_err(failure)?;
+        whole::replace(&self.file, text.as_bytes(), Access::Owner)
+            .map_err(file_io::unwritten(&self.file))?;
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())
     }

@@ -92,12 +92,8 @@ fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> CliResult
         .find(|(_, offset, magic)| has_magic(*offset, magic));
     let extension = file_type.map_or("bin", |(extension, ..)| extension);
     let file = file_path(subfolder, hash, extension);
-    file_io::make_folder(&folder.join(subfolder))?;
-    let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
-    let written =
-        std::fs::write(&path, bytes).and_then(|()| std::fs::File::open(&path)?.sync_all());
-    written.or_unwritable(&path)?;
+    file_io::replace(&folder.join(&file), bytes)?;
     Ok(file)
 }
 
@@ -117,12 +113,11 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
 }
 
 fn write_list(path: &Path, rows: &[[String; 5]]) -> CliResult<()> {
-    let write = || {
-        let mut list = csv::Writer::from_path(path)?;
-        rows.iter().try_for_each(|row| list.write_record(row))?;
-        list.flush()
-    };
-    write().or_unwritable(path)
+    let mut list = csv::Writer::from_writer(Vec::new());
+    for row in rows {
+        list.write_record(row).or_unwritable(path)?;
+    }
+    file_io::replace(path, &list.into_inner().or_unwritable(path)?)
 }
 
 fn wrong_photograph() -> CliError {

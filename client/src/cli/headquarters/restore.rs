@@ -1,13 +1,12 @@
 //! `tally headquarters restore`: restores cards and photographs, which a recovered log does not have.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write as _;
-use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use admin::desks::{DeskClient, DeskError};
 use clap::{ArgGroup, Args};
 use dialoguer::Input;
+use files::whole::{Access, Unfinished};
 use headquarters::{
     DeskAction, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text,
 };
@@ -143,10 +142,9 @@ pub(crate) fn save_reported_photographs(
     election: &Election,
     hashes: &BTreeSet<String>,
 ) -> CliResult<()> {
-    file_io::make_folder(outbox)?;
     let file = reported_photographs_file(outbox, election);
     let lines: Vec<&str> = hashes.iter().map(String::as_str).collect();
-    std::fs::write(&file, lines.join("\n")).or_unwritable(&file)
+    file_io::replace(&file, lines.join("\n").as_bytes())
 }
 
 fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
@@ -156,21 +154,15 @@ fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
     ))
 }
 
-/// Saves the signed lists of new cards. They contain names and roles, and nothing that can be used to sign in.
-pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> CliResult<()> {
+/// The file with the signed lists of new cards after its earlier ones. They contain names and roles, and nothing that can
+/// be used to sign in.
+pub(super) fn with_lists(file: &Path, lists: &[DeskRequest]) -> CliResult<Unfinished> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
-    let open_result = std::fs::OpenOptions::new()
-        .create(true)
-        .append(true)
-        .mode(0o600)
-        .open(file);
-    let written = open_result.and_then(|mut list_file| {
-        list_file.write_all(text.as_bytes())?;
-        list_file.sync_all()
-    });
-    written.or_unwritable(file)
+    let earlier = file.exists().then(|| file_io::read(file)).transpose()?;
+    let bytes = [earlier.unwrap_or_default(), text.into_bytes()].concat();
+    Unfinished::file(file, &bytes, Access::Owner).map_err(file_io::unwritten(file))
 }
 
 /// A line of a `.lists` file.

@@ -132,7 +132,7 @@ fn refuse_original(
 fn save_preview(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
     let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
     let file = session.outbox.disk().path().join(name);
-    std::fs::write(&file, picture).or_unwritable(&file)?;
+    file_io::replace(&file, picture)?;
     let message = format!(
         "Everybody will see exactly this file; open it now:\n  {}",
         file.display()

@@ -30,7 +30,7 @@ pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> St
         let outbox = session.outbox.disk().path();
         let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.outbox_name))).ok()?;
         let name = bundle::amendment_name(Bundle::amendment_in(&receipt)?.index());
-        std::fs::write(folder.join(name), receipt).ok()?;
+        files::whole::refresh(&folder.join(name), &receipt).ok()?;
         Some(folder.display())
     });
     match updated_folder {

@@ -1,13 +1,14 @@
 //! Reads and writes the files that are named on the command line.
 
-use std::fs::Permissions;
-use std::io::Write as _;
+use std::fs::{File, Permissions};
+use std::io::{self, ErrorKind};
 use std::os::unix::fs::PermissionsExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use caucus::LineError;
-use cluster_client::disk::{LARGEST_INPUT, create_new, read_input};
+use cluster_client::disk::{LARGEST_INPUT, read_input};
 use files::text;
+use files::whole::{self, Access, Unfinished};
 use tlog::VerifierKey;
 
 use super::{Advise, CliError, CliResult, Exit, OrFail, Output};
@@ -65,52 +66,56 @@ pub(crate) fn say_if_normalised(output: Output, path: &Path, stored_text: &str) 
     Ok(())
 }
 
-/// A folder that file systems create in their root.
-const LOST_AND_FOUND: &str = "lost+found";
-
-/// An empty folder to fill. It may exist before, for example as the mount point of a disk.
-pub(crate) struct EmptyFolder<'p> {
-    path: &'p Path,
-    existed: bool,
+/// Refuses a folder that contains files, before the work begins. It may exist, for example as a mount point.
+pub(crate) fn expect_empty(path: &Path) -> CliResult<()> {
+    let failure = |error: io::Error| CliError::usage(error.to_string());
+    whole::expect_empty(path)
+        .map_err(failure)
+        .advise("give a new folder, or an empty one")
 }
 
-impl<'p> EmptyFolder<'p> {
-    /// Refuses a folder that contains files.
-    pub(crate) fn require(path: &'p Path) -> CliResult<EmptyFolder<'p>> {
-        let existed = path.exists();
-        if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
-            let what = format!("`{}` is not empty", path.display());
-            return Err(CliError::usage(what).advise("give a new folder, or an empty one"));
-        }
-        Ok(EmptyFolder { path, existed })
-    }
+/// Fills a new or empty folder. `fill` gets a hidden folder, whose contents appear only if it succeeds.
+pub(crate) fn write_folder<T>(
+    path: &Path,
+    access: Access,
+    fill: impl FnOnce(&Path) -> CliResult<T>,
+) -> CliResult<T> {
+    let folder = Unfinished::empty_folder(path, access).map_err(unwritten(path))?;
+    let value = fill(folder.path())?;
+    folder.finish().map_err(unwritten(path))?;
+    Ok(value)
+}
 
-    /// Removes everything that was written, as far as possible. A folder that existed before is kept.
-    pub(crate) fn clear(&self) {
-        for path in Self::contents(self.path).unwrap_or_default() {
-            let _ = if path.is_dir() {
-                std::fs::remove_dir_all(path)
-            } else {
-                std::fs::remove_file(path)
-            };
-        }
-        if !self.existed {
-            let _ = std::fs::remove_dir(self.path);
-        }
-    }
+/// Writes a file into the hidden folder of [`write_folder`].
+pub(crate) fn write_inside(path: &Path, bytes: impl AsRef<[u8]>) -> CliResult<()> {
+    whole::write_inside(path, bytes, Access::Everyone).map_err(unwritten(path))
+}
 
-    fn contents(path: &Path) -> std::io::Result<Vec<PathBuf>> {
-        let entries = std::fs::read_dir(path)?.map(|entry| Ok(entry?.path()));
-        let mut paths: Vec<PathBuf> = entries.collect::<std::io::Result<_>>()?;
-        paths.retain(|path| path.file_name().is_some_and(|name| name != LOST_AND_FOUND));
-        Ok(paths)
-    }
+/// Adds all these files to a folder, or none. Creates the folder; fails if a file exists.
+pub(crate) fn add_files(
+    folder: &Path,
+    files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>, Access)>,
+) -> CliResult<()> {
+    let add = || {
+        let added = Unfinished::folder(folder, Access::Everyone)?;
+        for (name, bytes, access) in files {
+            whole::write_inside(&added.path().join(name), bytes, access)?;
+        }
+        added.finish()
+    };
+    add().map_err(unwritten(folder))
+}
+
+/// Keeps a second command out of a folder until the result is dropped.
+pub(crate) fn lock_folder(path: &Path) -> CliResult<File> {
+    let what = format!("`tally` is running in `{}` already", path.display());
+    let failure = CliError::usage(what).advise("stop it with Ctrl-C in its terminal first");
+    whole::lock(File::open(path).or_unreadable(path)?).or(Err(failure))
 }
 
 /// Creates a folder and its parents, unless they exist.
 pub(crate) fn make_folder(path: &Path) -> CliResult<()> {
-    std::fs::create_dir_all(path)
-        .or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
+    whole::create_folder(path).or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
 }
 
 /// Creates a folder unless it exists, and lets only its owner open it.
@@ -153,16 +158,56 @@ pub(crate) fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
 
 /// Writes a new file; fails if it exists.
 pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
-    write(path, bytes, 0o666)
+    whole::write_new(path, bytes, Access::Everyone).map_err(unwritten(path))
 }
 
 /// Writes a new file that only its owner can read; fails if it exists.
 pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
-    write(path, bytes, 0o600)
+    whole::write_new(path, bytes, Access::Owner).map_err(unwritten(path))
 }
 
-fn write(path: &Path, bytes: &[u8], mode: u32) -> CliResult<()> {
-    create_new(path, mode)
-        .and_then(|mut file| file.write_all(bytes))
-        .or_unwritable(path)
+/// Writes or replaces a file, and creates its folder.
+pub(crate) fn replace(path: &Path, bytes: &[u8]) -> CliResult<()> {
+    whole::replace(path, bytes, Access::Everyone).map_err(unwritten(path))
+}
+
+/// Writes a new file under a hidden name, until [`finish`] names it together with others.
+pub(crate) fn begin(path: &Path, bytes: &[u8], access: Access) -> CliResult<Unfinished> {
+    whole::expect_absent(path).map_err(unwritten(path))?;
+    Unfinished::file(path, bytes, access).map_err(unwritten(path))
+}
+
+/// Gives all files their names, or none.
+pub(crate) fn finish(files: &[Unfinished]) -> CliResult<()> {
+    Unfinished::finish_all(files)
+        .map_err(|error| write_failure("the files were not written", &error))
+}
+
+/// The failure for a file or folder that was not written.
+pub(crate) fn unwritten(path: &Path) -> impl Fn(io::Error) -> CliError {
+    move |error| write_failure(format!("cannot write `{}`", path.display()), &error)
+}
+
+/// The failure of a write, with the advice for its cause.
+pub(crate) fn write_failure(what: impl Into<String>, error: &io::Error) -> CliError {
+    const MAKE_ROOM: &str = "make room on the disk, and run the command again";
+    const ADVICE: [(ErrorKind, &str); 6] = [
+        (
+            ErrorKind::AlreadyExists,
+            "give another name; nothing is overwritten",
+        ),
+        (
+            ErrorKind::DirectoryNotEmpty,
+            "give a folder that is empty or does not exist yet",
+        ),
+        (ErrorKind::ResourceBusy, "wait until that command has ended"),
+        (ErrorKind::StorageFull, MAKE_ROOM),
+        (ErrorKind::QuotaExceeded, MAKE_ROOM),
+        (ErrorKind::FileTooLarge, MAKE_ROOM),
+    ];
+    let failure = CliError::new(Exit::Failed, what).caused_by(error);
+    match ADVICE.iter().find(|(kind, _)| *kind == error.kind()) {
+        Some((_, advice)) => failure.advise(*advice),
+        None => failure,
+    }
 }

@@ -10,7 +10,7 @@ use files::keyfile;
 use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 use tlog::SignerKey;
 
-use super::{Advise, CliError, CliResult, Exit, OrFail, Output, container, warn};
+use super::{Advise, CliError, CliResult, Exit, OrFail, Output, container, file_io, warn};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -183,8 +183,11 @@ pub(crate) fn write_key(
     passphrase: Option<&Passphrase>,
 ) -> CliResult<()> {
     container::expect_persistent(file)?;
-    let text = passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))?;
-    write_new(file, &text)
+    file_io::write_private(file, key_text(key, passphrase)?.as_bytes())
+}
+
+pub(crate) fn key_text(key: &SecretKey, passphrase: Option<&Passphrase>) -> CliResult<String> {
+    passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))
 }
 
 /// As [`seal`], for the key of a certificate.
@@ -249,11 +252,6 @@ fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>) {
     }
 }
 
-/// Writes a secret to a new file that only its owner can read, and syncs it to disk.
-pub(crate) fn write_new(path: &Path, text: &str) -> CliResult<()> {
-    keyfile::write_new(path, text).or_unwritable(path)
-}
-
 /// Asks again after a mistyped passphrase, so that the other signers need not type theirs again.
 fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> CliResult<SecretKey> {
     const RETRIES: usize = 2;
@@ -295,9 +293,6 @@ pub(crate) fn key_file_error(path: &Path, error: &keyfile::Error) -> CliError {
     match error {
         keyfile::Error::Read { source, .. } => {
             CliError::usage(format!("cannot read `{file_name}`")).caused_by(source)
-        }
-        keyfile::Error::Write { source, .. } => {
-            CliError::new(Exit::Failed, format!("cannot write `{file_name}`")).caused_by(source)
         }
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
             CliError::usage(format!("the key in `{file_name}` was not opened"))

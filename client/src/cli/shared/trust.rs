@@ -95,8 +95,10 @@ pub(crate) async fn open_for_sending(
     let connections = network.connect()?;
     match (bundle::fetch(&connections, expected).await, saved) {
         (Ok((bundle, election)), _) => {
-            // The copy is for use without a network. An error is ignored, because the bundle can be fetched again.
-            let _ = bundle::write_folder(&bundle, &cache_folder(outbox, &expected));
+            if has_room_for_reports(outbox, &bundle) {
+                // The copy is for use without a network. An error is ignored, because the bundle can be fetched again.
+                let _ = bundle::write_folder(&bundle, &cache_folder(outbox, &expected));
+            }
             let election = Arc::new(election);
             let opened = VerifiedElection { bundle, election };
             Ok((opened, Some(connections), true))
@@ -113,6 +115,14 @@ pub(crate) async fn open_for_sending(
             Err(failure.caused_by(&error).advise(OTHER_ELECTION_ADVICE))
         }
     }
+}
+
+/// Whether reports and their receipts would still fit beside a copy of the bundle.
+fn has_room_for_reports(outbox: &Path, bundle: &Bundle) -> bool {
+    const RESERVED_BYTES: usize = 4 << 20;
+    let needed = RESERVED_BYTES + bundle.files.values().map(Vec::len).sum::<usize>();
+    let free = rustix::fs::statvfs(outbox).map(|it| it.f_bavail.saturating_mul(it.f_frsize));
+    !free.is_ok_and(|free| usize::try_from(free).is_ok_and(|free| free < needed))
 }
 
 /// Says why the saved bundle is used.

@@ -4,10 +4,7 @@
 use clap::Args;
 use files::dates::{timestamp, zone_name};
 use jiff::tz::TimeZone;
-use setup::WrittenPaths;
 use tlog::UnixSeconds;
-
-use crate::cli::shared::{CliResult, Exit, OrFail};
 
 /// The time zone that dates the results.
 #[derive(Debug, Args)]
@@ -22,19 +19,6 @@ impl ZoneFlag {
     /// The zone of a time that is written without one: that of the caucuses, or else this machine's.
     pub(crate) fn local_zone(&self) -> TimeZone {
         self.time_zone.clone().unwrap_or_else(TimeZone::system)
-    }
-
-    /// Writes the night's date and the time zone into the nodes' configurations.
-    pub(crate) fn write_to_configs(
-        &self,
-        election_files: &WrittenPaths,
-        opens: UnixSeconds,
-    ) -> CliResult<()> {
-        let Some((day, zone)) = self.day_and_zone(opens) else {
-            return Ok(());
-        };
-        setup::write_calendar(election_files, &day, &zone)
-            .or_fail(Exit::Failed, "the election was not written")
     }
 
     /// The date on which the night opens and the time zone, if one was given.

@@ -1,10 +1,11 @@
 //! `tally backup restore`: unpacks a verified backup, from which `tally recover` can continue.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use admin::auditor::backup::{FileRetention, Inventory};
 use clap::Args;
 use cluster_client::shell;
+use files::whole::Access;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -47,9 +48,9 @@ struct RestoredBackup {
 impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
-        let target = file_io::EmptyFolder::require(&self.out)?;
-        // Files that were not verified must not stay in the folder.
-        let (inventory, summary) = self.restore(output).inspect_err(|_| target.clear())?;
+        file_io::expect_empty(&self.out)?;
+        let restore = |hidden: &Path| self.restore(output, hidden);
+        let (inventory, summary) = file_io::write_folder(&self.out, Access::Everyone, restore)?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: inventory_json(&self.file, &inventory),
@@ -66,10 +67,10 @@ impl RestoreBackup {
         })
     }
 
-    fn restore(&self, output: Output) -> CliResult<(Inventory, CopySummary)> {
-        let inventory = read_backup(&self.file, FileRetention::WriteSynced(&self.out))?;
-        verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
-        let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
+    fn restore(&self, output: Output, folder: &Path) -> CliResult<(Inventory, CopySummary)> {
+        let inventory = read_backup(&self.file, FileRetention::Write(folder))?;
+        verify_unpacked(&self.file, &inventory, folder, &self.trust)?;
+        let (opened, leaves) = open_copy(&self.trust, Some(folder))?;
         let summary = self.evidence.summarize(&leaves, &opened.election, output)?;
         Ok((inventory, summary))
     }

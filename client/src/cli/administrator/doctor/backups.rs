@@ -8,7 +8,7 @@ use admin::members::view::RespondingNode;
 use cluster_client::answer::NodeFailure;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
-use cluster_client::disk::TEMPORARY_SUFFIX;
+use files::whole::is_unfinished;
 use headquarters::readiness::{Check, Topic, age_in_words};
 use proto::v1::NodeStatus;
 use tlog::Hash;
@@ -145,8 +145,7 @@ fn newest_backup(
     now: u64,
 ) -> io::Result<Option<(PathBuf, Inventory)>> {
     let files = fs::read_dir(folder)?.flatten().map(|entry| entry.path());
-    let is_finished =
-        |file: &PathBuf| file.is_file() && !file.to_string_lossy().ends_with(TEMPORARY_SUFFIX);
+    let is_finished = |file: &PathBuf| file.is_file() && !is_unfinished(file);
     let backups = files.filter(is_finished).filter_map(|file| {
         let inventory = read_inventory(&file).ok()?;
         let same_log = Hash::from_slice(&node.genesis) == Some(inventory.genesis)

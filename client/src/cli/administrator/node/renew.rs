@@ -73,11 +73,9 @@ impl RenewCertificates {
         let etc = EtcFolder::open(&self.root)?;
         let node = NodeSettings::read(&etc, &self.id)?;
         let new_files = self.checked_files(output, &node)?;
-        let mut renewed = Vec::new();
-        for (path, text) in new_files {
-            etc.replace(&path, text.as_bytes())?;
-            renewed.push(path.display().to_string());
-        }
+        etc.replace(&new_files)?;
+        let paths = new_files.iter().map(|(path, _)| path.display().to_string());
+        let renewed: Vec<String> = paths.collect();
         if renewed.is_empty() {
             let what = format!(
                 "there is no certificate with a key in `{}`",

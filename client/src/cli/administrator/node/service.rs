@@ -3,9 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use files::whole::has_bytes;
 use serde_json::json;
 
-use crate::cli::administrator::etc_folder::EtcFolder;
+use crate::cli::administrator::etc_folder::{EtcFolder, NewFile};
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{CliError, CliResult, Output, file_io, secrets, trust};
@@ -62,7 +63,8 @@ impl InstallService {
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         self.check_read_key()?;
-        let ca = install_ca(&etc, ca)?;
+        let (ca, ca_copy) = locate_ca(&etc, ca)?;
+        let mut files = Vec::from_iter(ca_copy);
         let nodes = self.remote.network.nodes.iter();
         let nodes: Vec<String> = nodes.map(ToString::to_string).collect();
         let mut text = format!(
@@ -71,16 +73,17 @@ impl InstallService {
         );
         if let Some(key) = &self.key {
             secrets::read(key)?;
-            etc.add("canary.key", secrets::read_text(key)?.as_bytes())?;
+            files.push(("canary.key", secrets::read_text(key)?.as_bytes().to_vec()));
             text.push_str("TALLY_KEY=/etc/tally/canary.key\n");
             text.push_str(&self.watch_flags.env_lines());
         }
         if let Some(key) = &self.read_key {
-            etc.add("backup.key", secrets::read_text(key)?.as_bytes())?;
+            files.push(("backup.key", secrets::read_text(key)?.as_bytes().to_vec()));
             text.push_str("TALLY_READ_KEY=/etc/tally/backup.key\n");
         }
-        let file = etc.add(&env_file, text.as_bytes())?;
-        let file = file.display().to_string();
+        files.push((&env_file, text.into_bytes()));
+        etc.add(&files)?;
+        let file = etc.path(&env_file).display().to_string();
         output.result("tally.service/v1", &json!({ "file": file }), || {
             format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
         })
@@ -105,16 +108,14 @@ impl InstallService {
     }
 }
 
-/// The path of the authority's certificate for the service. A file below /etc is used directly; any other file is
-/// copied.
-fn install_ca(etc: &EtcFolder, ca: &Path) -> CliResult<String> {
+/// The path of the authority's certificate for the service, and its copy if one is needed. A file below /etc is used
+/// directly.
+fn locate_ca(etc: &EtcFolder, ca: &Path) -> CliResult<(String, Option<NewFile>)> {
     const CA_FILE: &str = "ca.crt";
     if ca.starts_with("/etc") {
-        return Ok(ca.display().to_string());
+        return Ok((ca.display().to_string(), None));
     }
     let bytes = file_io::read(ca)?;
-    if !std::fs::read(etc.path(CA_FILE)).is_ok_and(|existing| existing == bytes) {
-        etc.add(CA_FILE, &bytes)?;
-    }
-    Ok(format!("/etc/tally/{CA_FILE}"))
+    let copy = (!has_bytes(&etc.path(CA_FILE), &bytes)).then_some((CA_FILE, bytes));
+    Ok((format!("/etc/tally/{CA_FILE}"), copy))
 }

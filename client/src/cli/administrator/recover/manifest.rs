@@ -8,6 +8,7 @@ use clap::Args;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
+use files::whole::Access;
 use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
@@ -61,7 +62,7 @@ pub(crate) struct WriteManifest {
     #[arg(long, value_name = "DIR", conflicts_with = "lines", requires = "node")]
     development: Option<PathBuf>,
     /// A new node's addresses for clients, peers and operations. Repeat it for each node.
-    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = parse_addresses)]
+    #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = parse_addresses, conflicts_with = "lines")]
     node: Vec<[SocketAddr; 3]>,
     #[command(flatten)]
     passphrases: Passphrases,
@@ -91,14 +92,23 @@ impl WriteManifest {
                 "cannot write a version that continues this log",
             )?;
         plan::warn_of_separate_log_keys(&draft.manifest);
-        file_io::EmptyFolder::require(&self.out)?;
-        write_unsigned(&self.out, &draft.manifest, &draft.policies)?;
-        let node_configs = match &self.development {
-            Some(development) => {
-                self.write_dev_files(output, development, &opened, &draft, &new_nodes)?
-            }
-            None => Vec::new(),
-        };
+        file_io::expect_empty(&self.out)?;
+        file_io::write_folder(&self.out, Access::Everyone, |hidden| {
+            write_unsigned(hidden, &draft.manifest, &draft.policies)?;
+            let Some(development) = &self.development else {
+                return Ok(());
+            };
+            let note = sign(output, &self.passphrases, development, &draft)?;
+            write_signed(hidden, note, &opened, &draft)?;
+            write_nodes(hidden, development, &opened, &new_nodes)
+        })?;
+        let config =
+            |(plan, _): &(NodePlan, _)| self.out.join(format!("nodes/{}/node.toml", plan.id));
+        let configs = new_nodes
+            .iter()
+            .map(config)
+            .map(|it| it.display().to_string());
+        let node_configs: Vec<String> = configs.collect();
         self.print_result(output, &draft, &node_configs)
     }
 
@@ -118,46 +128,6 @@ impl WriteManifest {
             new_nodes.push((plan, keys));
         }
         Ok(new_nodes)
-    }
-
-    /// Signs the version, and writes the bundle and the new nodes' folders.
-    fn write_dev_files(
-        &self,
-        output: Output,
-        development: &Path,
-        opened: &VerifiedElection,
-        draft: &RecoveryVersion,
-        new_nodes: &[(NodePlan, NodeKeys)],
-    ) -> CliResult<Vec<String>> {
-        let note = sign(output, &self.passphrases, development, draft)?;
-        file_io::write_new(&self.out.join("manifest.note"), note.bytes())?;
-        let mut full_bundle = opened.bundle.clone();
-        full_bundle.manifests.push(receipt::BundledManifest {
-            note,
-            leaf: None,
-            receipt: None,
-        });
-        for file in &draft.policies {
-            let bytes = file.clone().into_bytes();
-            full_bundle.files.insert(sha256(&bytes), bytes);
-        }
-        let folder = self.out.join("bundle");
-        bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)?;
-        let ca = open_ca(development)?;
-        let now = SystemClock::start().unix();
-        let node_setup = DevCluster {
-            election: opened.election.id(),
-            genesis: opened.election.genesis(),
-            ca: &ca,
-            witnesses: &[],
-        };
-        let write = |(plan, keys): &(NodePlan, NodeKeys)| {
-            let folder = self.out.join("nodes").join(plan.id.as_str());
-            write_node(&folder, &node_setup, plan, keys, now)
-                .map(|config| config.display().to_string())
-                .or_fail(Exit::Failed, "a node's folder was not written")
-        };
-        new_nodes.iter().map(write).collect()
     }
 
     fn print_result(
@@ -194,6 +164,48 @@ impl WriteManifest {
             format!("manifest {version} recovers {size} leaves under {origin}, code {code}\n{next}")
         })
     }
+}
+
+/// Writes the signed version, and the bundle with it.
+fn write_signed(
+    folder: &Path,
+    note: SignedNote,
+    opened: &VerifiedElection,
+    draft: &RecoveryVersion,
+) -> CliResult<()> {
+    file_io::write_inside(&folder.join("manifest.note"), note.bytes())?;
+    let mut full_bundle = opened.bundle.clone();
+    full_bundle.manifests.push(receipt::BundledManifest {
+        note,
+        leaf: None,
+        receipt: None,
+    });
+    for file in &draft.policies {
+        let bytes = file.clone().into_bytes();
+        full_bundle.files.insert(sha256(&bytes), bytes);
+    }
+    let folder = folder.join("bundle");
+    bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)
+}
+
+fn write_nodes(
+    folder: &Path,
+    development: &Path,
+    opened: &VerifiedElection,
+    new_nodes: &[(NodePlan, NodeKeys)],
+) -> CliResult<()> {
+    let now = SystemClock::start().unix();
+    let cluster = DevCluster {
+        election: opened.election.id(),
+        genesis: opened.election.genesis(),
+        ca: &open_ca(development)?,
+        witnesses: &[],
+    };
+    for (plan, keys) in new_nodes {
+        let folder = folder.join("nodes").join(plan.id.as_str());
+        write_node(&folder, &cluster, plan, keys, now)?;
+    }
+    Ok(())
 }
 
 /// Signs with as many of the authority's keys as its threshold requires.

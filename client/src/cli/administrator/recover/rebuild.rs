@@ -9,6 +9,7 @@ use admin::auditor::log::archive::Archive;
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
 use admin::auditor::log::hashes::HashTree;
 use clap::Args;
+use files::whole::Access;
 use receipt::Receipt;
 use serde_json::json;
 use tlog::{EntryBundle, SignedCheckpoint, Tile, TreeSize, leaf_hash};
@@ -41,7 +42,7 @@ const MAX_GAPS: usize = 1_000;
 
 impl RebuildLog {
     pub(super) fn run(self, output: Output) -> CliResult {
-        file_io::EmptyFolder::require(&self.out)?;
+        file_io::expect_empty(&self.out)?;
         let opened = trust::open_bundle(&self.trust)?;
         let manifest_leaves = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;
@@ -66,10 +67,12 @@ impl RebuildLog {
                     ),
             );
         };
-        write_log(&self.out, &prefix, &tree, &signed).or_unwritable(&self.out)?;
-        let archive = Archive::open(Folder::at(&self.out)).or_unwritable(&self.out)?;
-        let written = archive.write_bundle(&opened.bundle, &opened.election);
-        written.or_unwritable(&self.out)?;
+        file_io::write_folder(&self.out, Access::Everyone, |hidden| {
+            write_log(hidden, &prefix, &tree, &signed).or_unwritable(&self.out)?;
+            let archive = Archive::open(Folder::at(hidden)).or_unwritable(&self.out)?;
+            let written = archive.write_bundle(&opened.bundle, &opened.election);
+            written.or_unwritable(&self.out)
+        })?;
         let folder = self.out.display().to_string();
         let size = tree.size().get();
         let checkpoint = signed.checkpoint();

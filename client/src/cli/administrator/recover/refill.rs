@@ -19,9 +19,7 @@ use tlog::SignedNote;
 use super::blocking_acts;
 use super::lost_notes::{NoteSources, ParsedNote, is_canary};
 use crate::cli::shared::args::{NetworkAndBundleFlags, RetryFlag};
-use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, effect, file_io, trust,
-};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, ReadKeyFlag, effect, file_io, trust};
 
 /// Send reports and acts again that the log has lost, in their original order.
 #[derive(Debug, Args)]
@@ -372,7 +370,7 @@ async fn resend(
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             let file = out.join(format!("{}.receipt", receipted.receipt.code()));
-            std::fs::write(&file, receipted.receipt.to_bytes()).or_unwritable(&file)?;
+            file_io::replace(&file, &receipted.receipt.to_bytes())?;
             Ok(Ok(receipted.effect))
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),

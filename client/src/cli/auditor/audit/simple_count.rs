@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
-use cluster_client::disk::folder_of;
+use files::whole::folder_of;
 use serde_json::{Value, json};
 use spreadsheet::past_results::{
     CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file,

@@ -3,11 +3,12 @@
 use std::path::{Path, PathBuf};
 
 use admin::auditor::log::archive::{Archive as LogArchive, ArchiveUpdate};
-use admin::auditor::log::folder::Folder;
+use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::source::LogLocation;
 use clap::Args;
 use serde_json::json;
 
+use super::results_page::PageError;
 use super::source::{self, ActivationProof};
 use super::{results_page, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
@@ -48,6 +49,8 @@ impl Archive {
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_embargoed = self.reader.is_under_embargo(&self.remote.network).await;
+        file_io::make_folder(&self.folder)?;
+        let _lock = file_io::lock_folder(&self.folder)?;
         if is_embargoed {
             file_io::restrict_folder(&self.folder)?;
         }
@@ -56,11 +59,7 @@ impl Archive {
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }
-        // The log is worth keeping even if this program cannot show its results.
-        let page = results_page::write(&Folder::at(&self.folder), fingerprint);
-        if let Err(error) = &page {
-            warn(&format!("the archive has no results page: {error}"));
-        }
+        let has_page = write_page(&self.folder, fingerprint)?;
         if is_embargoed {
             warn(
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
@@ -77,17 +76,33 @@ impl Archive {
             "folder": folder,
             "leaves": leaves,
             "new": new_leaves,
-            "results_page": page.is_ok(),
+            "results_page": has_page,
             "root": root.unwrap_or_default(),
         });
         output.result("tally.log-archived/v1", &value, || {
             let summary = format!("{leaves} leaves in `{folder}`, {new_leaves} of them new");
-            if page.is_err() || is_embargoed {
+            if !has_page || is_embargoed {
                 return summary;
             }
             let advice = "put the folder on a web server";
             format!("{summary}\n`{folder}/index.html` is the results page; {advice}")
         })
+    }
+}
+
+/// Whether the archive has a results page. The log is worth keeping even if this program cannot show its results.
+fn write_page(path: &Path, fingerprint: receipt::Fingerprint) -> CliResult<bool> {
+    let what = "the log was archived, but the results page was not renewed";
+    match results_page::write(&Folder::at(path), fingerprint) {
+        Ok(()) => Ok(true),
+        Err(PageError::Write(error)) => Err(file_io::write_failure(what, &error)),
+        Err(error) if path.join(RESULTS).exists() && !matches!(error, PageError::NotBuilt) => {
+            Err(error).or_fail(Exit::Failed, what)
+        }
+        Err(error) => {
+            warn(&format!("the archive has no results page: {error}"));
+            Ok(false)
+        }
     }
 }
 

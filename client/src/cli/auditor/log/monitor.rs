@@ -71,6 +71,8 @@ impl Monitor {
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) =
             source::fetch_bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
+        file_io::make_folder(&self.folder)?;
+        let _lock = file_io::lock_folder(&self.folder)?;
         if self.reader.is_under_embargo(&self.remote.network).await {
             file_io::restrict_folder(&self.folder)?;
         }

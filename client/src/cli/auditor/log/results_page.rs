@@ -8,14 +8,15 @@
 //! check/index.html      leads from the address on the sheets to the page's search for a code
 //! ```
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::BTreeMap;
 use std::io;
-use std::path::PathBuf;
+use std::path::Path;
 
 use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
 use assets::pages::{PageFiles, security_policy};
+use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
 use receipt::{Fingerprint, Leaf, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
@@ -27,7 +28,6 @@ use results::{
 };
 use serde::Serialize;
 use tlog::LeafIndex;
-use walkdir::WalkDir;
 
 use crate::cli::shared::page_files::uncompressed_files;
 
@@ -53,57 +53,53 @@ pub(super) enum PageError {
     Write(#[from] io::Error),
 }
 
-/// The documents that this run has written. Each replaces its predecessor, so a web server never lacks one.
+/// The new documents. They replace the archive's old ones when all are written.
 struct Documents<'f> {
-    folder: &'f Folder,
-    paths: HashSet<PathBuf>,
+    archive: &'f Path,
+    hidden: &'f Path,
 }
 
 impl Documents<'_> {
-    fn write(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        let name = format!("{RESULTS}/{name}");
-        self.paths.insert(self.folder.path().join(&name));
-        self.folder.write(&name, bytes)
+    fn write(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
+        let [old, new] = [self.archive, self.hidden].map(|it| it.join(RESULTS).join(name));
+        // An unchanged document needs no room, and keeps its time for caches and for programs that upload.
+        if whole::has_bytes(&old, bytes) {
+            std::fs::create_dir_all(whole::folder_of(&new))?;
+            if std::fs::hard_link(old, &new).is_ok() {
+                return Ok(());
+            }
+        }
+        whole::write_inside(&new, bytes, Access::Everyone)
     }
 
-    fn write_json(&mut self, name: &str, document: &impl Serialize) -> io::Result<()> {
+    fn write_json(&self, name: &str, document: &impl Serialize) -> io::Result<()> {
         self.write(&format!("{name}.json"), &serde_json::to_vec(document)?)
-    }
-
-    /// The documents of an earlier run may have figures that are withheld now.
-    fn remove_stale(&self) -> io::Result<()> {
-        let files = WalkDir::new(self.folder.path().join(RESULTS))
-            .into_iter()
-            .flatten();
-        let mut stale_files =
-            files.filter(|it| !it.file_type().is_dir() && !self.paths.contains(it.path()));
-        stale_files.try_for_each(|it| std::fs::remove_file(it.path()))
     }
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
 pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), PageError> {
-    let mut documents = Documents {
-        folder,
-        paths: HashSet::new(),
+    let page = Unfinished::folder(folder.path(), Access::Everyone)?;
+    let documents = Documents {
+        archive: folder.path(),
+        hidden: page.path(),
     };
-    let mut write_all = || {
-        let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
-        verify_and_read(folder, &bundle, &election, |verified, state| {
-            let as_of = cosigned_at(&verified);
-            write_documents(&mut documents, &View::new(state), as_of).map(|()| as_of)
-        })?
+    let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
+    let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
+        let as_of = cosigned_at(&verified);
+        write_documents(&documents, &View::new(state), as_of).map(|()| as_of)
+    })??;
+    let Some(html) = PageFiles::get("board.html") else {
+        page.replace_without_flush()?;
+        return Err(PageError::NotBuilt);
     };
-    let as_of = write_all();
-    documents.remove_stale()?;
-    let as_of = as_of?;
-    let html = PageFiles::get("board.html").ok_or(PageError::NotBuilt)?;
     for (name, file) in uncompressed_files().filter(|(name, _)| name.starts_with("assets/")) {
         folder.write(&name, &file)?;
     }
     let html = archive_page(&String::from_utf8_lossy(&html.data), as_of);
     folder.write("check/index.html", CHECK_REDIRECT.as_bytes())?;
-    Ok(folder.write("index.html", html.as_bytes())?)
+    whole::write_inside(&page.path().join("index.html"), html, Access::Everyone)?;
+    Ok(page.replace_without_flush()?)
 }
 
 /// When the first signer cosigned the checkpoint, in Unix seconds.
@@ -113,7 +109,7 @@ fn cosigned_at(verified: &ValidLog) -> u64 {
 }
 
 fn write_documents<T: Tables>(
-    documents: &mut Documents<'_>,
+    documents: &Documents<'_>,
     view: &View<'_, T>,
     as_of: u64,
 ) -> Result<(), PageError> {
@@ -153,10 +149,7 @@ fn write_documents<T: Tables>(
 
 /// Writes the codes of all leaves about a precinct, and those of certifications with an empty precinct. They are split
 /// by their first symbol, so that a phone reads few.
-fn write_codes<T: Tables>(
-    documents: &mut Documents<'_>,
-    view: &View<'_, T>,
-) -> Result<(), PageError> {
+fn write_codes<T: Tables>(documents: &Documents<'_>, view: &View<'_, T>) -> Result<(), PageError> {
     let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
     for index in 0..view.tree_size()?.get() {
         let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
@@ -184,7 +177,7 @@ struct History {
 
 /// Writes the documents of the whole election or of one contest. Their names begin with `prefix`.
 fn write_lists<T: Tables>(
-    documents: &mut Documents<'_>,
+    documents: &Documents<'_>,
     prefix: &str,
     view: &View<'_, T>,
     history: &History,
@@ -204,7 +197,7 @@ fn write_lists<T: Tables>(
 }
 
 fn write_tables<T: Tables>(
-    documents: &mut Documents<'_>,
+    documents: &Documents<'_>,
     prefix: &str,
     view: &View<'_, T>,
     as_of: u64,

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use caucus::{ElectionRules, Roster};
 use cluster_client::shell;
+use files::whole::Access;
 use import::election::{NightTemplate, ParsedPrecincts, staff_template};
 use results::page::{CountyMap, NoMap};
 
@@ -25,15 +26,12 @@ const STAFF_FILE: &str = "staff.csv";
 
 impl ImportResult {
     pub(crate) fn write(&self, folder: &Path) -> CliResult<()> {
-        file_io::make_folder(folder)?;
-        for (name, text) in [
-            (ROSTER_FILE, self.roster.to_string()),
-            (RULES_FILE, self.rules.to_string()),
-            (STAFF_FILE, staff_template(self.parsed_list.precincts.len())),
-        ] {
-            file_io::write_new(&folder.join(name), text.as_bytes())?;
-        }
-        Ok(())
+        let staff = staff_template(self.parsed_list.precincts.len());
+        file_io::write_folder(folder, Access::Everyone, |hidden| {
+            file_io::write_inside(&hidden.join(ROSTER_FILE), self.roster.to_string())?;
+            file_io::write_inside(&hidden.join(RULES_FILE), self.rules.to_string())?;
+            file_io::write_inside(&hidden.join(STAFF_FILE), staff)
+        })
     }
 
     pub(super) fn say_county_map_status(&self, output: Output) {

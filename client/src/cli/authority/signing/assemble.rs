@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use cluster_client::bundle;
-use cluster_client::disk::folder_of;
+use files::whole::{folder_of, has_bytes};
 use receipt::{Fingerprint, Manifest};
 use tlog::{SignatureLine, b64};
 
@@ -119,7 +119,10 @@ impl Assemble {
         }
         let default_out = folder.join("manifest.note");
         let out = self.out.clone().unwrap_or(default_out);
-        file_io::write_new(&out, note.bytes())?;
+        // An earlier run may have failed at a later note, or at the bundle.
+        if !has_bytes(&out, note.bytes()) {
+            file_io::write_new(&out, note.bytes())?;
+        }
         let hash = note.text_hash();
         let fingerprint = (manifest.version == 1).then(|| Fingerprint::of(hash).to_string());
         let facts = Facts::default()

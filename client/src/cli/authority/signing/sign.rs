@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use cluster_client::disk::folder_of;
+use files::whole::folder_of;
 use jiff::tz::TimeZone;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use caucus::{ElectionRules, Roster};
 use cluster_client::bundle;
-use cluster_client::disk::folder_of;
+use files::whole::folder_of;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 use tlog::{Hash, SignedNote};
 

@@ -1,12 +1,9 @@
 //! `tally receipt upgrade` and `fetch`: fetch receipts from the cluster and verify them before they are written.
 
-use std::ffi::OsStr;
-use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use cluster_client::connection::Connections;
-use cluster_client::disk::{Directory, folder_of, write_durably};
 use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
@@ -229,7 +226,9 @@ async fn upgrade(
             "a node sent the receipt of another leaf".to_owned()
         }
         Ok(new_receipt) if new_receipt.level() == ReceiptLevel::Final => {
-            return replace_file(file, &new_receipt.to_bytes()).map(|()| None);
+            file_io::replace(file, &new_receipt.to_bytes())
+                .advise("the old receipt is unchanged and still valid")?;
+            return Ok(None);
         }
         Ok(_) => "a node sent a receipt that is not final".to_owned(),
     };
@@ -257,16 +256,4 @@ fn is_receipt_of(selector: &v1::get_receipt_request::Leaf, receipt: &Receipt) ->
         Leaf::Code(code) => *code == receipt.code().to_string(),
         Leaf::TextHash(_) => false,
     }
-}
-
-/// Replaces a file atomically.
-fn replace_file(file: &Path, bytes: &[u8]) -> CliResult<()> {
-    let write = || {
-        let name = file.file_name().and_then(OsStr::to_str);
-        let name = name.ok_or_else(|| io::Error::other("its name is not UTF-8"))?;
-        write_durably(&Directory::open(folder_of(file))?, name, bytes)
-    };
-    write()
-        .or_unwritable(file)
-        .advise("the old receipt is unchanged and still valid")
 }

@@ -78,8 +78,7 @@ const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install p
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
         log::expect_rehearsal(&self.remote.trust)?;
-        let target =
-            file_io::EmptyFolder::require(&self.out).advise("give a new folder with --out DIR")?;
+        file_io::expect_empty(&self.out).advise("give a new folder with --out DIR")?;
         let players = match &self.players {
             Some(file) => lists::read_players(file)?,
             // Numbers with 555-01 are reserved for fiction.
@@ -90,9 +89,10 @@ impl PlanDrill {
         };
         let log_source = log::node_source(&self.remote, &self.reader);
         let drill = block_on(log::read(output, &log_source, |log| {
-            self.write_drill(output, log, &players)
-        }));
-        show(output, &drill.inspect_err(|_| target.clear())?)
+            Folder::at(&self.out).fill(|hidden| self.write_drill(output, log, &players, hidden))
+        }))?;
+        let folder = self.out;
+        show(output, &Drill { folder, ..drill })
     }
 
     fn write_drill(
@@ -100,6 +100,7 @@ impl PlanDrill {
         output: Output,
         log: &VerifiedLog<'_>,
         players: &[Player],
+        hidden: &Folder,
     ) -> CliResult<Drill> {
         let rules = &require_some(log.view.rules())?;
         let roster = &require_some(log.view.roster())?;
@@ -128,7 +129,6 @@ impl PlanDrill {
             .plan(&sheets)
             .or_fail(Exit::Usage, "the drill has too few precincts")
             .advise("lower --faults, --calls or --photographs")?;
-        Folder::at(&self.out).create()?;
         let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
@@ -141,12 +141,13 @@ impl PlanDrill {
             plan,
         };
         let mut drill = Drill {
-            folder: self.out.clone(),
+            folder: hidden.root().to_owned(),
             saved,
         };
         draw_photographs(output, &mut drill, log.election)?;
         Handouts {
             drill: &drill,
+            folder: &self.out,
             rules,
             roster,
             codes: telephone_codes,

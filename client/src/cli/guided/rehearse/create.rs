@@ -17,16 +17,16 @@ use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, input_files};
+use crate::cli::shared::{
+    Advise as _, CliError, CliResult, Exit, OrFail, Output, file_io, input_files,
+};
 
-/// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
-const STAGING: &str = ".unfinished";
+/// The inner folder with the imported files. With this name, the folder around it counts as empty.
+const INPUTS: &str = ".inputs.unfinished";
 
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> CliResult<()> {
-        folder.remove(STAGING)?;
-        let target = file_io::EmptyFolder::require(folder.root())
-            .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
+        file_io::expect_empty(folder.root()).advise("give a new folder with --out DIR")?;
         folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
@@ -35,8 +35,7 @@ impl Rehearse {
         let imported = self.import_precinct_list(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
-        self.write_files(output, folder, &imported, ports)
-            .inspect_err(|_| target.clear())
+        folder.fill(|hidden| self.write_files(output, hidden, &imported, ports))
     }
 
     fn write_files(
@@ -46,14 +45,13 @@ impl Rehearse {
         imported: &ImportResult,
         ports: Ports,
     ) -> CliResult<()> {
-        folder.create()?;
-        let staging = Folder::at(folder.path(STAGING));
-        imported.write(staging.root())?;
+        let inputs = Folder::at(folder.path(INPUTS));
+        imported.write(inputs.root())?;
         let opens = self.requested_opening()?;
         Step::new("election new --election rehearsal")
-            .option("--development", staging.path("made"))
-            .option("--roster", staging.path("roster.txt"))
-            .option("--rules", staging.path("rules.txt"))
+            .option("--development", folder.root())
+            .option("--roster", inputs.path("roster.txt"))
+            .option("--rules", inputs.path("rules.txt"))
             .protection_flags(&imported.rules)
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
@@ -62,14 +60,10 @@ impl Rehearse {
             ports,
             paper: PaperSize::Letter,
             kept_acts: Vec::new(),
-            cards: staff::new_cards(&staging.path("staff.csv"))?,
+            cards: staff::new_cards(&inputs.path("staff.csv"))?,
         };
-        for name in staging.list("made") {
-            std::fs::rename(staging.path("made").join(&name), folder.path(&name))
-                .or_unwritable(folder.root())?;
-        }
         folder.write_toml(SETTINGS_FILE, &settings)?;
-        folder.remove(STAGING)
+        folder.remove(INPUTS)
     }
 
     /// Fails if the command line asks for another election than the one in the folder.

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile;
 use files::keyfile::SecretKey;
+use files::whole::Access;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 use tlog::{KeyName, SignerKey, VerifierKey};
@@ -83,9 +84,8 @@ impl SetupRun<'_> {
         if !self.folder.has(PUBLIC_KEY_FILE) {
             let key = new_key(&format!("{}/hq/backup-reader", self.answers.election))?;
             let public = format!("{}\n", key.verifier());
-            self.folder.remove(READ_KEY_FILE)?;
             let secret = SecretKey::Signer(key).to_plain();
-            secrets::write_new(&self.folder.path(READ_KEY_FILE), &secret)?;
+            self.folder.write(READ_KEY_FILE, secret)?;
             self.folder.write(PUBLIC_KEY_FILE, public)?;
             self.output.say(&format!(
                 "{} is not encrypted and reads all figures under the embargo; it is for the backup service",
@@ -273,12 +273,14 @@ impl HolderMarker {
             let passphrase = options.new_passphrase(output, id)?;
             let sealed = missing.into_iter().map(|role| {
                 let key = SecretKey::Signer(new_key(&self.key_name(*role))?);
-                Ok((key_file(*role), secrets::seal(&key, &passphrase)?))
+                Ok((
+                    key_file(*role),
+                    secrets::seal(&key, &passphrase)?,
+                    Access::Owner,
+                ))
             });
-            // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
-            for (file, text) in sealed.collect::<CliResult<Vec<_>>>()? {
-                secrets::write_new(&dir.path(&file), &text)?;
-            }
+            // An interruption between two keys could leave them with different passphrases.
+            file_io::add_files(dir.root(), sealed.collect::<CliResult<Vec<_>>>()?)?;
         }
         let read_public_key = |role: &Role| {
             let key = secrets::read(&dir.path(&key_file(*role)))?;

@@ -24,7 +24,7 @@ use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, hex, page_files, secrets, warn,
+    CliError, CliResult, Exit, OrFail, Output, file_io, hex, page_files, secrets, warn,
 };
 
 /// The file that marks a machine's folder.
@@ -370,7 +370,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
             dir,
             &passphrases.passphrase_text(output, std::iter::empty())?,
         )? {
-            secrets::write_new(&keys.path().join(name), &text)?;
+            file_io::write_private(&keys.path().join(name), text.as_bytes())?;
         }
         Step::new("node install")
             .operand(&id)

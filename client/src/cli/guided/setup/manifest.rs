@@ -10,7 +10,7 @@ use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, input_files, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io, input_files, warn};
 
 pub(super) const CEREMONY_DIR: &str = "ceremony";
 
@@ -137,17 +137,14 @@ impl SetupRun<'_> {
     }
 
     fn assemble_bundle(&self, signers: &[&Holder]) -> CliResult<()> {
-        const STAGING: &str = "bundle.unfinished";
         let folder = &self.folder;
-        folder.remove(STAGING)?;
-        let mut step = Step::new("election assemble").option("--out-bundle", folder.path(STAGING));
+        let mut step = Step::new("election assemble").option("--out-bundle", folder.path("bundle"));
         for version in version_folders(folder) {
             folder.remove(&format!("{version}/manifest.note"))?;
             let notes = signers.iter().map(|holder| note_file(&version, holder));
             step = step.operands(notes.map(|note| folder.path(&note)));
         }
-        step.run(self.output)?;
-        std::fs::rename(folder.path(STAGING), folder.path("bundle")).or_unwritable(folder.root())
+        step.run(self.output)
     }
 
     fn missing_signatures_step(&self, count: usize, absent: &[&Holder]) -> NextStep {

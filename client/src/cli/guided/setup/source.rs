@@ -24,7 +24,7 @@ fn previous_answers(folder: &Folder) -> CliResult<Option<Answers>> {
     if folder.has(ANSWERS_FILE) {
         return folder.read_toml(ANSWERS_FILE).map(Some);
     }
-    file_io::EmptyFolder::require(folder.root()).advise("give a new folder with --out DIR")?;
+    file_io::expect_empty(folder.root()).advise("give a new folder with --out DIR")?;
     folder.expect_private()?;
     Ok(None)
 }
@@ -79,13 +79,19 @@ impl Setup {
             let what = "the election's name is part of every key and cannot change";
             return Err(CliError::usage(what).advise("begin again with --out NEW-FOLDER"));
         }
-        folder.create()?;
-        if let Some((roster, rules)) = imported {
-            self.write_source(folder, &roster, &rules)?;
-        }
-        if previous.as_ref() != Some(&answers) {
-            folder.write_toml(ANSWERS_FILE, &answers)?;
-            output.say(&summary(&answers).lines().join("\n"));
+        let save = |folder: &Folder| {
+            if let Some((roster, rules)) = &imported {
+                self.write_source(folder, roster, rules)?;
+            }
+            if previous.as_ref() != Some(&answers) {
+                folder.write_toml(ANSWERS_FILE, &answers)?;
+                output.say(&summary(&answers).lines().join("\n"));
+            }
+            Ok(())
+        };
+        match previous {
+            None => folder.fill(save)?,
+            Some(_) => save(folder)?,
         }
         // The answers are saved by now, so they need not be given again.
         let rules = self.protect_written_rules(folder, &opening)?;

@@ -9,6 +9,7 @@ use caucus::{Slot, Unit};
 use clap::Args;
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
+use files::whole::Access;
 use print::pdf::Card;
 use receipt::leaf::{Enrol, KeyPurpose, RosterChange, RosterEdit, StatedReason, Vouchers};
 use receipt::{Leaf, VoucherCode};
@@ -72,10 +73,15 @@ impl AddedUnitCards {
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
-        file_io::write_private(pdf, &self.layout.draw(&cards)?)?;
+        let mut files = vec![file_io::begin(
+            pdf,
+            &self.layout.draw(&cards)?,
+            Access::Owner,
+        )?];
         for (file, note) in note_files.iter().zip(&notes) {
-            file_io::write_new(file, note.bytes())?;
+            files.push(file_io::begin(file, note.bytes(), Access::Everyone)?);
         }
+        file_io::finish(&files)?;
         let facts = Facts::default()
             .with("unit", unit.id.as_str())
             .with("cards", cards.len())

@@ -11,6 +11,7 @@ use clap::Args;
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use files::keyfile::SecretKey;
+use files::whole::{Access, Unfinished};
 use receipt::Leaf;
 use receipt::leaf::{Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role, StatedReason};
 use tlog::{KeyName, SignedNote, SignerKey, VerifierKey};
@@ -21,7 +22,7 @@ use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Facts, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
-    file_io, key_flags, secrets, send, warn,
+    container, file_io, key_flags, secrets, send, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -176,12 +177,16 @@ impl ReplaceKey {
             .with("verifier", verifier.to_string())
             .with_nonempty("replaces", old_key.map(|old_key| old_key.id.to_string()))
             .with("stolen", self.stolen);
+        let mut files = Vec::new();
         if let Some(key) = new_key {
-            facts = new_files.save(output, key, card, facts)?;
+            files = new_files.begin(output, key, card)?;
+            facts = facts
+                .with_nonempty("key_file", new_files.out)
+                .with_nonempty("card", new_files.print_card);
         }
         match &session.options.sign_only {
-            Some(file) => save_half_signed(&session, file, &notes, facts),
-            None => send(&session, &notes, facts).await,
+            Some(file) => save_half_signed(&session, file, &notes, files, facts),
+            None => send(&session, &notes, &files, facts).await,
         }
     }
 }
@@ -210,30 +215,30 @@ impl NewKeyFiles {
         self.layout.draw(&[card]).map(Some)
     }
 
-    /// Writes the key and its card. The key must be on disk before the first signature, so that no leaf names a key
+    /// Writes the key and its card. They must be finished before a note leaves the program, so that no leaf names a key
     /// that was lost.
-    fn save(
-        self,
+    fn begin(
+        &self,
         output: Output,
         key: SignerKey,
         card: Option<Vec<u8>>,
-        facts: Facts,
-    ) -> CliResult<Facts> {
+    ) -> CliResult<Vec<Unfinished>> {
+        let mut files = Vec::new();
         if let Some(out) = &self.out {
             let passphrases = Passphrases {
-                files: self.new_passphrase_file.into_iter().collect(),
+                files: self.new_passphrase_file.iter().cloned().collect(),
             };
             let hint = "the holder of the new key chooses its passphrase";
             let passphrase = self.encryption.passphrase(output, &passphrases, hint)?;
-            secrets::write_key(out, &SecretKey::Signer(key), passphrase.as_ref())?;
+            container::expect_persistent(out)?;
+            let text = secrets::key_text(&SecretKey::Signer(key), passphrase.as_ref())?;
+            files.push(file_io::begin(out, text.as_bytes(), Access::Owner)?);
         }
         if let Some((file, card)) = self.print_card.as_ref().zip(card) {
-            file_io::write_private(file, &card)?;
+            files.push(file_io::begin(file, &card, Access::Owner)?);
             output.say("print the card, seal it, and delete its file");
         }
-        Ok(facts
-            .with_nonempty("key_file", self.out)
-            .with_nonempty("card", self.print_card))
+        Ok(files)
     }
 }
 
@@ -257,9 +262,22 @@ fn sign(
 
 /// Sends the notes one after the other. All are saved before the first is sent, so that none is lost if this machine
 /// stops. A stolen key must be revoked even if the new one is refused.
-async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> CliResult {
-    for note in notes {
-        send::save(&session.outbox, note)?;
+async fn send(
+    session: &SigningSession,
+    notes: &[SignedNote],
+    files: &[Unfinished],
+    facts: Facts,
+) -> CliResult {
+    file_io::finish(files)?;
+    for (index, note) in notes.iter().enumerate() {
+        let saved = send::save(&session.outbox, note);
+        if saved.is_err() && index == 0 {
+            // No note names the new key, and its files would stop the next run.
+            for file in files {
+                let _ = std::fs::remove_file(file.target());
+            }
+        }
+        saved?;
     }
     let mut results = Vec::new();
     for note in notes {
@@ -287,18 +305,20 @@ fn save_half_signed(
     session: &SigningSession,
     file: &Path,
     notes: &[SignedNote],
+    mut files: Vec<Unfinished>,
     facts: Facts,
 ) -> CliResult {
-    let files = [file.to_owned(), file.with_extension("revoke.note")];
+    let note_files = [file.to_owned(), file.with_extension("revoke.note")];
     let mut paths = Vec::new();
-    for (note, path) in notes.iter().zip(&files) {
-        file_io::write_new(path, note.bytes())?;
+    for (note, path) in notes.iter().zip(&note_files) {
+        files.push(file_io::begin(path, note.bytes(), Access::Everyone)?);
         paths.push(shell::path(path));
     }
+    file_io::finish(&files)?;
     let keys = session.keys.iter();
     let signers: Vec<&str> = keys.map(|key| key.verifier().name().as_str()).collect();
     let facts = facts
-        .with("notes", files.get(..notes.len()))
+        .with("notes", note_files.get(..notes.len()))
         .with("signers", signers);
     let headline = format!(
         "Signed once. Until a second registrar signs, the old key stays valid. On that registrar's machine, run\n  \

@@ -3,11 +3,11 @@
 //! damaged part. Gzip-compressed backups can be read directly.
 
 use std::fs::File;
-use std::io::{self, BufRead as _, BufReader, Read, Write as _};
+use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
 use cluster_client::bundle::LARGEST_FILE;
-use cluster_client::disk::Directory;
+use files::whole::{self, Access};
 use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 
@@ -23,17 +23,18 @@ const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 pub enum FileRetention<'p> {
     /// They are only checked.
     Discard,
-    /// They are written into this folder, but not synced: for use while this program runs.
-    WriteUnsynced(&'p Path),
-    /// They are written into this folder and survive a power cut.
-    WriteSynced(&'p Path),
+    /// They are written into this folder, which must be temporary or unfinished.
+    Write(&'p Path),
 }
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// Reading the backup, or writing a file from it, failed.
+    /// Reading the backup failed.
     #[error(transparent)]
     Disk(#[from] DiskError),
+    /// Writing a file from it failed.
+    #[error(transparent)]
+    Unpack(io::Error),
     #[error("{part}: {damage}")]
     Damaged { part: String, damage: Damage },
 }
@@ -63,13 +64,9 @@ pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, Read
     let inventory = reader.inventory()?;
     for item in &inventory.files {
         let bytes = reader.item(item)?;
-        match retention {
-            FileRetention::Discard => {}
-            FileRetention::WriteUnsynced(folder) => drop(write_item(folder, item, &bytes)?),
-            FileRetention::WriteSynced(folder) => {
-                let written = write_item(folder, item, &bytes)?;
-                with_path("sync", folder, written.sync_all())?;
-            }
+        if let FileRetention::Write(folder) = retention {
+            let written = whole::write_inside(&folder.join(&item.path), bytes, Access::Everyone);
+            written.map_err(ReadError::Unpack)?;
         }
     }
     let trailer = reader.read_bytes(TRAILER_NAME, tar::TRAILER.len())?;
@@ -79,9 +76,6 @@ pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, Read
     let extra = reader.input.take(1).read_to_end(&mut Vec::new());
     if with_path("read", file, extra)? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::TrailingBytes));
-    }
-    if let FileRetention::WriteSynced(folder) = retention {
-        sync_folders(folder)?;
     }
     Ok(inventory)
 }
@@ -177,30 +171,6 @@ impl<'p> Reader<'p> {
         }
         Ok(bytes)
     }
-}
-
-fn write_item(folder: &Path, item: &ListedFile, bytes: &[u8]) -> Result<File, ReadError> {
-    let path = folder.join(&item.path);
-    if let Some(parent) = path.parent() {
-        with_path("make", parent, std::fs::create_dir_all(parent))?;
-    }
-    let mut file = with_path("make", &path, File::create(&path))?;
-    with_path("write", &path, file.write_all(bytes))?;
-    Ok(file)
-}
-
-/// Makes the names in a folder and in all folders below it durable.
-fn sync_folders(folder: &Path) -> Result<(), ReadError> {
-    with_path("sync", folder, Directory::open(folder))?;
-    let synced = File::open(folder).and_then(|it| it.sync_all());
-    with_path("sync", folder, synced)?;
-    for entry in with_path("list", folder, std::fs::read_dir(folder))? {
-        let path = with_path("list", folder, entry)?.path();
-        if path.is_dir() {
-            sync_folders(&path)?;
-        }
-    }
-    Ok(())
 }
 
 fn damaged(name: &str, damage: Damage) -> ReadError {

@@ -1,12 +1,10 @@
 //! Packs a folder with a log into one file. The file gets its name after all of it was synced to disk and
 //! read back.
 
-use std::fs::{File, OpenOptions};
-use std::io::{self, BufWriter, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
-use cluster_client::disk::{TEMPORARY_SUFFIX, folder_of};
+use files::whole::{Access, Unfinished};
 use receipt::Election;
 use tlog::{UnixSeconds, sha256};
 
@@ -46,23 +44,17 @@ pub fn write(folder: &Path, file: &Path, facts: &BackupFacts<'_>) -> Result<Inve
         return Err(WriteError::Exists(file.to_owned()));
     }
     let inventory = build_inventory(folder, facts)?;
-    let mut temp_file = file.to_owned().into_os_string();
-    temp_file.push(TEMPORARY_SUFFIX);
-    let temp_file = PathBuf::from(temp_file);
     let has_embargo = facts.election.latest().rules().has_embargo();
-    let mode = if has_embargo { 0o640 } else { 0o666 };
-    let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
-        read(&temp_file, FileRetention::Discard).map_err(WriteError::ReadBack)?;
-        // The file is complete, synced and read back, so it can get its name.
-        with_path("rename", &temp_file, std::fs::rename(&temp_file, file))?;
-        let parent = folder_of(file);
-        let synced = File::open(parent).and_then(|it| it.sync_all());
-        Ok(with_path("sync", parent, synced)?)
-    });
-    if result.is_err() {
-        let _ = std::fs::remove_file(&temp_file);
-    }
-    result.map(|()| inventory)
+    let access = if has_embargo {
+        Access::Group
+    } else {
+        Access::Everyone
+    };
+    let backup = with_path("make", file, Unfinished::file(file, &[], access))?;
+    pack(folder, &backup, &inventory)?;
+    read(backup.path(), FileRetention::Discard).map_err(WriteError::ReadBack)?;
+    with_path("finish", file, backup.finish())?;
+    Ok(inventory)
 }
 
 fn build_inventory(folder: &Path, facts: &BackupFacts<'_>) -> Result<Inventory, WriteError> {
@@ -117,14 +109,9 @@ fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), 
     Ok(())
 }
 
-fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Result<(), WriteError> {
-    let opened = OpenOptions::new()
-        .write(true)
-        .create(true)
-        .truncate(true)
-        .mode(mode)
-        .open(target);
-    let mut writer = BufWriter::new(with_path("make", target, opened)?);
+fn pack(folder: &Path, backup: &Unfinished, inventory: &Inventory) -> Result<(), WriteError> {
+    let target = backup.target();
+    let mut writer = backup.handle();
     let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
         let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::NotLogFile(path.into()))?;
         Ok(with_path("write", target, writer.write_all(&frame))?)
@@ -135,8 +122,5 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
         let bytes = with_path("read", &source, std::fs::read(&source))?;
         append(&item.path, &bytes)?;
     }
-    with_path("write", target, writer.write_all(&tar::TRAILER))?;
-    let file = writer.into_inner().map_err(io::IntoInnerError::into_error);
-    let file = with_path("write", target, file)?;
-    Ok(with_path("sync", target, file.sync_all())?)
+    Ok(with_path("write", target, writer.write_all(&tar::TRAILER))?)
 }

@@ -110,11 +110,7 @@ impl Folder {
 
     /// Writes a whole file. A reader gets either the old file or the new one.
     pub fn write(&self, file: &str, bytes: &[u8]) -> io::Result<()> {
-        let path = self.0.join(file);
-        if let Some(parent) = path.parent() {
-            std::fs::create_dir_all(parent)?;
-        }
-        cluster_client::disk::replace_file(&path, bytes)
+        files::whole::refresh(&self.0.join(file), bytes)
     }
 
     /// The checkpoint; none if there is no such file.
