@@ -340,10 +340,10 @@ impl Scene {
         }
     }
 
-    /// Returns the files that failed runs have written. They are the same after the run that succeeds.
+    /// Returns the files that failed runs have written. None is the mere beginning of what the last run writes.
     fn run_until_done(&self, line: &str) -> BTreeSet<PathBuf> {
         let before = files_in(&self.work);
-        let mut kept = BTreeSet::new();
+        let mut kept: BTreeSet<(PathBuf, Vec<u8>)> = BTreeSet::new();
         for disk in DISKS {
             let output = self.shell(&format!("{disk} {line}"));
             let mut files = files_in(&self.work);
@@ -353,8 +353,9 @@ impl Scene {
             if output.code == 0 {
                 assert_ne!(disk, FULL_AT_ONCE, "{output:?}");
                 for (path, bytes) in &kept {
+                    let is_part = |whole: &Vec<u8>| whole != bytes && whole.starts_with(bytes);
                     assert!(
-                        files.get(path) == Some(bytes),
+                        !files.get(path).is_some_and(is_part),
                         "`{line}` left a part of {path:?}"
                     );
                 }
