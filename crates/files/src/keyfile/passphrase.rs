@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use pkcs8::der::zeroize::Zeroizing;
 
 use crate::keyfile::{Error, ExposedSecret, SecretFile};
@@ -64,6 +65,16 @@ impl Passphrase {
     pub(crate) fn as_bytes(&self) -> &[u8] {
         self.line.as_bytes()
     }
+
+    /// The passphrase as it was given, then its other forms in Unicode. An accent is part of its letter or a second
+    /// character, depending on the keyboard, and a key is encrypted with the form that was given then.
+    pub(crate) fn forms(&self) -> Vec<Zeroizing<String>> {
+        let composed = ComposingNormalizerBorrowed::new_nfc().normalize(&self.line);
+        let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(&self.line);
+        let normalized = [composed, decomposed].map(|form| Zeroizing::new(form.into_owned()));
+        let others = normalized.into_iter().filter(|form| *form != self.line);
+        std::iter::once(self.line.clone()).chain(others).collect()
+    }
 }
 
 /// The file in which the service manager provides the passphrase, if it does:
@@ -77,6 +88,15 @@ pub fn credential_file() -> Option<PathBuf> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    /// Each form costs as much as a guess.
+    #[test]
+    fn forms_has_no_form_twice() {
+        let count = |text| Passphrase::parse(text).unwrap().forms().len();
+        assert_eq!(count("no accent"), 1);
+        assert_eq!(count("muy ma\u{f1}ana"), 2);
+        assert_eq!(count("muy man\u{303}ana"), 2);
+    }
 
     #[test]
     fn a_passphrase_is_one_line_and_not_a_short_one() {

@@ -111,9 +111,11 @@ fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocum
     let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes())
         .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
     // The cipher's padding detects nearly every wrong passphrase. The structure inside detects the rest.
-    info.decrypt(passphrase.as_bytes())
-        .ok()
-        .filter(|plaintext| PrivateKeyInfoRef::from_der(plaintext.as_bytes()).is_ok())
+    passphrase
+        .forms()
+        .iter()
+        .filter_map(|form| info.decrypt(form.as_bytes()).ok())
+        .find(|plaintext| PrivateKeyInfoRef::from_der(plaintext.as_bytes()).is_ok())
         .ok_or_else(|| Error::WrongPassphrase {
             name: name.to_owned(),
         })
@@ -216,6 +218,21 @@ mod tests {
             "wrong passphrase for the key `desk/hq/admin-1`"
         );
         assert!(open(None).contains("is encrypted; give its passphrase"));
+    }
+
+    #[test]
+    fn open_accepts_an_accent_in_both_forms_but_needs_it() {
+        let forms = ["muy ma\u{f1}ana", "muy man\u{303}ana"];
+        for chosen in forms {
+            let text = signer(1).to_sealed(&passphrase(chosen), &SALT_AND_IV);
+            let text = text.unwrap();
+            let open = |typed| KeyFile::parse(&text)?.open(Some(&passphrase(typed)));
+            for typed in forms {
+                assert_eq!(open(typed).unwrap().to_plain(), signer(1).to_plain());
+            }
+            let error = open("muy manana").unwrap_err();
+            assert!(matches!(error, Error::WrongPassphrase { .. }), "{error}");
+        }
     }
 
     #[test]
