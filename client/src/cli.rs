@@ -179,14 +179,14 @@ fn command() -> clap::Command {
     shared::expected_election::add_fingerprint_flag(Cli::command())
 }
 
-/// Parses the command line. The grouped help is laid out only if clap has something to print.
+/// Parses the command line. The help is laid out only if clap has something to print.
 fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
     let matches = command().try_get_matches_from(arguments);
     matches
         .and_then(|it| Cli::from_arg_matches(&it))
         .map_err(|plain_error| {
-            let grouped = help::with_grouped_help(command()).try_get_matches_from(arguments);
-            let mut error = grouped.err().unwrap_or(plain_error);
+            let with_help = help::with_help(command(), arguments).try_get_matches_from(arguments);
+            let mut error = with_help.err().unwrap_or(plain_error);
             help::suggest(&command(), arguments, &mut error);
             error
         })

@@ -8,15 +8,13 @@ use std::fs;
 use std::process::Command;
 
 use serde_json::Value;
+use tests::help::Help;
 use tests::manual::{Step, steps};
-use tests::programs;
 use xtask::manual::compare_part;
 
 /// The help text of a command.
 fn help(program: &str, words: &[&str]) -> String {
-    let program = programs::path(program).unwrap();
-    let output = Command::new(program).args(words).arg("--help").output();
-    String::from_utf8(output.unwrap().stdout).unwrap()
+    Help::of(program, words).unwrap().into_text()
 }
 
 /// The rows below a heading of a help text, each with its name and its description. A description may continue on the

@@ -11,14 +11,21 @@ use crate::programs;
 pub struct Help(String);
 
 impl Help {
+    /// The whole help of a command. For `tally` itself that is `tally help`, because its `--help` is one screen.
     pub fn of(program: &str, words: &[&str]) -> anyhow::Result<Self> {
         let mut command = Command::new(programs::path(program)?);
-        let output = command.args(words).arg("--help").output()?;
+        let is_short = program == "tally" && words.is_empty();
+        let request = if is_short { "help" } else { "--help" };
+        let output = command.args(words).arg(request).output()?;
         ensure!(
             output.status.success(),
             "`{program}` has no help for {words:?}"
         );
         Ok(Self(String::from_utf8(output.stdout)?))
+    }
+
+    pub fn into_text(self) -> String {
+        self.0
     }
 
     /// The first words of the rows below a heading, such as `Commands` or `Exit codes`.

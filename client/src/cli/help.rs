@@ -1,11 +1,29 @@
-//! Helps people to find a command: `tally --help` in groups, and suggestions for a word that is no command.
+//! Helps people to find a command: `tally --help` on one screen, `tally help` with all commands in groups, and
+//! suggestions for a word that is no command.
 
 use std::ffi::OsString;
 
 use clap::Command;
 use clap::error::{ContextKind, ContextValue};
 
-/// The commands, by when they are needed.
+/// The commands of a first night, in its order. With them `tally --help` fits into 24 lines of 80 columns.
+const FIRST_NIGHT: &str = "  \
+  rehearse   Start here: try a night on this computer, with your precincts
+  election   Prepare the live night, step by step: `tally election setup`
+  key        Print the chairs' cards, and replace a lost card
+  doctor     Check the cluster, and explain how to fix problems
+  submit     Report a precinct's figures, and get a receipt
+  review     Decide about a precinct under review
+  publish    Show results on the results page and in the feeds
+  results    Show every candidate's votes or delegates
+  close      Mark all reports from now on as late
+  certify    Certify the results
+  statement  Print the certified result as a PDF
+  log        Archive the log, and verify the whole night from it
+  help       List all commands, variables and exit codes: `tally help`
+";
+
+/// All commands, by when they are needed.
 const SECTIONS: [(&str, &str); 8] = [
     ("Start here", "rehearse election"),
     (
@@ -45,17 +63,28 @@ const SYNONYMS: [(&str, &str); 3] = [
     ("withhold", "hold"),
 ];
 
-/// The same command line, with a help text that lists the commands in groups. clap has only one heading for them.
-pub(super) fn with_grouped_help(tally: Command) -> Command {
+/// The same command line, with the help text that these arguments ask for.
+pub(super) fn with_help(tally: Command, arguments: &[OsString]) -> Command {
     let bold = *tally.get_styles().get_header();
-    // Scripts read the commands as the lines below `Commands:` that begin with two spaces, so headings have one.
-    let sections = SECTIONS
-        .map(|(heading, names)| format!(" {bold}{heading}{bold:#}\n{}", rows(&tally, names)));
+    let (commands, after_help) = if first_word(arguments) == Some("help") {
+        // clap has only one heading for commands. Scripts read them as the lines below `Commands:` that begin with two
+        // spaces, so these headings have one.
+        let sections = SECTIONS
+            .map(|(heading, names)| format!(" {bold}{heading}{bold:#}\n{}", rows(&tally, names)));
+        (sections.join("\n"), "{after-help}")
+    } else {
+        (FIRST_NIGHT.to_owned(), "")
+    };
     tally.help_template(format!(
-        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{bold}Commands:{bold:#}\n{}\n\
-         {bold}Options:{bold:#}\n{{options}}{{after-help}}",
-        sections.join("\n")
+        "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{bold}Commands:{bold:#}\n{commands}\n\
+         {bold}Options:{bold:#}\n{{options}}{after_help}"
     ))
+}
+
+/// The first argument that is no option.
+fn first_word(arguments: &[OsString]) -> Option<&str> {
+    let mut words = arguments.iter().skip(1).filter_map(|word| word.to_str());
+    words.find(|word| !word.starts_with('-'))
 }
 
 /// The rows of these commands, wrapped by clap. The names are padded, so that all groups have the same columns.
@@ -76,9 +105,8 @@ fn rows(tally: &Command, names: &str) -> String {
 
 /// If the first word is no command, suggests commands with its meaning instead of those with a similar spelling.
 pub(super) fn suggest(tally: &Command, arguments: &[OsString], error: &mut clap::Error) {
-    let mut words = arguments.iter().skip(1).filter_map(|word| word.to_str());
-    let first_word = words.find(|word| !word.starts_with('-'));
-    let Some(word) = first_word.filter(|word| tally.find_subcommand(word).is_none()) else {
+    let Some(word) = first_word(arguments).filter(|word| tally.find_subcommand(word).is_none())
+    else {
         return;
     };
     let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == word);
@@ -110,6 +138,23 @@ mod tests {
             let listed = SECTIONS.iter().flat_map(|(_, names)| names.split(' '));
             let times = listed.filter(|name| *name == command.get_name()).count();
             assert_eq!(times, 1, "{command}");
+        }
+    }
+
+    #[test]
+    fn with_help_fits_on_one_screen_and_names_only_commands() {
+        for line in ["tally", "tally -h", "tally --help", "tally --json --help"] {
+            let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
+            let text = parse(&arguments).unwrap_err().to_string();
+            assert!(text.lines().count() <= 24, "{line}: {text}");
+            assert!(text.lines().all(|it| it.len() <= 80), "{line}: {text}");
+            assert!(text.contains("`tally help`"), "{line}: {text}");
+        }
+        let mut tally = Cli::command();
+        tally.build();
+        for row in FIRST_NIGHT.lines() {
+            let name = row.split_whitespace().next().unwrap();
+            assert!(tally.find_subcommand(name).is_some(), "{name}");
         }
     }
 

@@ -1,4 +1,4 @@
-//! The exit codes that scripts can rely on. `tally --help` lists them too.
+//! The exit codes that scripts can rely on. `tally help` lists them too.
 
 use std::process::ExitCode;
 
