@@ -10,11 +10,13 @@ use super::inspection::Inspection;
 use super::server::Server;
 use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
+use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::holders::READ_KEY_FILE;
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{CliResult, Exit, OrFail, file_io, warn};
 
-/// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
+/// Has only verified backups, each with more of the log than those before it. So a recovery takes the last
+/// that is not damaged.
 const BACKUPS: &str = "backups";
 
 const UNVERIFIED_BACKUP: &str = "backup.unverified";
@@ -32,10 +34,18 @@ const IMAGES_PER_CALL: usize = 32;
 /// A piece of a journal begins this long before the last one ended, because clocks differ.
 const JOURNAL_OVERLAP_SECONDS: u64 = 60;
 
+struct Backup {
+    /// Its path in the election's folder.
+    name: String,
+    inventory: Inventory,
+}
+
 impl Installer<'_> {
     /// Warns of each copy that fails. Returns a sentence about the backup that a recovery would use.
     pub(super) fn fetch_copies(&self, inspection: &Inspection) -> CliResult<String> {
-        let is_saved = warn_unless_copied("the nodes' log", self.save_backup());
+        let folder = &self.setup.folder;
+        let mut best = best_backup(folder);
+        let is_saved = warn_unless_copied("the nodes' log", self.save_backup(&mut best));
         // Without a majority, the nodes that are left may be behind a backup on a machine.
         let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
         let servers = inspection.servers.iter();
@@ -45,7 +55,8 @@ impl Installer<'_> {
                 continue;
             };
             if needs_files && self.hosting.watchers.contains(&server.name.text) {
-                warn_unless_copied(&format!("the backup of {label}"), self.fetch_backup(ssh));
+                let backup = self.fetch_backup(ssh, &mut best);
+                warn_unless_copied(&format!("the backup of {label}"), backup);
             }
             if let Some(id) = &server.node_id {
                 warn_unless_copied(
@@ -59,15 +70,14 @@ impl Installer<'_> {
                 journal,
             ));
         }
-        self.setup.folder.remove(UNVERIFIED_BACKUP)?;
-        let Some((name, best)) = self.best_backup() else {
-            return Ok("✗ This computer has no backup of the log.".to_owned());
+        folder.remove(UNVERIFIED_BACKUP)?;
+        let Some(best) = best else {
+            return Ok("✗ This computer has no backup of the log that it can read.".to_owned());
         };
-        let folder = &self.setup.folder;
         Ok(format!(
             "The best backup on this computer is {}, with {} leaves. {} has {} of this run, and {}.",
-            folder.quoted_path(&name),
-            best.size,
+            folder.quoted_path(&best.name),
+            best.inventory.size,
             folder.quoted_path("private"),
             caucus::counted(journal_count, "journal"),
             caucus::counted(
@@ -77,7 +87,7 @@ impl Installer<'_> {
         ))
     }
 
-    fn save_backup(&self) -> CliResult<()> {
+    fn save_backup(&self, best: &mut Option<Backup>) -> CliResult<()> {
         let folder = &self.setup.folder;
         folder.remove(UNVERIFIED_BACKUP)?;
         let step = self.cluster.step("backup save");
@@ -89,43 +99,33 @@ impl Installer<'_> {
                     .then(|| folder.path(READ_KEY_FILE)),
             )
             .run(self.setup.output)?;
-        self.keep_if_better()
+        self.keep_if_better(best)
     }
 
-    fn fetch_backup(&self, ssh: &Ssh) -> CliResult<()> {
+    fn fetch_backup(&self, ssh: &Ssh, best: &mut Option<Backup>) -> CliResult<()> {
         self.setup
             .folder
             .write(UNVERIFIED_BACKUP, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
-        self.keep_if_better()
+        self.keep_if_better(best)
     }
 
-    fn keep_if_better(&self) -> CliResult<()> {
+    fn keep_if_better(&self, best: &mut Option<Backup>) -> CliResult<()> {
         let folder = &self.setup.folder;
         let trust = BundleFlags {
             bundle: None,
             fingerprint: Some(self.cluster.fingerprint),
         };
-        let (new, _) = verify_file(&folder.path(UNVERIFIED_BACKUP), &trust)?;
+        let (inventory, _) = verify_file(&folder.path(UNVERIFIED_BACKUP), &trust)?;
         // A recovered log has a later manifest, and may be shorter than the one that it continues.
         let rank = |it: &Inventory| (it.manifest_version, it.size);
-        if self
-            .best_backup()
-            .is_some_and(|(_, best)| rank(&best) >= rank(&new))
-        {
+        if best.as_ref().map(|it| rank(&it.inventory)) >= Some(rank(&inventory)) {
             return Ok(());
         }
         let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
-        let bytes = file_io::read(&folder.path(UNVERIFIED_BACKUP))?;
-        folder.write(&format!("{BACKUPS}/{name}"), bytes)
-    }
-
-    /// The last backup, unless it is damaged.
-    fn best_backup(&self) -> Option<(String, Inventory)> {
-        let folder = &self.setup.folder;
-        let mut names = folder.list(BACKUPS).into_iter();
-        let name = format!("{BACKUPS}/{}", names.rfind(|it| it.starts_with("tally-"))?);
-        let inventory = auditor::backup::read(&folder.path(&name), FileRetention::Discard).ok()?;
-        Some((name, inventory))
+        let name = format!("{BACKUPS}/{name}");
+        folder.write(&name, file_io::read(&folder.path(UNVERIFIED_BACKUP))?)?;
+        *best = Some(Backup { name, inventory });
+        Ok(())
     }
 
     /// A photograph's name is its hash.
@@ -187,6 +187,19 @@ impl Installer<'_> {
     }
 }
 
+/// The last backup that can be read. Warns of each later one, because it may have had more of the log.
+fn best_backup(folder: &Folder) -> Option<Backup> {
+    let files = folder.list(BACKUPS).into_iter().rev();
+    for file in files.filter(|it| it.starts_with("tally-")) {
+        let name = format!("{BACKUPS}/{file}");
+        match auditor::backup::read(&folder.path(&name), FileRetention::Discard) {
+            Ok(inventory) => return Some(Backup { name, inventory }),
+            Err(error) => warn(&format!("the backup `{name}` cannot be used: {error}")),
+        }
+    }
+    None
+}
+
 fn run(ssh: &Ssh, script: &str) -> CliResult<Vec<u8>> {
     ssh.run(script)
         .or_fail(Exit::Failed, "the machine did not send it")
@@ -200,4 +213,28 @@ fn warn_unless_copied(what: &str, result: CliResult<()>) -> bool {
         ));
     });
     outcome.is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const BACKUP: &str = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../tests/released/data/7db3854a/certified/backup.tar"
+    );
+
+    #[test]
+    fn best_backup_is_the_last_that_is_not_damaged() {
+        let temporary = tempfile::tempdir().unwrap();
+        let folder = Folder::at(temporary.path());
+        Folder::at(folder.path(BACKUPS)).create().unwrap();
+        let whole = std::fs::read(BACKUP).unwrap();
+        let cut_off = &whole[..whole.len() / 2];
+        folder.write("backups/tally-3.tar", cut_off).unwrap();
+        assert!(best_backup(&folder).is_none());
+        folder.write("backups/tally-1.tar", &whole).unwrap();
+        folder.write("backups/tally-2.tar", &whole).unwrap();
+        assert_eq!(best_backup(&folder).unwrap().name, "backups/tally-2.tar");
+    }
 }

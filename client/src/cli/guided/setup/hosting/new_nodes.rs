@@ -13,7 +13,7 @@ use crate::cli::guided::setup::machines::{LogKey, Machine, parse_passphrase};
 use crate::cli::guided::setup::manifest::plan_text;
 use crate::cli::guided::setup::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, trust, warn};
 
 /// The folders of the nodes that no longer take part.
 const RETIRED_FOLDER: &str = "retired";
@@ -60,6 +60,9 @@ impl Installer<'_> {
             ));
         }
         expect_best_copy(log_copy, &view)?;
+        if let Some(warning) = unasked_nodes_warning(&view) {
+            warn(&warning);
+        }
         let hosts = self.node_hosts()?;
         let first_ordinal = self.next_ordinal();
         let origin = format!("{}/r{first_ordinal}", setup.answers.origin);
@@ -164,6 +167,16 @@ fn expect_best_copy(log_copy: &Path, survivors: &View) -> CliResult<()> {
     ))
 }
 
+/// A node that does not answer may be lost, or may have more than the copy. Only the organiser knows which.
+fn unasked_nodes_warning(view: &View) -> Option<String> {
+    let nodes = view.silent().map(|(at, why)| format!("{at}: {why}"));
+    let nodes = nodes.reduce(|all, next| format!("{all}; {next}"))?;
+    Some(format!(
+        "not checked whether these nodes have more than the copy: {nodes}. If one of them still has its disk, \
+         stop here, start that node, and run setup without --recover"
+    ))
+}
+
 fn next_step(state: String, section: &str) -> NextStep {
     NextStep {
         state: vec![state],
@@ -173,5 +186,29 @@ fn next_step(state: String, section: &str) -> NextStep {
         instructions: vec![format!(
             "Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally)."
         )],
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_client::answer::NodeFailure;
+    use cluster_client::connection::NodeAddress;
+    use proto::v1::NodeStatus;
+
+    use super::*;
+
+    #[test]
+    fn unasked_nodes_warning_names_only_nodes_without_an_answer() {
+        let node = |address, answer| (NodeAddress::parse(address).unwrap(), answer);
+        let mut view = View {
+            nodes: vec![node("n1.example:443", Ok(NodeStatus::default()))],
+        };
+        assert_eq!(unasked_nodes_warning(&view), None);
+        for address in ["n2.example:443", "n3.example:443"] {
+            view.nodes.push(node(address, Err(NodeFailure::TimedOut)));
+        }
+        let warning = unasked_nodes_warning(&view).unwrap();
+        let nodes = "copy: n2.example:443: no answer in time; n3.example:443: no answer in time.";
+        assert!(warning.contains(nodes), "{warning}");
     }
 }
