@@ -12,6 +12,8 @@
 mod archive;
 #[cfg(test)]
 mod backup;
+#[cfg(test)]
+mod copies;
 /// Generates logs from a seed.
 #[cfg(test)]
 mod made;

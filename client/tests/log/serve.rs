@@ -10,6 +10,9 @@ use proto::embargo::EmbargoNotice;
 /// While the folder has a file of this name, its tiles are refused as under an embargo.
 pub(crate) const EMBARGO: &str = "embargo";
 
+/// If the folder has a file of this name, it is the answer for every path that has no file.
+pub(crate) const START_PAGE: &str = "start.html";
+
 /// Serves a folder on the loopback address until it is dropped.
 pub(crate) struct FolderServer {
     pub(crate) url: String,
@@ -35,7 +38,9 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> FolderServer {
         std::future::ready(if is_closed {
             Err((StatusCode::FORBIDDEN, notice().to_headers()))
         } else {
-            std::fs::read(file).map_err(|_| (StatusCode::NOT_FOUND, HeaderMap::new()))
+            std::fs::read(file)
+                .or_else(|_| std::fs::read(folder.join(START_PAGE)))
+                .map_err(|_| (StatusCode::NOT_FOUND, HeaderMap::new()))
         })
     };
     let task = tokio::spawn(async move {

@@ -194,7 +194,7 @@ fn a_leaf_that_nobody_signed_is_refused_although_it_was_cosigned() {
     }
 }
 
-fn files(path: &Path) -> Vec<PathBuf> {
+pub(crate) fn files(path: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for entry in std::fs::read_dir(path).unwrap() {
         let path = entry.unwrap().path();

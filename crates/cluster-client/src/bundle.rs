@@ -28,18 +28,22 @@ use crate::text_repair::repair_text;
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
 pub const LARGEST_FILE: u64 = 256 * 1024 * 1024;
 
-/// Reads every file of a folder as part of a bundle. Restores the line endings that git and mail programs
-/// changed, because a hash names the file as it was written.
 pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
-    let mut files = Vec::new();
+    Ok(Bundle::from_files(read_files(folder)?.into_values()))
+}
+
+/// The files of a bundle's folder by name, without the hidden ones that computers add. Restores the line endings that
+/// git and mail programs changed, because a hash names the file as it was written.
+pub fn read_files(folder: &Path) -> io::Result<BTreeMap<String, Vec<u8>>> {
+    let mut files = BTreeMap::new();
     for entry in std::fs::read_dir(folder)? {
-        let entry = entry?;
-        if entry.metadata()?.is_file() && entry.metadata()?.len() <= LARGEST_FILE {
-            let repaired = repair_text(&std::fs::read(entry.path())?).into_owned();
-            files.push(repaired);
+        let path = entry?.path();
+        let name = path.file_name().unwrap_or_default().display().to_string();
+        if !name.starts_with('.') && path.is_file() && path.metadata()?.len() <= LARGEST_FILE {
+            files.insert(name, repair_text(&std::fs::read(path)?).into_owned());
         }
     }
-    Ok(Bundle::from_files(files))
+    Ok(files)
 }
 
 /// Writes a bundle into a folder and creates the folder if it is missing. A failure leaves the folder as it was.

@@ -11,7 +11,7 @@
 //! examine         reads files of leaves and verifies every signature, on all cores
 //! state           the state that the rules lead to, without all leaves in memory
 //! submission_ids  its largest table in a compact form: which signer used which id
-//! packed          reads the bundle of a folder and checks each file against the log
+//! folder_bundle   opens the bundle of a folder and checks each file against the log
 //! verify          verifies a folder: tiles, bundle, signatures, rules, totals, checkpoint
 //! monitor         compares the checkpoints of many nodes and witnesses with one tree
 //! ```

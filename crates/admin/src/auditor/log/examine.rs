@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ledger::{ExaminedNote, KnownKeys};
-use rayon::iter::{IntoParallelIterator as _, IntoParallelRefIterator as _, ParallelIterator as _};
+use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
 use rayon::slice::ParallelSlice as _;
 use receipt::Election;
 use tlog::EntryBundle;
@@ -55,12 +55,9 @@ fn examine_file(
     tree: &HashTree,
     keys: &KnownKeys,
 ) -> Result<Vec<ExaminedNote>, FileError> {
-    let bytes = folder.read(&file.path())?;
-    let entries = file
-        .decode(&bytes)
-        .ok_or_else(|| FileError::wrong_entry_count(file))?;
+    let entries = folder.entries(file)?;
     // A thread that is done with its own files helps with this one.
-    let examined = entries.into_par_iter().map(|it| ExaminedNote::of(it, keys));
+    let examined = entries.par_iter().map(|it| ExaminedNote::of(it, keys));
     let examined: Vec<ExaminedNote> = examined.collect();
     let check = |(index, leaf): (u64, ExaminedNote)| {
         if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {

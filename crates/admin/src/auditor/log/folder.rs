@@ -3,6 +3,7 @@
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
+use cluster_client::text_repair::repair_text;
 use tlog::{EntryBundle, Hash, LeafHash, SignedCheckpoint, Tile, TreeSize};
 
 use super::hashes::HashTree;
@@ -48,14 +49,6 @@ impl FileError {
             file: file.into(),
             what: what.into(),
         }
-    }
-
-    /// A file that does not contain the expected number of leaves.
-    pub(crate) fn wrong_entry_count(entry_bundle: &EntryBundle) -> Self {
-        Self::invalid(
-            entry_bundle.path(),
-            format!("not {} entries", entry_bundle.width),
-        )
     }
 
     /// The file, by its path in the folder.
@@ -123,7 +116,7 @@ impl Folder {
             return Ok(None);
         }
         let bytes = self.read(file)?;
-        let parsed = SignedCheckpoint::parse(&bytes);
+        let parsed = SignedCheckpoint::parse(&repair_text(&bytes));
         parsed
             .map(Some)
             .map_err(|error| FileError::invalid(file, error.to_string()))
@@ -132,7 +125,7 @@ impl Folder {
     pub fn tile(&self, tile: &Tile) -> Result<Vec<Hash>, FileError> {
         let file = tile.path();
         let bytes = self.read(&file)?;
-        let hashes = tile.decode(&bytes);
+        let hashes = decode_as_written(&bytes, |bytes| tile.decode(bytes));
         hashes.ok_or_else(|| FileError::invalid(file, format!("not {} hashes", tile.width)))
     }
 
@@ -166,12 +159,28 @@ impl Folder {
 }
 
 pub(crate) fn decode(entry_bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec<u8>>, FileError> {
-    let entries = entry_bundle.decode(bytes);
-    let owned = entries.map(|entries| entries.into_iter().map(<[u8]>::to_vec).collect());
-    owned.ok_or_else(|| FileError::wrong_entry_count(entry_bundle))
+    let entries = decode_as_written(bytes, |bytes| {
+        let entries = entry_bundle.decode(bytes)?;
+        Some(entries.into_iter().map(<[u8]>::to_vec).collect())
+    });
+    let width = entry_bundle.width;
+    entries.ok_or_else(|| FileError::invalid(entry_bundle.path(), format!("not {width} entries")))
 }
 
-fn unreadable(file: &str, source: io::Error) -> FileError {
+/// Git on Windows takes some tiles for text, and puts a carriage return before each line feed. Such a file no longer has
+/// its length, so it is decoded again without them. The checkpoint's root still decides whether it is right.
+fn decode_as_written<T>(bytes: &[u8], decode: impl Fn(&[u8]) -> Option<T>) -> Option<T> {
+    decode(bytes).or_else(|| {
+        let lines = bytes.split_inclusive(|byte| *byte == b'\n');
+        let parts = lines.flat_map(|line| match line.strip_suffix(b"\r\n") {
+            Some(text) => [text, b"\n"],
+            None => [line, b""],
+        });
+        decode(&parts.collect::<Vec<_>>().concat())
+    })
+}
+
+pub(super) fn unreadable(file: &str, source: io::Error) -> FileError {
     FileError::Unreadable {
         file: file.to_owned(),
         source,

@@ -1,14 +1,15 @@
-//! Reads the bundle in an archive. It checks each file against the log, so that an error names the
-//! damaged file and not only the version.
+//! Opens the bundle in an archive. It checks each file against the log, so that an error names the
+//! damaged file and not only the version. It passes over files that are no manifests or receipts and that no
+//! manifest names, because computers add such files to a folder.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use cluster_client::bundle;
 use receipt::leaf::{Amend, UnknownKind};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
-use tlog::{Hash, LeafIndex, SignedNote, sha256};
+use tlog::{Hash, LeafIndex, SignedNote};
 
-use super::folder::{BUNDLE, FileError, Folder};
+use super::folder::{BUNDLE, FileError, Folder, unreadable};
 use super::hashes::HashTree;
 use super::verify::{VerifyError, read_tree, verify_checkpoint};
 
@@ -19,25 +20,21 @@ pub fn open(
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
     let tree = read_checkpoint_tree(folder)?;
-    let files = read_files(folder)?;
+    let files = bundle::read_files(&folder.bundle_path());
+    let files = files.map_err(|source| unreadable(BUNDLE, source))?;
     let manifests = manifests(&files)?;
     let receipts = receipts(&files, &manifests, &tree)?;
-    let named_hashes: BTreeSet<Hash> = manifests
-        .iter()
-        .flat_map(|(_, manifest)| bundle::files_by_kind(manifest))
-        .map(|(_, hash)| hash)
-        .collect();
-    for (name, bytes) in &files {
-        let is_data_file = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
-        if is_data_file && !named_hashes.contains(&sha256(bytes)) {
-            let what = "no manifest names a file with this content";
-            return Err(bundle_file_error(name, what).into());
-        }
-    }
     let first_note = first_manifest(&manifests)
         .ok_or_else(|| bundle_file_error("manifest-1.note", "there is no first manifest"))?;
     let expected = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
     let bundle = Bundle::from_files(files.into_values());
+    for (_, manifest) in &manifests {
+        let mut named_files = bundle::files_by_kind(manifest).into_iter();
+        if let Some((kind, _)) = named_files.find(|(_, hash)| !bundle.files.contains_key(hash)) {
+            let what = "it is missing, or it is not the file that the manifest names";
+            return Err(bundle_file_error(&bundle::file_name(kind, manifest.version), what).into());
+        }
+    }
     let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
     for (name, receipt) in &receipts {
         verify_checkpoint(receipt.checkpoint(), &election).map_err(|error| {
@@ -91,22 +88,8 @@ const NOTE: &str = ".note";
 /// The ending of the names of their receipts.
 const RECEIPT: &str = ".receipt";
 
-fn read_files(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
-    let unreadable = |source| FileError::Unreadable {
-        file: BUNDLE.to_owned(),
-        source,
-    };
-    let mut files = BTreeMap::new();
-    for entry in std::fs::read_dir(folder.bundle_path()).map_err(unreadable)? {
-        let entry = entry.map_err(unreadable)?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let bytes = std::fs::read(entry.path()).map_err(unreadable)?;
-        files.insert(name, bytes);
-    }
-    Ok(files)
-}
-
-/// The manifests. Two can have the same number: a version that was lost, and the one that replaced it.
+/// The manifests, ascending by version. Two can have the same number: a version that was lost, and the one that
+/// replaced it.
 fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manifest)>, FileError> {
     let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(NOTE)) {
@@ -117,6 +100,7 @@ fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manif
         };
         parsed.push((note, *manifest));
     }
+    parsed.sort_by_key(|(_, manifest)| manifest.version);
     Ok(parsed)
 }
 
@@ -125,7 +109,7 @@ fn first_manifest(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
     first.map(|(note, _)| note)
 }
 
-/// The receipts of the bundle. Each must be for a leaf of the tree: the manifest with the same name, an amendment,
+/// The receipts of the bundle. Each must be for a leaf of the tree: a manifest of the bundle, an amendment,
 /// or a leaf of a kind that a later release has added.
 fn receipts(
     files: &BTreeMap<String, Vec<u8>>,
@@ -155,7 +139,7 @@ fn receipts(
             UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
         });
         let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
-        if is_of_manifest && files.get(&note_name).map(Vec::as_slice) != Some(receipt.entry()) {
+        if is_of_manifest && !files.values().any(|file| file == receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
             return Err(bundle_file_error(&note_name, what));
         }

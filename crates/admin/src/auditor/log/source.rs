@@ -8,6 +8,7 @@ use cluster_client::answer::NodeFailure;
 use cluster_client::bundle::{self, LARGEST_FILE};
 use cluster_client::cause;
 use cluster_client::connection::{self, Connections};
+use cluster_client::text_repair::repair_text;
 use proto::embargo::EmbargoNotice;
 use proto::v1;
 use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
@@ -25,6 +26,9 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The highest manifest version that is looked up in a folder.
 const MAX_VERSIONS: u64 = 1_000;
+
+/// How a web page begins, in lower case. No file of a log begins so.
+const PAGE_STARTS: [&str; 3] = ["<!doctype", "<html", "<!--"];
 
 #[derive(Debug, Clone)]
 pub enum LogLocation {
@@ -87,7 +91,7 @@ impl LogLocation {
                 let (bytes, _, _) = fetch::fetch_checkpoint(connections, *node).await?;
                 Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
             }
-            Self::Web(web) => web.get(CHECKPOINT).await,
+            Self::Web(web) => web.get_text(CHECKPOINT).await,
         }
     }
 
@@ -192,7 +196,10 @@ impl WebSource {
     /// A web server at this address. With `ca_pem`, a PEM certificate, only servers whose certificate
     /// it signed are accepted. Without it, this machine's trusted authorities decide.
     pub fn open(address: &str, ca_pem: Option<&[u8]>) -> Result<WebSource, WebSourceError> {
-        let base = address.trim_end_matches('/').to_owned();
+        // People paste the address of the archive's page, as their browser shows it.
+        let page = address.split(['?', '#']).next().unwrap_or(address);
+        let folder = page.trim_end_matches("/index.html");
+        let base = folder.trim_end_matches('/').to_owned();
         if !base.starts_with("http://") && !base.starts_with("https://") {
             return Err(WebSourceError::Address(address.to_owned()));
         }
@@ -218,7 +225,7 @@ impl WebSource {
         &self.base
     }
 
-    /// A file; none if the server does not have it.
+    /// A file; none if the server does not have it. Many hosts then send their start page.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
         let url = format!("{}/{file}", self.base);
         let trouble = |error: reqwest::Error| classify_error(&error);
@@ -229,10 +236,7 @@ impl WebSource {
         match answer.status() {
             reqwest::StatusCode::OK => {}
             reqwest::StatusCode::NOT_FOUND => return Ok(None),
-            reqwest::StatusCode::TOO_MANY_REQUESTS | reqwest::StatusCode::SERVICE_UNAVAILABLE => {
-                return Err(NodeFailure::Unavailable(format!("`{file}`: it is busy")));
-            }
-            status => return Err(NodeFailure::Misbehaved(format!("`{file}`: {status}"))),
+            status => return Err(NodeFailure::Unavailable(format!("`{file}`: {status}"))),
         }
         let mut bytes = Vec::new();
         while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
@@ -241,12 +245,22 @@ impl WebSource {
                 return Err(NodeFailure::Misbehaved(format!("`{file}` is too large")));
             }
         }
-        Ok(Some(bytes))
+        let start = bytes.trim_ascii_start().iter().take(16).copied();
+        let start = start.collect::<Vec<u8>>().to_ascii_lowercase();
+        let is_page = PAGE_STARTS
+            .iter()
+            .any(|it| start.starts_with(it.as_bytes()));
+        Ok((!is_page).then_some(bytes))
+    }
+
+    /// A text file as it was written, whatever line ends it has got since.
+    async fn get_text(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
+        let bytes = self.get(file).await?;
+        Ok(bytes.map(|bytes| repair_text(&bytes).into_owned()))
     }
 
     async fn require(&self, file: &str) -> Result<Vec<u8>, NodeFailure> {
-        let bytes = self.get(file).await?;
-        bytes.ok_or_else(|| NodeFailure::Misbehaved(format!("it does not have `{file}`")))
+        self.get(file).await?.ok_or_else(|| missing(file))
     }
 
     /// The bundle as a node serves it: versions by number, files by hash.
@@ -291,21 +305,28 @@ impl WebSource {
         let mut fetched_hashes = BTreeSet::new();
         for version in 1..=MAX_VERSIONS {
             let name = format!("{BUNDLE}/manifest-{version}.note");
-            let Some(bytes) = self.get(&name).await? else {
-                break;
+            let bytes = match self.get_text(&name).await? {
+                Some(bytes) => bytes,
+                None if version == 1 => return Err(missing(&name)),
+                None => break,
             };
             for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
                 if fetched_hashes.insert(hash) {
-                    let file = bundle::file_name(file_kind, version);
-                    files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
+                    let file = format!("{BUNDLE}/{}", bundle::file_name(file_kind, version));
+                    files.push(self.get_text(&file).await?.ok_or_else(|| missing(&file))?);
                 }
             }
             files.push(bytes);
             let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
-            files.extend(self.get(&receipt).await?);
+            files.extend(self.get_text(&receipt).await?);
         }
         Ok(Bundle::from_files(files))
     }
+}
+
+/// A server that lacks a file has not sent a wrong one: its copy may be incomplete, or the address is wrong.
+fn missing(file: &str) -> NodeFailure {
+    NodeFailure::Unavailable(format!("it does not have `{file}`"))
 }
 
 fn manifest_note(bytes: &[u8]) -> Result<SignedNote, NodeFailure> {

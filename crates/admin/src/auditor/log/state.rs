@@ -2,12 +2,14 @@
 //! the one whose tiles were checked against the checkpoint. Tables that are only needed for histories are
 //! kept only on request. A leaf that is read again is checked against the tree again.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::ControlFlow;
 use std::sync::{Arc, OnceLock};
 
 use caucus::Roster;
-use ledger::{Absorb, CachedValue, Changes, Fault, Memory, Row, Table, Tables, Value, Visit};
+use ledger::{
+    Absorb, CachedValue, Changes, Fault, KeyGroup, Memory, Row, Table, Tables, Value, Visit,
+};
 use tlog::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
@@ -85,15 +87,21 @@ impl<'f> State<'f> {
         else {
             return Ok(None);
         };
-        let file = entry_bundle_of(index, self.tree.size()).path();
+        let entry_bundle = entry_bundle_of(index, self.tree.size());
+        let file = entry_bundle.path();
         let bytes = self
             .folder
             .read_within(&file, u64::from(*offset), usize::from(*length))
             .map_err(|error| storage_fault(error.to_string()))?;
-        if Some(*leaf_hash(&bytes).as_hash()) != self.tree.leaf(index) {
-            return Err(storage_fault(format!("`{file}` changed while it was read")));
-        }
-        Ok(Some(bytes.into()))
+        let is_leaf = |bytes: &Vec<u8>| Some(*leaf_hash(bytes).as_hash()) == self.tree.leaf(index);
+        // In a file whose line ends were changed, the leaf has another position.
+        let leaf = Some(bytes).filter(is_leaf).or_else(|| {
+            let entries = self.folder.entries(&entry_bundle).ok()?;
+            entries.into_iter().find(is_leaf)
+        });
+        let leaf =
+            leaf.ok_or_else(|| storage_fault(format!("`{file}` changed while it was read")))?;
+        Ok(Some(leaf.into()))
     }
 
     fn put(&mut self, row: Row) {
@@ -192,6 +200,10 @@ impl Tables for State<'_> {
             return Ok(());
         }
         self.memory.scan(table, prefix, visit)
+    }
+
+    fn indexed_keys(&self, group: &KeyGroup) -> Option<BTreeSet<Vec<u8>>> {
+        self.memory.indexed_keys(group)
     }
 
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {

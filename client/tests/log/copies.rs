@@ -1,0 +1,130 @@
+//! What computers do to an archive on its way is no forgery, but a change of its signed content still is.
+
+use std::fs;
+use std::path::Path;
+
+use testkit::Fixture;
+
+use crate::log::made::{fixture, write_log};
+use crate::log::serve::{START_PAGE, serve};
+use crate::log::verify::files;
+use crate::tally;
+
+/// Two files of leaves, with corrections that make the verifier read earlier leaves again.
+const LEAVES: u64 = 300;
+
+fn archive() -> (Fixture, tempfile::TempDir) {
+    let fixture = fixture(20);
+    let folder = tempfile::tempdir().unwrap();
+    write_log(&fixture, LEAVES, folder.path());
+    (fixture, folder)
+}
+
+/// Runs `tally log verify`, expects this exit code, and returns all that it printed.
+fn verify(from: &str, fixture: &Fixture, exit: i32) -> String {
+    let fingerprint = fixture.fingerprint();
+    let line = format!("log verify --fingerprint {fingerprint} --from");
+    tally()
+        .arg_line(&line)
+        .arg(from)
+        .run()
+        .exits(exit)
+        .printed()
+}
+
+fn add_files(archive: &Path) {
+    let bundle = archive.join("bundle");
+    for folder in [archive, &bundle, &archive.join("tile/entries")] {
+        fs::create_dir(folder.join("@eaDir")).unwrap();
+        for name in [
+            ".DS_Store",
+            "._manifest-1.note",
+            "._manifest-1.receipt",
+            "Thumbs.db",
+            "desktop.ini",
+            "manifest-1.note:Zone.Identifier",
+        ] {
+            fs::write(folder.join(name), b"\0\x05\x16\x07Mac OS X").unwrap();
+        }
+    }
+    std::os::unix::fs::symlink("missing", bundle.join(".#roster.txt")).unwrap();
+    for (name, copy) in [
+        ("manifest-1.note", "manifest-1 (1).note"),
+        ("manifest-1.receipt", "manifest-1 - Copy.receipt"),
+    ] {
+        fs::copy(bundle.join(name), bundle.join(copy)).unwrap();
+    }
+}
+
+/// Git leaves a file alone if it has a carriage return already.
+fn change_line_ends(archive: &Path) {
+    for file in files(archive) {
+        let bytes = fs::read(&file).unwrap();
+        if !bytes.windows(2).any(|pair| pair == b"\r\n") {
+            let lines: Vec<&[u8]> = bytes.split(|byte| *byte == b'\n').collect();
+            fs::write(file, lines.join(b"\r\n".as_slice())).unwrap();
+        }
+    }
+}
+
+fn replace_in(file: &Path, old: &[u8], new: &[u8]) {
+    let mut bytes = fs::read(file).unwrap();
+    let at = bytes.windows(old.len()).position(|it| it == old).unwrap();
+    bytes.splice(at..at + old.len(), new.iter().copied());
+    fs::write(file, bytes).unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_says_the_same_of_a_copy_with_added_files_and_other_line_ends() {
+    let (fixture, folder) = archive();
+    let path = folder.path().to_str().unwrap();
+    let expected = verify(path, &fixture, 0);
+    let server = serve(folder.path()).await;
+    for change in [change_line_ends, add_files] {
+        change(folder.path());
+        assert_eq!(verify(path, &fixture, 0), expected);
+        assert_eq!(verify(&server.url, &fixture, 0), expected);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_refuses_changed_content_in_such_a_copy() {
+    let (fixture, folder) = archive();
+    change_line_ends(folder.path());
+    add_files(folder.path());
+    let server = serve(folder.path()).await;
+    for (name, old, new) in [
+        ("checkpoint", "\n300\r", "\n299\r"),
+        ("bundle/roster.txt", "unit ", "unit x"),
+        ("tile/entries/001.p/44", "\nvotes ", "\nvoted "),
+    ] {
+        let file = folder.path().join(name);
+        let sound = fs::read(&file).unwrap();
+        replace_in(&file, old.as_bytes(), new.as_bytes());
+        let text = verify(folder.path().to_str().unwrap(), &fixture, 10);
+        assert!(text.contains(&format!("`{name}`")), "{text}");
+        verify(&server.url, &fixture, 10);
+        fs::write(file, sound).unwrap();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_reads_a_pasted_address_on_a_host_with_a_start_page() {
+    let (fixture, folder) = archive();
+    let server = serve(folder.path()).await;
+    fs::write(folder.path().join(START_PAGE), "\n<!DOCTYPE html>\n").unwrap();
+    for end in ["", "/", "/index.html", "/index.html?lang=es#polk"] {
+        verify(&format!("{}{end}", server.url), &fixture, 0);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_does_not_call_a_wrong_address_or_a_partial_upload_invalid() {
+    let (fixture, folder) = archive();
+    let server = serve(folder.path()).await;
+    let text = verify(&format!("{}/elsewhere", server.url), &fixture, 3);
+    assert!(text.contains("not have `bundle/manifest-1.note`"), "{text}");
+    fs::remove_file(folder.path().join("tile/entries/000")).unwrap();
+    let text = verify(&server.url, &fixture, 3);
+    assert!(text.contains("not have `tile/entries/000`"), "{text}");
+}
