@@ -9,8 +9,6 @@ mod events;
 mod feed;
 mod log;
 mod node_status;
-#[cfg(test)]
-mod openapi;
 mod receipts;
 mod results;
 mod results_page;
@@ -147,6 +145,8 @@ pub(crate) async fn unknown_path(request: Request) -> Response {
 
 #[cfg(test)]
 mod tests {
+    mod openapi;
+
     use std::collections::BTreeSet;
 
     use axum::body::Body;

@@ -41,8 +41,6 @@ pub mod hotline;
 mod item_id;
 mod items;
 mod old_rules;
-#[cfg(test)]
-mod openapi;
 mod people;
 mod photos;
 mod proposals;
@@ -98,3 +96,8 @@ pub use views::responses::{
     ActRefusal, CallStatus, CodeLookup, EnteredReport, ListedScan, MessageToChair, NodeCounts,
     Overview, ScanList, SheetNotes,
 };
+
+#[cfg(test)]
+mod tests {
+    mod openapi;
+}

@@ -1,4 +1,4 @@
-//! A route for programs: its admission rules, its handler and its description. `openapi.rs` writes the descriptions
+//! A route for programs: its admission rules, its handler and its description. `tests/openapi.rs` writes the descriptions
 //! into the file that `/v1/openapi.json` serves.
 #![cfg_attr(
     not(test),

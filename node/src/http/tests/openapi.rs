@@ -11,13 +11,13 @@ use headquarters::{
 use serde_json::{Map, Value, json};
 use xtask::openapi::{Schemas, compare, reference, request_schemas, response_schemas};
 
-use super::route::{Parameter, Route, Schema, TEXT};
-use super::{election, node_status, receipts, routes, submit, units};
 use crate::figures::timeline::TimelineJson;
 use crate::figures::unit::UnitRow;
 use crate::front::claim::NoteJson;
 use crate::front::policy::Disclosure;
 use crate::headquarters::http::{acts, images, preview, sheets, sign_in};
+use crate::http::route::{Parameter, Route, Schema, TEXT};
+use crate::http::{election, node_status, receipts, routes, submit, units};
 
 #[test]
 fn openapi_file_describes_the_routes() {
@@ -32,7 +32,7 @@ fn openapi_file_describes_the_routes() {
 
 #[test]
 fn openapi_file_has_every_schema_that_it_names() {
-    let document: Value = serde_json::from_str(super::OPENAPI).unwrap();
+    let document: Value = serde_json::from_str(crate::http::OPENAPI).unwrap();
     let schemas = document["components"]["schemas"].as_object().unwrap();
     let mut missing = used_schemas(&document, schemas);
     missing.retain(|name| !schemas.contains_key(name));
