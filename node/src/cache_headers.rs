@@ -8,6 +8,7 @@ use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, header};
 use axum::response::{IntoResponseParts, ResponseParts};
+use results::Visibility;
 
 use crate::Core;
 use crate::figures::snapshot::confirmed_ms_ago;
@@ -47,11 +48,10 @@ impl ResultsCacheHeaders {
     }
 
     /// Keeps the response out of caches unless it has only published figures.
-    pub(crate) const fn only_if(self, is_published: bool) -> Self {
-        if is_published {
-            self
-        } else {
-            self.with_cache_control(None)
+    pub(crate) const fn only_if_released(self, visibility: Visibility) -> Self {
+        match visibility {
+            Visibility::Released => self,
+            Visibility::Everything => self.with_cache_control(None),
         }
     }
 }

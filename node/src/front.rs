@@ -269,10 +269,7 @@ impl Admission {
         caller: Caller,
     ) -> Result<Permit, RejectReason> {
         let rejection = self.write_rejection().filter(|_| policy.writes);
-        let permit = match rejection {
-            Some(reason) => Err(reason),
-            None => self.take_permit(policy, caller),
-        };
+        let permit = rejection.map_or_else(|| self.take_permit(policy, caller), Err);
         self.count_rejection(caller.lane, permit)
     }
 
@@ -324,10 +321,8 @@ impl Admission {
     /// Admits a note that another node of the cluster has forwarded. It has already passed that node's limits. A drained
     /// node admits it too, because no other node can record while this one leads.
     pub(crate) fn admit_forwarded(&self) -> Result<Permit, RejectReason> {
-        let permit = match self.resource_rejection() {
-            Some(reason) => Err(reason),
-            None => self.submissions.take_for_node(),
-        };
+        let rejection = self.resource_rejection();
+        let permit = rejection.map_or_else(|| self.submissions.take_for_node(), Err);
         self.count_rejection(Lane::Submit, permit)
     }
 
@@ -393,7 +388,6 @@ impl Admission {
         self.free_bytes.store(free_bytes, Ordering::Relaxed);
     }
 
-    /// Whether the disk has too little free space for notes.
     pub(crate) fn is_disk_full(&self) -> bool {
         self.free_bytes.load(Ordering::Relaxed) < self.limits.free_bytes_floor
     }

@@ -302,10 +302,8 @@ impl Ports {
             let port = Port::pages(listener, core, config, &routes.policies);
             secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown_path)));
         }
-        let connections = secondary_ports
-            .iter()
-            .map(|(_, port, _)| port.connections());
-        let connections = connections.collect();
+        let ports = secondary_ports.iter();
+        let connections = ports.map(|(_, port, _)| port.connections()).collect();
         let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
@@ -411,7 +409,6 @@ async fn start_core(
     Ok(Arc::new(core))
 }
 
-/// The settings of this node's replica, and its observer.
 fn replica_config(
     config: &Config,
     whoami: &NodeIdentity,
@@ -484,7 +481,6 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("voters", voters::run(core()));
 }
 
-/// Serves a listener until it ends, and logs an error if it fails.
 async fn log_failure<E: std::fmt::Display>(
     listener: &'static str,
     serving: impl Future<Output = Result<(), E>>,

@@ -29,10 +29,8 @@ impl InitialMembers {
     pub(crate) fn new(manifest: &Manifest, members: Vec<Member>) -> Result<Self, Status> {
         let nodes = manifest.nodes.iter();
         let expected: BTreeSet<_> = nodes.map(|it| (it.ordinal, it.id.to_string())).collect();
-        let actual: BTreeSet<(u64, String)> = members
-            .iter()
-            .map(|member| (member.ordinal, member.name.clone()))
-            .collect();
+        let actual = members.iter().map(|it| (it.ordinal, it.name.clone()));
+        let actual: BTreeSet<_> = actual.collect();
         if expected != actual || actual.len() != members.len() {
             return Err(Status::invalid_argument(
                 "the members must be the nodes of the manifest, each once",

@@ -82,17 +82,13 @@ fn check_all_signed(
         };
         for note in &signed {
             let version = parse_manifest(note)?;
-            if !authorities
-                .iter()
-                .any(|other| same_authority(other, &version))
-            {
+            if !authorities.iter().any(|it| same_authority(it, &version)) {
                 authorities.push(version);
             }
         }
         if authorities.len() == tried_count {
-            let why = authorities
-                .last()
-                .and_then(|it| it.check_endorsement(unverified_note).err());
+            let newest = authorities.last();
+            let why = newest.and_then(|it| it.check_endorsement(unverified_note).err());
             let why = why.map_or_default(|why| format!(": {why}"));
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"

@@ -15,7 +15,6 @@ use crate::process::tasks::every;
 
 const PERIOD: Duration = Duration::from_secs(1);
 
-/// Checks the voters every second.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(PERIOD);
     loop {

@@ -227,13 +227,10 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         return Ok(None);
     };
     let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
-    let day = core
-        .publication_config
-        .day
-        .map(|day| day.0)
-        .or_else(opening_day);
-    let Some(day) = day else { return Ok(None) };
     let config = &core.publication_config;
+    let Some(day) = config.day.map(|day| day.0).or_else(opening_day) else {
+        return Ok(None);
+    };
     let or_election_id =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
     let issuer = Issuer {
@@ -241,9 +238,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         abbreviation: or_election_id(&config.abbreviation),
         state: match &config.state {
             Some(state) => state.clone(),
-            None => view
-                .rules()?
-                .map_or_else(String::new, |it| it.title().to_owned()),
+            None => view.rules()?.map_or_default(|it| it.title().to_owned()),
         },
     };
     let info = PublicationInfo {

@@ -76,14 +76,9 @@ fn contrary_records<T: Tables>(
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitInput {
-        unit,
-        open_reason: open,
-        ..
-    } in open_units.unit_inputs()
-    {
-        if records.len() < limit && open != Some(OpenReason::Unpublished) {
-            records.extend(view.open_records_of(unit)?);
+    for input in open_units.unit_inputs() {
+        if records.len() < limit && input.open_reason != Some(OpenReason::Unpublished) {
+            records.extend(view.open_records_of(input.unit)?);
         }
     }
     records.truncate(limit);

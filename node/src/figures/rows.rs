@@ -55,10 +55,7 @@ pub(crate) fn encode_sheet(
     let form = rules.form();
     let row = |group: Option<&GroupId>, columns: &[Column]| ResultRow {
         group: group.cloned(),
-        numbers: columns
-            .iter()
-            .map(|column| number(column.id, group))
-            .collect(),
+        numbers: columns.iter().map(|it| number(it.id, group)).collect(),
         sde: group
             .and_then(|group| delegate_equivalents.get(group))
             .cloned()
@@ -69,10 +66,8 @@ pub(crate) fn encode_sheet(
         let has_contests = rules.has_contests();
         for group in contest_rules.groups() {
             let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
-            rows.push(row(
-                full_id.as_ref().or(Some(&group.id)),
-                form.group_columns(),
-            ));
+            let id = full_id.as_ref().unwrap_or(&group.id);
+            rows.push(row(Some(id), form.group_columns()));
         }
         let contest_columns = contest_rules.per_contest_columns();
         let contest_row = contest_rules

@@ -28,13 +28,9 @@ pub(crate) fn read<T: Tables>(
     let mut units = Vec::new();
     let mut summary = None;
     let has_areas = detail != Detail::Statewide;
-    if let Some(night) = night.as_ref().filter(|it| {
-        has_areas
-            || it
-                .rules
-                .only_contest()
-                .is_some_and(|it| it.national_rule().is_some())
-    }) {
+    if let Some(night) = &night
+        && (has_areas || has_national_rule(night))
+    {
         units = results::precincts(view, &night.roster)?;
         summary = Summary::from_precincts(view, visibility, &units)?;
     }
@@ -76,6 +72,11 @@ pub(crate) fn read<T: Tables>(
         count_doubtful(&mut snapshot, night, &units);
     }
     Ok(snapshot)
+}
+
+fn has_national_rule(night: &Night) -> bool {
+    let contest = night.rules.only_contest();
+    contest.is_some_and(|it| it.national_rule().is_some())
 }
 
 /// Counts for each area its units under review, and those in its sums whose figures cannot be right.
@@ -220,11 +221,8 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     for county in night.roster.counties() {
         let mut coverage = Coverage::default();
         for section in night.roster.sections_of(&county.id) {
-            let of_section = night
-                .section_coverage
-                .get(&section.id)
-                .copied()
-                .unwrap_or_default();
+            let of_section = night.section_coverage.get(&section.id);
+            let of_section = of_section.copied().unwrap_or_default();
             add_coverage(section.district.as_ref(), of_section);
             coverage.add(of_section);
         }
@@ -241,11 +239,8 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         });
     }
     for pool in night.rules.pools() {
-        let coverage = night
-            .pool_coverage
-            .get(&pool.id)
-            .copied()
-            .unwrap_or_default();
+        let coverage = night.pool_coverage.get(&pool.id);
+        let coverage = coverage.copied().unwrap_or_default();
         add_coverage(pool.district.as_ref(), coverage);
         let label = (pool.id.as_str(), pool.name.as_str());
         let ranking = summary.pool_ranking(&pool.id);

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use caucus::{ContestId, FindingCode, Unit, UnitId, UnitKind};
 use ledger::{
-    AttestStanding, ComparedFinding, DisputeView, Fault, FindingState, HeadOrigin, LeafChange,
-    ReadAccess, RecordStanding, RecountKind, RecountView, RosterStatus, Tables, UnitFinding,
-    UnitView, View, WorthInputs,
+    AttestStanding, ComparedFinding, ContraryRecord, DisputeView, Fault, FindingState, HeadOrigin,
+    LeafChange, ReadAccess, RecordStanding, RecountKind, RecountView, RosterStatus, Tables,
+    UnitFinding, UnitView, View, WorthInputs,
 };
 use proto::v1;
 use receipt::Leaf;
@@ -192,24 +192,15 @@ fn encode_story(story: Story) -> v1::Story {
     }
 }
 
-fn findings<T: Tables>(
-    view: &View<'_, T>,
-    unit_view: &UnitView,
-) -> Result<Vec<v1::Finding>, Fault> {
-    let compared = view.compared_findings(unit_view)?;
-    let encode = |unit_finding: &UnitFinding| {
-        let finding = &unit_finding.finding;
-        let comparison = compared.iter().find(|it| it.finding == *finding);
-        encode_unit_finding(unit_finding, comparison)
-    };
-    Ok(unit_view.findings.iter().map(encode).collect())
+fn findings<T: Tables>(view: &View<'_, T>, unit: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
+    let comparisons = view.compared_findings(unit)?;
+    let encode = |finding| encode_unit_finding(finding, &comparisons);
+    Ok(unit.findings.iter().map(encode).collect())
 }
 
-fn encode_unit_finding(
-    unit_finding: &UnitFinding,
-    compared: Option<&ComparedFinding>,
-) -> v1::Finding {
+fn encode_unit_finding(unit_finding: &UnitFinding, comparisons: &[ComparedFinding]) -> v1::Finding {
     let UnitFinding { finding, state } = unit_finding;
+    let compared = comparisons.iter().find(|it| it.finding == *finding);
     let units = compared.iter().flat_map(|it| &it.duplicate_units);
     let differences = compared.iter().flat_map(|it| &it.differences);
     let differences = differences.map(|it| v1::CellPair {
@@ -284,16 +275,11 @@ fn other_reports<T: Tables>(
         });
     }
     if unit_view.recounts.iter().any(|it| it.adopted == YesNo::No) {
-        let open_records = view.open_records_of(&unit_view.unit)?;
-        let is_open = |leaf| {
-            open_records
-                .iter()
-                .any(|it| it.leaf == leaf && it.is_contrary_recount())
-        };
-        let counts = unit_view
-            .recounts
-            .iter()
-            .filter(|it| is_open(it.leaf.index));
+        let mut open_recounts = view.open_records_of(&unit_view.unit)?;
+        open_recounts.retain(ContraryRecord::is_contrary_recount);
+        let is_open = |leaf| open_recounts.iter().any(|it| it.leaf == leaf);
+        let recounts = unit_view.recounts.iter();
+        let counts = recounts.filter(|it| is_open(it.leaf.index));
         reports.extend(counts.map(|count| v1::Beside {
             leaf_index: count.leaf.index.get(),
             leaf_hash: count.leaf.hash.as_bytes().to_vec().into(),

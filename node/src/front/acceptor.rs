@@ -58,7 +58,6 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
     }
 }
 
-/// Performs a TLS handshake within a deadline.
 pub(super) async fn handshake(
     identity: &TlsIdentity,
     stream: GuardedStream,

@@ -36,7 +36,6 @@ use super::{CallError, Claim, Permit, claim};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
-/// The length of the prefix of each gRPC message, in bytes.
 const GRPC_PREFIX_BYTES: usize = 5;
 
 #[derive(Debug, Clone)]
@@ -128,7 +127,6 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     response
 }
 
-/// Lets the service answer an admitted request.
 async fn call_service(
     core: &Core,
     policy: &CallPolicy,

@@ -10,7 +10,7 @@ use crate::config::Desks;
 use crate::front::connections::Connection;
 use crate::front::problem::Problem;
 use crate::front::proxy::ConnectionOrigin;
-use crate::front::response::NO_CACHE;
+use crate::front::response::{self, NO_CACHE};
 
 /// The address of a caller outside these networks.
 #[derive(Debug, Clone, Copy)]
@@ -47,12 +47,9 @@ impl OutsideAddress {
              <p>Conecte este dispositivo a la red de la sede y cargue de nuevo esta página. Si ya está conectado, dé esta \
              dirección a quienes manejan los nodos: <strong>{address}</strong></p>\n</div>\n</html>\n"
         );
-        let headers = [
-            (header::CONTENT_TYPE, "text/html; charset=utf-8"),
-            (header::CACHE_CONTROL, NO_CACHE),
-            (header::CONTENT_SECURITY_POLICY, "default-src 'none'"),
-        ];
-        (StatusCode::FORBIDDEN, headers, html).into_response()
+        let policy = [(header::CONTENT_SECURITY_POLICY, "default-src 'none'")];
+        let page = response::build("text/html; charset=utf-8", NO_CACHE, html);
+        (StatusCode::FORBIDDEN, policy, page).into_response()
     }
 }
 

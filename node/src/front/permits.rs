@@ -32,7 +32,6 @@ struct Share {
 }
 
 impl Permits {
-    /// `total` permits in total, and at most `per_source` for one source.
     pub(super) fn new(total: usize, per_source: usize) -> Arc<Self> {
         Arc::new(Self {
             free: Arc::new(Semaphore::new(total)),
@@ -46,7 +45,6 @@ impl Permits {
         Self::new(total, total.div_ceil(2))
     }
 
-    /// Takes a permit, if there is one for this source.
     pub(super) fn take(self: &Arc<Self>, source: CallerNetwork) -> Result<Permit, RejectReason> {
         self.take_within(source, self.per_source)
     }
@@ -57,8 +55,7 @@ impl Permits {
         source: CallerNetwork,
         limit: usize,
     ) -> Result<Permit, RejectReason> {
-        let share = self.take_share(source, limit.min(self.per_source));
-        let share = share.ok_or(RejectReason::Share)?;
+        let share = self.take_share(source, limit).ok_or(RejectReason::Share)?;
         Ok(Permit {
             _permit: self.acquire()?,
             _share: Some(share),
@@ -85,7 +82,7 @@ impl Permits {
     fn take_share(self: &Arc<Self>, source: CallerNetwork, limit: usize) -> Option<Share> {
         let mut in_use = self.in_use.lock();
         let count = in_use.entry(source).or_default();
-        if *count >= limit {
+        if *count >= limit.min(self.per_source) {
             return None;
         }
         *count = count.saturating_add(1);

@@ -13,7 +13,6 @@ use std::time::Duration;
 pub(crate) struct CallPolicy {
     /// The class whose permits the call uses.
     pub(crate) class: Class,
-    /// The form and size of its request.
     pub(crate) request_body: RequestBody,
     /// How long the response may take to begin after the request has arrived.
     pub(crate) response_timeout: Option<Duration>,
@@ -227,7 +226,6 @@ pub(crate) const CHAIR_FORM: CallPolicy = CallPolicy {
     ..CHAIR_READ
 };
 
-/// A part of a photograph.
 pub(crate) const PHOTOGRAPH: CallPolicy = CallPolicy {
     class: Class::Photograph,
     request_body: RequestBody::Whole(IMAGE_PART),
@@ -320,22 +318,18 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
 ];
 
 impl CallPolicy {
-    /// The same rules for a call that shows [`Disclosure::NoFigures`].
     pub(crate) const fn no_figures(self) -> Self {
         self.disclosing(Disclosure::NoFigures)
     }
 
-    /// The same rules for a call that shows [`Disclosure::Released`].
     pub(crate) const fn published_only(self) -> Self {
         self.disclosing(Disclosure::Released)
     }
 
-    /// The same rules for a call that shows [`Disclosure::Files`].
     pub(crate) const fn published_files(self) -> Self {
         self.disclosing(Disclosure::Files)
     }
 
-    /// The same rules for a call that shows [`Disclosure::OneUnit`].
     pub(crate) const fn one_unit(self) -> Self {
         self.disclosing(Disclosure::OneUnit)
     }

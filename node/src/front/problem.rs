@@ -21,6 +21,7 @@ use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
 use tonic::{Code, Status};
 
+use super::response::build;
 use super::{CallError, SHORT_RETRY, retry_after};
 use crate::ReadError;
 
@@ -119,7 +120,6 @@ impl Problem {
         self
     }
 
-    /// Adds the address of the leader, if it is known.
     pub(crate) fn with_leader(self, leader: Option<String>) -> Self {
         Self { leader, ..self }
     }
@@ -127,15 +127,11 @@ impl Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let fixed_headers = [
-            (header::CONTENT_TYPE, TEXT),
-            (header::CACHE_CONTROL, NO_CACHE),
-        ];
         let text = match self.advice {
             Some(advice) => format!("{}; {advice}\n", self.message),
             None => format!("{}\n", self.message),
         };
-        let mut response = (self.status, fixed_headers, text).into_response();
+        let mut response = (self.status, build(TEXT, NO_CACHE, text)).into_response();
         let headers = response.headers_mut();
         if matches!(
             self.status,

@@ -105,9 +105,8 @@ impl Redirector {
     /// The addresses on the cards come first, because security keys work only there.
     async fn search(self: &Arc<Self>, core: &Core) -> Option<Url> {
         let redirector = Arc::clone(self);
-        let (client, node_list) = blocking::run(move || redirector.read_files())
-            .await
-            .ok()??;
+        let reading = blocking::run(move || redirector.read_files());
+        let (client, node_list) = reading.await.ok()??;
         let parse = |address: &str| Url::parse(address).ok();
         let on_cards = core.page_origins.iter().filter_map(|it| parse(it));
         let members = core.api_addresses().into_iter();
@@ -148,11 +147,8 @@ impl Redirector {
 }
 
 async fn keep_if_ready(core: &Core, client: &Client, address: Url) -> Option<Url> {
-    let answer = client
-        .get(address.join("/readyz").ok()?)
-        .send()
-        .await
-        .ok()?;
+    let request = client.get(address.join("/readyz").ok()?);
+    let answer = request.send().await.ok()?;
     let genesis = answer.headers().get("tally-genesis")?;
     let is_same_election = *genesis == tlog::b64::encode_hash(&core.whoami.genesis);
     (answer.status().is_success() && is_same_election).then_some(address)

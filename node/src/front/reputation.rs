@@ -82,11 +82,8 @@ impl Reputation {
 
     /// Whether an authentic note came from this source lately.
     pub(super) fn sent_authentic(&self, source: CallerNetwork, now: Instant) -> bool {
-        is_recent(
-            self.0.lock().proven_sources.peek(&source),
-            PROVEN_PERIOD,
-            now,
-        )
+        let tables = self.0.lock();
+        is_recent(tables.proven_sources.peek(&source), PROVEN_PERIOD, now)
     }
 
     /// Records that the key that a note named had not signed it.

@@ -34,7 +34,9 @@ impl Service {
         let _guard = self.core.seen_orders.execution_lock.lock().await;
         let signed_order = verified?;
         let SignedOrder { order, note, .. } = &signed_order;
-        tracing::info!(order = %order.verb, signer = signer(note), "an order");
+        let first_line = note.signatures().first();
+        let signer = first_line.map_or("nobody", |line| line.name.as_str());
+        tracing::info!(order = %order.verb, signer, "an order");
         execute(&self.core, order).await?;
         Ok(order_result(&self.core, &signed_order))
     }
@@ -150,11 +152,9 @@ async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
 async fn transfer(core: &Arc<Core>, ordinal: u64, expected_term: u64) -> Result<(), OrderRefusal> {
     let status = core.replica.status();
     if status.term != expected_term {
-        return Err(OrderRefusal::new(
-            "overtaken",
-            format!("the term is {} by now, not {expected_term}", status.term),
-            "check the cluster's status: another node may already lead",
-        ));
+        let message = format!("the term is {} by now, not {expected_term}", status.term);
+        let advice = "check the cluster's status: another node may already lead";
+        return Err(OrderRefusal::new("overtaken", message, advice));
     }
     if status.leader == Some(ordinal) {
         return Ok(());
@@ -228,9 +228,4 @@ fn countersign(core: &Core, note: &tlog::SignedNote) -> Vec<u8> {
         },
         |note| note.bytes().to_vec(),
     )
-}
-
-fn signer(note: &tlog::SignedNote) -> &str {
-    let first = note.signatures().first();
-    first.map_or("nobody", |line| line.name.as_str())
 }

@@ -191,14 +191,12 @@ impl Election for Service {
     }
 }
 
-/// The parts of a request to start a cluster.
 fn split_request(request: InitRequest) -> Result<(Bundle, Vec<Member>, Bytes), Status> {
     let bundle = request.bundle;
     let bundle = bundle.ok_or_else(|| Status::invalid_argument("the bundle is missing"))?;
     Ok((bundle, request.members, request.order))
 }
 
-/// The answer to a request to start a cluster.
 fn to_response(result: Result<InitResponse, OrderError>) -> Result<Response<InitResponse>, Status> {
     match result {
         Ok(response) => Ok(Response::new(response)),
@@ -254,10 +252,8 @@ fn check_founding(
     whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     // The ledger refuses a manifest whose rule file is missing or unreadable, and says why.
-    let rules = bundle
-        .files
-        .iter()
-        .find(|it| sha256(it) == manifest.rules_hash);
+    let mut files = bundle.files.iter();
+    let rules = files.find(|it| sha256(it) == manifest.rules_hash);
     let rules = rules.and_then(|file| ledger::read_rules(file).ok());
     let required_level = RuleLevel::new(rules.map_or(0, |it| it.level()));
     let files = bundle.files.into_iter();

@@ -37,10 +37,7 @@ impl Exports for Service {
         let mut messages = Vec::new();
         for export_set in exports {
             let file = self.exports.file(&export_set, format).await?.uncompressed;
-            let head = ExportHead {
-                linearizable: !request.local,
-                ..export_head(&export_set, format, &file)
-            };
+            let head = export_head(&export_set, format, &file, request.local);
             messages.extend(chunks(head, file).map(Ok));
         }
         Ok(Response::new(Box::pin(futures::stream::iter(messages))))
@@ -59,7 +56,7 @@ impl Exports for Service {
     }
 }
 
-fn export_head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportHead {
+fn export_head(export_set: &ExportSet, format: Download, file: &[u8], local: bool) -> ExportHead {
     let log = export_set.publication.log;
     let ContestNames { current, others } = export_set.contests.clone();
     ExportHead {
@@ -69,7 +66,7 @@ fn export_head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportH
         sha256: tlog::sha256(file).as_bytes().to_vec().into(),
         tree_size: log.size.get(),
         root: log.root.as_bytes().to_vec().into(),
-        linearizable: false,
+        linearizable: !local,
         contest: current.id,
         contest_name: current.name,
         other_contests: others,

@@ -63,7 +63,7 @@ impl ResultsService {
 
     async fn snapshot(
         &self,
-        (detail, visibility, contest): SnapshotKey,
+        key @ (detail, visibility, contest): SnapshotKey,
         linearizable: bool,
     ) -> Result<SharedAnswer, ReadError> {
         let compute = self.core.read_low_priority(move |core, view| {
@@ -71,7 +71,6 @@ impl ResultsService {
             Ok((snapshot.tree_size, Bytes::from(snapshot.encode_to_vec())))
         });
         let size = self.core.applied_size().get();
-        let key = (detail, visibility, contest);
         let common = self.cache.get(key, size, Duration::ZERO, compute).await?;
         Ok(SharedAnswer {
             common: Bytes::clone(&common),

@@ -23,13 +23,8 @@ impl Trace for Service {
             .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
         catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose_if_named(&self.core, &request.contest)?;
-        let trace = trace::read(
-            &self.core,
-            id.clone(),
-            contest,
-            access.read_access().clone(),
-        )
-        .await?;
+        let read_access = access.read_access().clone();
+        let trace = trace::read(&self.core, id.clone(), contest, read_access).await?;
         access.check_unit(&self.core, &id)?;
         let mut trace = trace.ok_or_else(|| match contest {
             None => Status::not_found(proto::NO_SUCH_UNIT),

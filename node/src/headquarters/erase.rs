@@ -53,7 +53,6 @@ enum EraseError {
     Disk(#[from] store::Error),
 }
 
-/// Checks for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
@@ -109,22 +108,19 @@ async fn erase(
     // The deletions must be in the database before it is rewritten.
     let rocks_state = Arc::clone(core.replica.state());
     let database = Arc::clone(state);
-    run_rewrite(move || {
-        rocks_state
-            .write_pending()
-            .and_then(|()| database.rewrite())
-    })
-    .await?;
+    let rewrite = move || {
+        rocks_state.write_pending()?;
+        database.rewrite()
+    };
+    run_rewrite(rewrite).await?;
     truncate_log(core).await?;
     let log = Arc::clone(&core.disk.log);
     run_rewrite(move || log.rewrite()).await?;
 
     let images = read(core, |hq| hq.images()).await;
     let images = images.map_err(|_fatal| EraseError::Interrupted)?;
-    let to_keep = images
-        .iter()
-        .filter_map(|image| Some(*b64::decode_hash(&image.hash)?.as_bytes()));
-    let to_keep: BTreeSet<[u8; 32]> = to_keep.collect();
+    let hashes = images.iter().filter_map(|it| b64::decode_hash(&it.hash));
+    let to_keep: BTreeSet<[u8; 32]> = hashes.map(|hash| *hash.as_bytes()).collect();
     let core = Arc::clone(core);
     let state = Arc::clone(state);
     run_disk_io(move || {

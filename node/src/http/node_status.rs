@@ -135,10 +135,8 @@ fn directory_hashes(core: &Core) -> Vec<String> {
 fn page_hosts(tls_hosts: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
     let domain = |address: &str| Some(Url::parse(address).ok()?.domain()?.to_owned());
     let domains = |hosts: &[String]| -> BTreeSet<String> {
-        let hosts = hosts.iter();
-        hosts
-            .filter_map(|host| domain(&format!("https://{host}")))
-            .collect()
+        let addresses = hosts.iter().map(|host| format!("https://{host}"));
+        addresses.filter_map(|it| domain(&it)).collect()
     };
     let mut hosts = &domains(tls_hosts) - &domains(nodes);
     hosts.extend(pages.iter().filter_map(|page| domain(page)));

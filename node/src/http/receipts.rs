@@ -183,13 +183,12 @@ struct SecretaryEntry {
 
 fn secretary_entries(unit_view: &UnitView) -> Vec<SecretaryEntry> {
     let second_entries = unit_view.attests.iter();
-    second_entries
-        .filter(|attest| attest.signer.slot == Some(Slot::S))
-        .map(|attest| SecretaryEntry {
-            leaf_index: attest.leaf.get(),
-            differs: attest.standing == AttestStanding::Differs,
-        })
-        .collect()
+    let by_secretary = second_entries.filter(|attest| attest.signer.slot == Some(Slot::S));
+    let entries = by_secretary.map(|attest| SecretaryEntry {
+        leaf_index: attest.leaf.get(),
+        differs: attest.standing == AttestStanding::Differs,
+    });
+    entries.collect()
 }
 
 fn differing_contests<T: Tables>(

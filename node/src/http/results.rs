@@ -70,19 +70,13 @@ pub(super) async fn results(
     };
     let visibility = visibility(&access, &query)?;
     let compute = CompressedJson::read(&core, contest, move |core, view| {
-        Ok(cacheable_json(&snapshot::read(
-            core, view, detail, visibility,
-        )?))
+        snapshot::read(core, view, detail, visibility).map(|it| cacheable_json(&it))
     });
     let size = core.applied_size().get();
     let key = (detail, visibility, contest);
     let newest = cache.results.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((
-        cache_headers.only_if(visibility == Visibility::Released),
-        answer,
-    )
-        .into_response())
+    Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
 
 /// `GET /v1/outlook`
@@ -116,11 +110,7 @@ pub(super) async fn outlook(
     let key = (filter, visibility, contest);
     let newest = cache.outlook.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((
-        cache_headers.only_if(visibility == Visibility::Released),
-        answer,
-    )
-        .into_response())
+    Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
 
 /// `GET /v1/canvass?unreleased=`
@@ -137,11 +127,7 @@ pub(super) async fn canvass(
     let size = core.applied_size().get();
     let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((
-        cache_headers.only_if(visibility == Visibility::Released),
-        answer,
-    )
-        .into_response())
+    Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
 
 /// `GET /v1/timeline`: the course of the night.

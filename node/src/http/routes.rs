@@ -154,11 +154,8 @@ fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler =
             move |ContestOrAll(contest), state| results_page::document(document, contest, state);
-        Route::get(path, PUBLIC_RESULTS.published_only(), handler).query(
-            "contest",
-            Text,
-            PAGE_CONTEST_HELP,
-        )
+        let route = Route::get(path, PUBLIC_RESULTS.published_only(), handler);
+        route.query("contest", Text, PAGE_CONTEST_HELP)
     };
     vec![
         Route::get("/v1/contests", PUBLIC_RESULTS.published_only(), |state| {
@@ -372,7 +369,6 @@ fn previews() -> Vec<Route> {
     ]
 }
 
-/// Overviews for people at headquarters.
 fn overviews() -> Vec<Route> {
     vec![
         Route::get("/v1/headquarters/room", DESK, overview::overview)
@@ -423,7 +419,6 @@ fn overviews() -> Vec<Route> {
     ]
 }
 
-/// Chairs' calls and photographs.
 fn calls_and_images() -> Vec<Route> {
     vec![
         Route::get(

@@ -14,7 +14,7 @@ use bytes::Bytes;
 
 use crate::Core;
 use crate::front::networks;
-use crate::front::response::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding};
+use crate::front::response::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding, build};
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
@@ -61,11 +61,7 @@ pub(super) async fn page(
     };
     let Some(file) = PageFiles::get(path) else {
         if is_script_of_page(path, &request_headers) {
-            let headers = [
-                (header::CONTENT_TYPE, media_type(path)),
-                (header::CACHE_CONTROL, "no-store"),
-            ];
-            return (headers, OTHER_VERSION_SCRIPT).into_response();
+            return build(media_type(path), "no-store", OTHER_VERSION_SCRIPT);
         }
         let message = if is_page(path) {
             NOT_BUILT_PAGE
@@ -144,9 +140,8 @@ fn file_response(
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
 fn has_no_port(uri: &Uri, request_headers: &HeaderMap) -> bool {
-    let host = request_headers
-        .get(header::HOST)
-        .and_then(|it| it.to_str().ok());
+    let host = request_headers.get(header::HOST);
+    let host = host.and_then(|it| it.to_str().ok());
     let authority = uri.authority().map(Authority::as_str).or(host);
     authority.is_some_and(|address| !address.contains(':'))
 }

@@ -87,7 +87,6 @@ impl Credentials {
         })
     }
 
-    /// Checks the files regularly.
     pub(crate) async fn watch(self: Arc<Self>) {
         let mut tick = every(FILE_CHECK_INTERVAL);
         loop {

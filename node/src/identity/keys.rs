@@ -80,11 +80,9 @@ impl NodeKeys {
 /// Reports the last cause, because it is the most precise: the byte, the passphrase or the system's error.
 fn open_error(file: &Path, error: &keyfile::Error) -> NodeError {
     if let keyfile::Error::NeedsPassphrase { .. } = error {
-        return key_error(
-            file,
-            "it is encrypted and there is no passphrase; name its file as `keys.passphrase_file`, \
-              or pass it as the service manager's credential `tally-passphrase`",
-        );
+        let reason = "it is encrypted and there is no passphrase; name its file as `keys.passphrase_file`, \
+                      or pass it as the service manager's credential `tally-passphrase`";
+        return key_error(file, reason);
     }
     key_error(file, cause(error))
 }

@@ -45,8 +45,7 @@ impl TlsIdentity {
     }
 
     pub(crate) fn current(&self) -> ActiveCertificate {
-        let current = self.0.read();
-        current.clone()
+        self.0.read().clone()
     }
 
     pub(crate) fn replace(&self, certificate: ActiveCertificate) {

@@ -39,28 +39,21 @@ pub(crate) fn check_manifest_entry(
     let NodeIdentity { id, ordinal, .. } = whoami;
     let mut lines = manifest.nodes.iter().chain(&manifest.spares);
     let Some(line) = lines.find(|line| line.ordinal == *ordinal) else {
-        return mismatch(
-            format!("the manifest has no node {ordinal}"),
-            "check which certificate this node was given in `[peers]`",
-        );
+        let advice = "check which certificate this node was given in `[peers]`";
+        return mismatch(format!("the manifest has no node {ordinal}"), advice);
     };
     if line.id.as_str() != id {
-        return mismatch(
-            format!(
-                "the manifest calls node {ordinal} `{}`, the configuration `{id}`",
-                line.id
-            ),
-            "check `id` and the certificate in `[peers]`",
-        );
+        let listed = &line.id;
+        let what =
+            format!("the manifest calls node {ordinal} `{listed}`, the configuration `{id}`");
+        return mismatch(what, "check `id` and the certificate in `[peers]`");
     }
     if manifest.origin != whoami.origin {
-        return mismatch(
-            format!(
-                "the manifest's log is `{}`, the log key's `{}`",
-                manifest.origin, whoami.origin
-            ),
-            "put this election's key at `keys.log`",
+        let what = format!(
+            "the manifest's log is `{}`, the log key's `{}`",
+            manifest.origin, whoami.origin
         );
+        return mismatch(what, "put this election's key at `keys.log`");
     }
     if line.log_key != keys.log_key {
         return mismatch(
@@ -69,10 +62,8 @@ pub(crate) fn check_manifest_entry(
         );
     }
     if line.cosigner != keys.cosigner {
-        return mismatch(
-            format!("the cosigner key is not the one the manifest names for `{id}`"),
-            "put this node's own key at `keys.cosigner`",
-        );
+        let what = format!("the cosigner key is not the one the manifest names for `{id}`");
+        return mismatch(what, "put this node's own key at `keys.cosigner`");
     }
     Ok(())
 }

@@ -77,7 +77,6 @@ impl Observations {
         }
     }
 
-    /// Whether a node has reported that a freeze excludes its build.
     pub(crate) fn is_build_excluded(&self, peer: u64) -> bool {
         self.peers_with_excluded_build.contains(&peer)
     }
@@ -177,7 +176,6 @@ impl Observations {
             .is_some_and(|at| now.saturating_sub(at) <= PRESENCE_WINDOW)
     }
 
-    /// The highest log position that a leader has reported as committed.
     pub(crate) const fn committed(&self) -> u64 {
         self.committed
     }

@@ -401,7 +401,6 @@ fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
     check_leader_status(leader, present, voters.len())
 }
 
-/// What this node knows about the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LeaderStatus {
     Unknown,

@@ -127,18 +127,13 @@ fn has_recent_work(core: &Core, max_age: Duration) -> bool {
 
 async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
     core.disk.log.request_log_mark_write();
-    let recording = retry_until(deadline, || async {
-        submission::record_test_entry(core).await.is_ok()
-    });
-    if !recording.await {
+    let is_recorded = || async { submission::record_test_entry(core).await.is_ok() };
+    if !retry_until(deadline, is_recorded).await {
         core.replica.record_unanswered_report();
         return Err((Cause::TestUnrecorded, "no leader records a test entry"));
     }
-    if !retry_until(deadline, || async {
-        read_barrier::wait(core).await.is_ok()
-    })
-    .await
-    {
+    let is_applied = || async { read_barrier::wait(core).await.is_ok() };
+    if !retry_until(deadline, is_applied).await {
         return Err((Cause::TestUnapplied, "it does not apply a test entry"));
     }
     let applied = core.replica.applied_watch().borrow().log_index;

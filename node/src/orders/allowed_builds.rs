@@ -77,7 +77,6 @@ impl AllowedBuilds {
         self.was_ready.load(Ordering::Acquire)
     }
 
-    /// Returns an error if this build may not take part.
     pub(crate) fn check_build(&self, build: &str) -> Result<(), NodeError> {
         match &*self.newest.lock() {
             Some(SignedBuildFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
@@ -94,8 +93,8 @@ impl AllowedBuilds {
     /// The newest freeze as it was signed; empty if there never was one.
     pub(crate) fn bytes(&self) -> Vec<u8> {
         let newest = self.newest.lock();
-        let note = newest.as_ref().map(|stored| stored.note.bytes().to_vec());
-        note.unwrap_or_default()
+        let stored = newest.as_ref();
+        stored.map_or_default(|it| it.note.bytes().to_vec())
     }
 
     /// The names of the builds that may take part; empty if every build may.

@@ -130,15 +130,13 @@ pub(crate) fn verify_join(
     };
     let own_incarnation = core.disk.incarnation.to_string();
     if *ordinal != core.whoami.ordinal || *incarnation != own_incarnation {
-        return Err(OrderRefusal::new(
-            "other_directory",
-            format!(
-                "the order admits node {ordinal} with data directory {incarnation}; this is node \
-                 {} with {own_incarnation}",
-                core.whoami.ordinal
-            ),
-            "a directory is admitted only once; add the node with its current directory",
-        ));
+        let own_ordinal = core.whoami.ordinal;
+        let message = format!(
+            "the order admits node {ordinal} with data directory {incarnation}; this is node \
+             {own_ordinal} with {own_incarnation}"
+        );
+        let advice = "a directory is admitted only once; add the node with its current directory";
+        return Err(OrderRefusal::new("other_directory", message, advice));
     }
     let Some(version) = election.versions().last() else {
         return Err(not_signed_by_administrators());
@@ -180,11 +178,9 @@ pub(super) fn malformed(message: String) -> OrderRefusal {
 pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
     let election = &core.whoami.election;
     if header.genesis != Some(core.whoami.genesis) || header.election.as_str() != election {
-        return Err(OrderRefusal::new(
-            "other_election",
-            format!("the order is for another election; this node belongs to {election}"),
-            "use the bundle and the keys of this election",
-        ));
+        let message = format!("the order is for another election; this node belongs to {election}");
+        let advice = "use the bundle and the keys of this election";
+        return Err(OrderRefusal::new("other_election", message, advice));
     }
     Ok(())
 }
@@ -192,11 +188,10 @@ pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRe
 fn check_expiry(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
     let remaining = until.get().checked_sub(now.get());
     if remaining.is_none_or(|remaining| remaining > MAX_AGE_SECONDS) {
-        return Err(OrderRefusal::new(
-            "out_of_time",
-            format!("the order is valid until {until}, and this node's clock shows {now}"),
-            "compare the clocks of the two machines and give the order again",
-        ));
+        let message =
+            format!("the order is valid until {until}, and this node's clock shows {now}");
+        let advice = "compare the clocks of the two machines and give the order again";
+        return Err(OrderRefusal::new("out_of_time", message, advice));
     }
     Ok(())
 }

@@ -79,35 +79,29 @@ impl ManifestMembers {
         for voter in voters {
             self.check_not_departed(*voter)?;
             if self.line_kind(*voter) != "node" {
-                return Err(OrderRefusal::new(
-                    "no_node_line",
-                    format!(
-                        "node {voter} has no node line in manifest version {version}, so it cannot vote"
-                    ),
-                    "bring the version that names it into the log first",
-                ));
+                let message = format!(
+                    "node {voter} has no node line in manifest version {version}, so it cannot vote"
+                );
+                let advice = "bring the version that names it into the log first";
+                return Err(OrderRefusal::new("no_node_line", message, advice));
             }
         }
         let mut dropped = current_voters.difference(voters);
         if let Some(ordinal) = dropped.find(|voter| self.line_kind(**voter) == "node") {
-            return Err(OrderRefusal::new(
-                "still_counts",
-                format!(
-                    "node {ordinal} has a node line in manifest version {version}: receipts count it, so it keeps its vote"
-                ),
-                "replace it with a spare, or bring a version without it into the log first",
-            ));
+            let message = format!(
+                "node {ordinal} has a node line in manifest version {version}: receipts count it, so it keeps its vote"
+            );
+            let advice =
+                "replace it with a spare, or bring a version without it into the log first";
+            return Err(OrderRefusal::new("still_counts", message, advice));
         }
         for voter in voters.difference(&current_voters) {
             check_caught_up(*voter, status)?;
         }
         if !majority_answers(status, voters) {
             let message = "fewer than a majority of the new voters answer";
-            return Err(OrderRefusal::new(
-                "no_majority",
-                message,
-                "start them first",
-            ));
+            let advice = "start them first";
+            return Err(OrderRefusal::new("no_majority", message, advice));
         }
         Ok(())
     }
@@ -124,14 +118,12 @@ impl ManifestMembers {
             return Err(OrderRefusal::new("votes", message, advice));
         }
         if !self.line_kind(ordinal).is_empty() {
-            return Err(OrderRefusal::new(
-                "still_named",
-                format!(
-                    "manifest version {} names node {ordinal}, and its ordinal is never used again",
-                    self.version()
-                ),
-                "keep it; a version without it releases it",
-            ));
+            let message = format!(
+                "manifest version {} names node {ordinal}, and its ordinal is never used again",
+                self.version()
+            );
+            let advice = "keep it; a version without it releases it";
+            return Err(OrderRefusal::new("still_named", message, advice));
         }
         Ok(())
     }
@@ -160,15 +152,13 @@ pub(crate) fn check_caught_up(ordinal: u64, status: &NodeStatus) -> Result<(), O
     if is_caught_up(status, member) {
         return Ok(());
     }
-    Err(OrderRefusal::new(
-        "not_caught_up",
-        format!(
-            "node {ordinal} has the log up to {}, the leader up to {}, or it does not answer",
-            member.matched_index.unwrap_or_default(),
-            status.last_log_index
-        ),
-        "wait until it has caught up",
-    ))
+    let message = format!(
+        "node {ordinal} has the log up to {}, the leader up to {}, or it does not answer",
+        member.matched_index.unwrap_or_default(),
+        status.last_log_index
+    );
+    let advice = "wait until it has caught up";
+    Err(OrderRefusal::new("not_caught_up", message, advice))
 }
 
 #[cfg(test)]

@@ -53,19 +53,18 @@ const KNOWN_ERRORS: [(&str, Cause, Option<&str>); 13] = [
 ];
 
 pub(crate) fn cause(text: &str) -> Option<Cause> {
-    let known = KNOWN_ERRORS
-        .iter()
-        .find(|(pattern, ..)| text.contains(pattern));
-    known.map(|(_, cause, _)| *cause)
+    known_error(text).map(|(_, cause, _)| cause)
 }
 
 /// Adds to `text` what to do about the system's error in it.
 pub(crate) fn with_advice(text: String) -> String {
-    match KNOWN_ERRORS
-        .iter()
-        .find(|(pattern, ..)| text.contains(pattern))
-    {
+    match known_error(&text) {
         Some((.., Some(advice))) => format!("{text}; {advice}"),
         Some((.., None)) | None => text,
     }
+}
+
+fn known_error(text: &str) -> Option<(&'static str, Cause, Option<&'static str>)> {
+    let mut errors = KNOWN_ERRORS.into_iter();
+    errors.find(|(pattern, ..)| text.contains(pattern))
 }

@@ -35,14 +35,13 @@ impl TraceFile {
             Err(error) if error.kind() == io::ErrorKind::NotFound => 0,
             Err(error) => return Err(error),
         };
+        let start_count = u64::try_from(start_count).unwrap_or(u64::MAX);
         Ok(Self {
             path: path.to_owned(),
             file: Mutex::new(append_to(path)?),
             clock,
             node,
-            start_number: u64::try_from(start_count)
-                .unwrap_or(u64::MAX)
-                .saturating_add(1),
+            start_number: start_count.saturating_add(1),
         })
     }
 

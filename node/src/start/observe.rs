@@ -13,7 +13,6 @@ use crate::{Core, NodeError, grpc};
 
 const PERIOD: Duration = Duration::from_millis(500);
 
-/// Checks for as long as the node runs.
 pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
     let mut tick = every(PERIOD);
     let mut status = core.replica.watch();
@@ -56,11 +55,8 @@ pub(super) async fn watch_leaders(core: Arc<Core>) {
             core.metrics.raft_leader_changes.increment();
         }
         last_leader = leader;
-        tracing::info!(
-            leader = leader.unwrap_or_default(),
-            term,
-            "leadership changed"
-        );
+        let leader = leader.unwrap_or_default();
+        tracing::info!(leader, term, "leadership changed");
     }
     let what = "consensus ended unexpectedly".to_owned();
     let why = core.stop_reason(&replica::Error::Fatal { what });

@@ -13,15 +13,10 @@ pub(crate) async fn summary(core: &Arc<Core>) -> String {
     let checks = readiness::checks(core);
     let counts = core.read(|_, view| {
         let roster = view.shared_roster()?;
-        Ok((
-            view.unit_counts()?.reported,
-            roster.map(|it| it.unit_count()),
-        ))
+        let reported = view.unit_counts()?.reported;
+        Ok(roster.map(|it| (reported, u64::try_from(it.unit_count()).unwrap_or(u64::MAX))))
     });
-    let reports = match counts.await {
-        Ok((reported, Some(units))) => Some((reported, u64::try_from(units).unwrap_or(u64::MAX))),
-        Ok((_, None)) | Err(_) => None,
-    };
+    let reports = counts.await.ok().flatten();
     let members: Vec<&str> = members.map(|member| member.name.as_str()).collect();
     line(role_name(&status), &members, reports, &checks)
 }

@@ -87,8 +87,7 @@ impl<T: Tables> WarningList<'_, T> {
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
             if !names.is_empty() {
                 let contest = summary.rules().contest();
-                let suffix = contest.map(|it| format!(" of `{}`", it.name));
-                let suffix = suffix.unwrap_or_default();
+                let suffix = contest.map_or_default(|it| format!(" of `{}`", it.name));
                 let list = listed(&names, "and");
                 messages.push(format!(
                     "the statement will name no leader{suffix}, because the figures of {list} cannot be right"

@@ -182,10 +182,8 @@ fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
         let rules = summary.rules();
         if let Some(national) = summary.national_delegates() {
             for group in rules.groups() {
-                all.insert(
-                    rules.whole_group(&group.id),
-                    national.seats_of(&group.id).get(),
-                );
+                let seats = national.seats_of(&group.id).get();
+                all.insert(rules.whole_group(&group.id), seats);
             }
         }
     }

@@ -45,18 +45,13 @@ pub(super) fn key_holder_warning(
     view: &View<'_, impl Tables>,
     act: &Leaf,
 ) -> Result<Option<Warning>, Fault> {
-    Ok(if view.needs_key_files(act)? {
+    if view.needs_key_files(act)? {
         let text = "only key holders certify, and only they decide afterwards";
-        Some(warning(Code::KeyFilesOnly, text))
-    } else {
-        let is_next = matches!(act, Leaf::Close(_)) && view.key_holders_certify()?;
-        is_next.then(|| {
-            warning(
-                Code::KeyHoldersCertify,
-                "two key holders certify afterwards",
-            )
-        })
-    })
+        return Ok(Some(warning(Code::KeyFilesOnly, text)));
+    }
+    let is_next = matches!(act, Leaf::Close(_)) && view.key_holders_certify()?;
+    let text = "two key holders certify afterwards";
+    Ok(is_next.then(|| warning(Code::KeyHoldersCertify, text)))
 }
 
 impl<T: Tables> WarningList<'_, T> {
@@ -86,11 +81,8 @@ impl<T: Tables> WarningList<'_, T> {
         let is_from_reviewer = |code: &&FindingCode| {
             matches!(code, FindingCode::QuestionOpen | FindingCode::HeldByReview)
         };
-        let codes = self
-            .details
-            .review_reasons
-            .iter()
-            .filter(|code| !is_from_reviewer(code));
+        let reasons = self.details.review_reasons.iter();
+        let codes = reasons.filter(|code| !is_from_reviewer(code));
         let codes: Vec<String> = codes.map(ToString::to_string).collect();
         if !codes.is_empty() {
             let list = codes.join(", ");
@@ -365,10 +357,8 @@ impl<T: Tables> WarningList<'_, T> {
         } else {
             return Ok(());
         };
-        let Some((unit, sheet)) = view
-            .unit(&id)?
-            .and_then(|it| Some((it.unit, it.worksheet?)))
-        else {
+        let unit_view = view.unit(&id)?;
+        let Some((unit, sheet)) = unit_view.and_then(|it| Some((it.unit, it.worksheet?))) else {
             return Ok(());
         };
         let claimed = sheet.clone().with(cells);
@@ -380,12 +370,10 @@ impl<T: Tables> WarningList<'_, T> {
                     .ranking()
                     .filter(|it| it.winners() != current.winners())
             {
-                let moves = alternative
-                    .delegate_moves(&current)
-                    .map(|it| it.to_string());
-                let change = moves.unwrap_or_else(|| {
-                    alternative.headline_text().trim_end_matches('.').to_owned()
-                });
+                let change = match alternative.delegate_moves(&current) {
+                    Some(moves) => moves.to_string(),
+                    None => alternative.headline_text().trim_end_matches('.').to_owned(),
+                };
                 let text = format!("the other figures would change the outcome: {change}");
                 self.add_names(Code::ClaimDecides, vec![change], text);
             }

@@ -60,13 +60,9 @@ pub(crate) async fn image(
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
     // The media type is generic, so that browsers show the image only when a page draws it, and never run its content.
-    let response_headers = [
-        (header::CONTENT_TYPE, "application/octet-stream"),
-        // Several people may share a tablet, so it must not keep a copy.
-        (header::CACHE_CONTROL, "no-store"),
-        (header::CONTENT_DISPOSITION, "attachment"),
-    ];
-    Ok((response_headers, bytes).into_response())
+    // Several people may share a tablet, so it must not keep a copy.
+    let image = response::build(response::BYTES, "no-store", bytes);
+    Ok(([(header::CONTENT_DISPOSITION, "attachment")], image).into_response())
 }
 
 /// Refuses callers who are not signed in at headquarters.

@@ -15,7 +15,6 @@ use crate::front::problem::Problem;
 use crate::front::response;
 use crate::{Core, ReadPriority};
 
-/// `GET /v1/headquarters/room`
 pub(crate) async fn overview(
     State(core): State<Arc<Core>>,
     State(timeline): State<Arc<TimelineReader>>,

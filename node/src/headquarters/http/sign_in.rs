@@ -51,10 +51,8 @@ pub(super) fn with_security_key(
     touch: KeyAssertion,
 ) -> Result<CommandWithSession, Problem> {
     let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
-    Ok((
-        Command::SecurityKeySignIn { text, touch },
-        Some(sign_in.session),
-    ))
+    let command = Command::SecurityKeySignIn { text, touch };
+    Ok((command, Some(sign_in.session)))
 }
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
