@@ -62,7 +62,6 @@ pub struct TooFewUnits {
 #[derive(Debug)]
 pub struct Planner<'a> {
     pub rules: &'a ElectionRules,
-    /// The source of all random choices.
     pub seed: u64,
     pub minutes: u16,
     pub workload: Workload,

@@ -5,8 +5,7 @@ use std::path::Path;
 
 use caucus::{ElectionRules, LineKind};
 use cluster_client::cause::causes;
-use files::text;
-use files::text::NotText;
+use files::text::{self, NotText};
 use spreadsheet::{HeaderMatch, Table};
 
 use crate::election::{

@@ -89,10 +89,8 @@ pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> Result<()> {
 }
 
 fn is_same_name(one: &str, other: &str) -> bool {
-    let words = |name: &str| name.split_whitespace().map(str::to_lowercase).collect();
-    let one: Vec<String> = words(one);
-    let other: Vec<String> = words(other);
-    one == other
+    let words = one.split_whitespace().map(str::to_lowercase);
+    words.eq(other.split_whitespace().map(str::to_lowercase))
 }
 
 #[cfg(test)]

@@ -123,13 +123,10 @@ pub fn describe_end_times(chairs: &[ListedChair], time_reader: &EndTimeReader) -
     let end_times = || chairs.iter().filter_map(end_time);
     let earliest = end_times().min()?;
     let latest = end_times().max()?;
+    let first = time_reader.format_time(earliest);
     Some(if earliest == latest {
-        format!("at {}", time_reader.format_time(earliest))
+        format!("at {first}")
     } else {
-        format!(
-            "from {} to {}",
-            time_reader.format_time(earliest),
-            time_reader.format_time(latest)
-        )
+        format!("from {first} to {}", time_reader.format_time(latest))
     })
 }

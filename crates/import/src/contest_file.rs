@@ -109,11 +109,8 @@ pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
     let precincts = precincts.tab_name()?.to_owned();
     let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
     ContestColumns::find(&contests).ok()?;
-    let contests = contests
-        .tab_name()
-        .filter(|it| *it != precincts)?
-        .to_owned();
-    Some([precincts, contests])
+    let contests = contests.tab_name().filter(|it| *it != precincts)?;
+    Some([precincts, contests.to_owned()])
 }
 
 /// Warns if every voter gets the contests of two districts.

@@ -59,12 +59,9 @@ impl PrecinctFile<'_> {
         separation: &Separation,
         given_join: Option<JoinRows>,
     ) -> Option<String> {
-        let Separation {
-            kind,
-            column_names: header,
-            ..
-        } = separation;
-        let choice = ColumnChoice::new(*kind, header);
+        let kind = separation.kind;
+        let header = &separation.column_names;
+        let choice = ColumnChoice::new(kind, header);
         // The precincts that are now apart may still have several lines each.
         let (roster, join) = [given_join, Some(JoinRows::Once), Some(JoinRows::Add)]
             .into_iter()

@@ -3,8 +3,7 @@
 use std::path::Path;
 
 use cluster_client::{disk, shell};
-use files::text;
-use files::text::NotText;
+use files::text::{self, NotText};
 
 use crate::error::{ListError, Result};
 
@@ -69,7 +68,6 @@ impl ExpectedFileKind {
         }
     }
 
-    /// How to get the right file.
     fn remedy(self, found: FoundFileKind, path: &Path) -> String {
         let file = shell::path(path);
         let text = match (self, found) {

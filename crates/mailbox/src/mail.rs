@@ -26,7 +26,6 @@ const MAX_DEPTH: usize = 5;
 /// A message in the form that headquarters accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ParsedMail {
-    /// The description of the message.
     pub mail: Mail,
     /// Its photographs, in the order in which `mail` names them.
     pub images: Vec<Vec<u8>>,

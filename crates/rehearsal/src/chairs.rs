@@ -151,13 +151,8 @@ impl Chairs<'_> {
             return Ok(None);
         };
         let keys = self.keys_of(step.unit)?;
-        let chair_key = &keys.a;
-        let secretary_key = &keys.s;
-        let key = if matches!(step.action, Action::SecondEntry(_)) {
-            secretary_key
-        } else {
-            chair_key
-        };
+        let is_secretary = matches!(step.action, Action::SecondEntry(_));
+        let key = if is_secretary { &keys.s } else { &keys.a };
         let note = chair::sign(&leaf, &[key])?;
         self.outbox.store(&name, note.bytes())?;
         Ok(Some((name, note)))

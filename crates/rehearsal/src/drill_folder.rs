@@ -49,7 +49,6 @@ pub struct SavedPlan {
 
 #[derive(Debug, Serialize, Deserialize)]
 pub enum PlanFormat {
-    /// The only one.
     #[serde(rename = "precinct-tally/drill/v1")]
     V1,
 }
@@ -70,7 +69,6 @@ impl Drill {
         shell::path(self.folder.join(name))
     }
 
-    /// Writes the plan.
     pub fn save(&self) -> Result<(), FolderError> {
         let json = serde_json::to_vec_pretty(&self.saved).map_err(unwritable(&self.folder))?;
         self.write(PLAN_FILE, &json)
@@ -98,14 +96,8 @@ impl Drill {
                 continue;
             };
             let unit = &unit_plan.unit;
-            let true_sheet = &unit_plan.paper;
-            let pages = photograph(
-                election,
-                Some(unit),
-                true_sheet,
-                unit_plan.blotted_cell(),
-                degrees,
-            );
+            let blot = unit_plan.blotted_cell();
+            let pages = photograph(election, Some(unit), &unit_plan.paper, blot, degrees);
             for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.write(&name, &page)?;

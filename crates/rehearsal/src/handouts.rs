@@ -176,10 +176,8 @@ impl Handouts<'_> {
             let code = pdf::split_in_threes(&code.to_string());
             Block::Heading(format!("Telephone code {number}: {code}"))
         }));
-        blocks.extend(figure_blocks(
-            self.rules.of_unit(&unit_plan.unit),
-            &unit_plan.paper,
-        ));
+        let rules = self.rules.of_unit(&unit_plan.unit);
+        blocks.extend(figure_blocks(rules, &unit_plan.paper));
         blocks
     }
 }

@@ -37,12 +37,11 @@ impl ScoreInputs {
             records.units.remove(&unit);
         }
         let receipts = check_receipts(view, election, &self.outbox)?;
-        let is_complete =
-            receipts.verified + receipts.problems.len() >= self.journal.receipt_count();
-        Ok(
-            is_complete
-                .then(|| DrillScore::compute(plan, &self.journal, records, receipts, totals)),
-        )
+        if receipts.verified + receipts.problems.len() < self.journal.receipt_count() {
+            return Ok(None);
+        }
+        let score = DrillScore::compute(plan, &self.journal, records, receipts, totals);
+        Ok(Some(score))
     }
 
     /// Checks every contest against the records at the time of the export. If a contest's file is missing, all its

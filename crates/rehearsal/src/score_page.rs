@@ -278,18 +278,16 @@ impl ScorePage<'_> {
     }
 
     fn rows(&self) -> Vec<Vec<String>> {
+        let dash = || "-".to_owned();
+        let minutes = |seconds: u64| format!("{} min", seconds.div_ceil(60).max(1));
         let rows = self.score.kinds.iter().map(|row| {
-            let cells = [
-                Some(words::task_label(row.kind).to_owned()),
-                Some(row.planted.to_string()),
-                row.flagged.map(|flagged| flagged.to_string()),
-                Some(row.repaired.to_string()),
-                row.median_seconds
-                    .map(|seconds| format!("{} min", seconds.div_ceil(60).max(1))),
-            ];
-            cells
-                .map(|cell| cell.unwrap_or_else(|| "-".to_owned()))
-                .into()
+            vec![
+                words::task_label(row.kind).to_owned(),
+                row.planted.to_string(),
+                row.flagged.map_or_else(dash, |flagged| flagged.to_string()),
+                row.repaired.to_string(),
+                row.median_seconds.map_or_else(dash, minutes),
+            ]
         });
         rows.collect()
     }

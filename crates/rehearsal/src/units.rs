@@ -87,7 +87,5 @@ fn are_in_force(view: &View<'_, impl Tables>, keys: &UnitKeys) -> Result<bool, F
         view.keys_in_force(key.name().as_str())
             .map(|keys| keys.contains(&key.into()))
     };
-    let chair_key = keys.a.verifier();
-    let secretary_key = keys.s.verifier();
-    Ok(is_in_force(chair_key)? && is_in_force(secretary_key)?)
+    Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
 }

@@ -53,30 +53,14 @@ impl fmt::Display for SkippedLines {
 pub enum TableError {
     /// A file or folder does not exist or cannot be read.
     #[error("read `{path}`; check that it exists and that you may read it")]
-    Unreadable {
-        path: String,
-        #[source]
-        source: io::Error,
-    },
+    Unreadable { path: String, source: io::Error },
     #[error("read `{path}`")]
-    NotText {
-        path: String,
-        #[source]
-        source: NotText,
-    },
+    NotText { path: String, source: NotText },
     /// A file is larger than a table may be.
     #[error("read `{path}`")]
-    TooLarge {
-        path: String,
-        #[source]
-        source: Limit,
-    },
+    TooLarge { path: String, source: Limit },
     #[error("read `{path}`")]
-    Workbook {
-        path: String,
-        #[source]
-        source: WorkbookError,
-    },
+    Workbook { path: String, source: WorkbookError },
     /// A file of votes has several offices, or lacks the chosen one.
     #[error("`{path}` has votes for {offices}; choose one of them with --office")]
     OfficeNotChosen { path: String, offices: String },
@@ -86,10 +70,7 @@ pub enum TableError {
     NoSnapshot { folder: String },
     /// The files do not result in a valid election.
     #[error("cannot create an election from these files: {what}")]
-    InvalidElection {
-        /// What does not fit.
-        what: String,
-    },
+    InvalidElection { what: String },
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
     Field { place: Location, wrong: FieldError },
 }
@@ -179,12 +160,7 @@ pub enum FieldError {
     AboveAttendance { count: u64, attendees: u64 },
     /// The attendance differs from the unit's other rows.
     #[error("`{here}`, but `{before}` in the unit's first row")]
-    AttendanceDiffers {
-        /// The attendance in the row.
-        here: String,
-        /// The attendance in the unit's first row.
-        before: String,
-    },
+    AttendanceDiffers { here: String, before: String },
     #[error("the row names no unit")]
     NoUnit,
     /// A unit that `precincts.csv` does not list.
@@ -193,12 +169,7 @@ pub enum FieldError {
     /// `precincts.csv` lists the unit with another county or code. The figures may belong to
     /// another unit.
     #[error("`{here}`, but this unit is listed as `{listed}`")]
-    ListingDiffers {
-        /// The text in the row.
-        here: String,
-        /// The text in `precincts.csv`.
-        listed: String,
-    },
+    ListingDiffers { here: String, listed: String },
     #[error("`{0}` is not a group of the rules")]
     UnknownGroup(String),
     #[error("the unit has `{0}` twice")]

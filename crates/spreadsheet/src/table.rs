@@ -25,8 +25,7 @@ use std::ops::RangeBounds;
 use std::path::{Path, PathBuf};
 
 use caucus::{Delegates, MAX_WRITTEN};
-use files::text;
-use files::text::{DecimalMark, NotText, whole_number_digits};
+use files::text::{self, DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
 use body::Body;

@@ -32,7 +32,6 @@ pub struct UnitVersion {
 }
 
 impl UnitRecord {
-    /// The figures that count now.
     pub fn current_figures(&self) -> Option<&Worksheet> {
         self.versions.last()?.figures.as_ref()
     }

@@ -40,10 +40,8 @@ pub fn to_worksheet(
     }
     write_cell(&inputs.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.
-    let mut attendee_columns = inputs.attendees.columns();
-    if let (Some(early_column), Some(later_column)) =
-        (attendee_columns.next(), attendee_columns.next())
-    {
+    let attendee_columns: Vec<ColumnId> = inputs.attendees.columns().collect();
+    if let [early_column, later_column, ..] = *attendee_columns {
         let rest = counts.attendees.get().saturating_sub(early_total);
         cells.insert(Cell::total(early_column), counts.attendees.get() - rest);
         cells.insert(Cell::total(later_column), rest);

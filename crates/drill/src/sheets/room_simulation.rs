@@ -197,9 +197,7 @@ fn award_delegates(
 ) -> BTreeMap<GroupId, Delegates> {
     loop {
         match award(rules, unit, &to_worksheet(rules, counts, |_| 0)) {
-            Award::Settled {
-                by_group: awards, ..
-            } => return awards,
+            Award::Settled { by_group, .. } => return by_group,
             Award::TieToBreak(tie) => match break_tie(random, rules, tie) {
                 Some(tie) => counts.ties.push(tie),
                 None => return BTreeMap::new(),

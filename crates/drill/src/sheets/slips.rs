@@ -8,7 +8,6 @@ use caucus::{
 
 use crate::random::Random;
 
-/// A kind of mistake on a sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Slip {
     /// More people at the end than at the beginning.

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Cell, ContestId, ContestRules, ElectionRules, People, SheetFingerprints, SheetRules, Unit,
-    UnitKind, Worksheet,
+    Worksheet,
 };
 
 use super::award_sheet::to_worksheet;
@@ -214,11 +214,7 @@ impl Generator<'_> {
     }
 
     fn turnout(&mut self, unit: &Unit) -> People {
-        let size = match unit.kind {
-            UnitKind::Precinct { size, .. } => size,
-            UnitKind::Satellite { .. } => None,
-        };
-        let people = match (size, self.rules.award()) {
+        let people = match (unit.size(), self.rules.award()) {
             (Some(delegates), Some(_)) => {
                 let max = delegates.saturating_mul(20).clamp(40, MAX_TURNOUT);
                 self.random.between(max / 4, max)

@@ -83,11 +83,7 @@ impl BreakdownColumns {
     }
 
     pub(super) fn columns(&self) -> Vec<usize> {
-        self.parties
-            .iter()
-            .chain(&self.voting_modes)
-            .copied()
-            .collect()
+        [self.parties.as_slice(), &self.voting_modes].concat()
     }
 }
 

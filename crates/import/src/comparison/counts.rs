@@ -353,14 +353,11 @@ impl<'a> FiguresReader<'a> {
             }
         }
         let layout = self.layout;
-        let RowRemarks {
-            left_out,
-            added_rows: added,
-        } = self.remarks;
         let entry = |(why, lines)| LeftOut { lines, why };
-        let mut left_out: Vec<_> = left_out.into_iter().map(entry).collect();
+        let mut left_out: Vec<_> = self.remarks.left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());
-        let added = added.into_iter().map(|(index, rows)| AddedRows {
+        let added_rows = self.remarks.added_rows.into_iter();
+        let added = added_rows.map(|(index, rows)| AddedRows {
             column: layout.label(index),
             ..rows
         });

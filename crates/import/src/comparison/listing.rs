@@ -27,7 +27,6 @@ pub struct Listing<'a> {
     pub tree_size: u64,
     /// How the campaign's table was read.
     pub layout: &'a Layout<'a>,
-    /// The rows and cells that were not compared.
     pub left_out: &'a [LeftOut],
     pub added: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
@@ -51,11 +50,8 @@ impl Serialize for Listing<'_> {
                 map.serialize_entry(name, &value)?;
             }
         }
-        if self
-            .contests
-            .iter()
-            .any(|it| it.rules().contest().is_some())
-        {
+        let is_contest = |it: &ContestListing<'_>| it.rules().contest().is_some();
+        if self.contests.iter().any(is_contest) {
             map.serialize_entry("contests", &self.contests)?;
         }
         map.serialize_entry("unread_columns", &self.layout.unread_columns())?;
@@ -154,7 +150,8 @@ impl<'a> Listing<'a> {
             let names = columns.join("`, `");
             lines.push(format!("{count} that no cell of the sheet fits: `{names}`"));
         }
-        lines.extend(left_out_lines(self.left_out));
+        let line = |LeftOut { lines, why }: &LeftOut| format!("{}: {why}", line_numbers(lines));
+        lines.extend(truncate_list(self.left_out.iter().map(line), MAX_LISTED));
         let heading = lines.first().map(|_| "Not compared:".to_owned());
         let indented = lines.iter().map(|line| format!("  {line}"));
         heading.into_iter().chain(indented).collect()
@@ -249,13 +246,10 @@ impl<'a> ContestListing<'a> {
             format!(", {area}")
         };
         let mut lines = vec![format!("{}{area} ({}){contest}", unit.name, unit.id)];
-        for Difference {
-            cell,
-            head_figure: head,
-            other_figure: other,
-        } in &differing.cells
-        {
-            let name = cell_name(self.rules(), cell);
+        for difference in &differing.cells {
+            let name = cell_name(self.rules(), &difference.cell);
+            let head = difference.head_figure;
+            let other = difference.other_figure;
             lines.push(format!("  {name}: published {head}, yours {other}"));
         }
         let measure = self.measure_name();
@@ -347,11 +341,6 @@ impl<'a> ContestListing<'a> {
     const fn rules(&self) -> &ElectionRules {
         &self.published.rules
     }
-}
-
-fn left_out_lines(causes: &[LeftOut]) -> Vec<String> {
-    let line = |LeftOut { lines, why }: &LeftOut| format!("{}: {why}", line_numbers(lines));
-    truncate_list(causes.iter().map(line), MAX_LISTED)
 }
 
 fn line_numbers(lines: &BTreeSet<u64>) -> String {

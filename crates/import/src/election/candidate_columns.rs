@@ -16,7 +16,6 @@ const NAME_PARTS: [&str; 4] = [
     "suffix junior",
 ];
 
-/// The columns that make up a name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CandidateColumns(pub(super) Vec<usize>);
 

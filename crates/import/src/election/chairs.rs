@@ -64,7 +64,7 @@ pub fn read_chairs(
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (classified_row, precinct) in classified_rows.iter().zip(&precincts) {
         let row = classified_row.row;
-        let line = classified_row.row.line();
+        let line = row.line();
         let unit = unit_index.find(precinct);
         let unit = unit.map_err(|why| reader.find_mangled_cell(row).unwrap_or(why));
         if unit.is_err() && classified_row.is_left_out() {

@@ -40,9 +40,8 @@ impl Columns {
         numeric_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let is_rival = |it: &&ColumnProfile<'_>| {
             let has_heading = |kind| it.match_rank(kind).is_some();
-            let is_of_county = [ColumnKind::StateDelegates, ColumnKind::Convention]
-                .into_iter()
-                .any(has_heading);
+            let is_of_county =
+                has_heading(ColumnKind::StateDelegates) || has_heading(ColumnKind::Convention);
             has_heading(kind) && !(kind == ColumnKind::Delegates && is_of_county)
                 || kind == ColumnKind::Voters && it.may_count_voters()
         };

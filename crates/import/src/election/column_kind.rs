@@ -32,7 +32,6 @@ pub enum ColumnKind {
     District,
     /// The person who leads its caucus: the whole name, or the first one.
     Chair,
-    /// The chair's last name.
     Surname,
     Phone,
     /// When its caucus should have ended.

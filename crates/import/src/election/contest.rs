@@ -20,7 +20,6 @@ pub struct Contest {
     pub candidates: Vec<String>,
     /// What the table says about seats, marks and threshold.
     pub winning_rule: WinningRule,
-    /// What the table says about national delegates.
     pub delegate_settings: DelegateSettings,
     /// Whether it has a line for blank ballots. `None` leaves that to the options.
     pub has_blank: Option<bool>,

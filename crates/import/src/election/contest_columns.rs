@@ -215,11 +215,9 @@ impl ContestColumns {
         });
         let rows: Vec<_> = rows.collect();
         let unused = self.unused_indexes(table);
-        warnings.extend(
-            unused
-                .iter()
-                .flat_map(|index| column_warnings(table, *index, &rows)),
-        );
+        for index in &unused {
+            warnings.extend(column_warnings(table, *index, &rows));
+        }
         TableDoubts {
             seats: seats_doubt(table, &unused, &rows),
             warnings,

@@ -110,17 +110,13 @@ fn column_values<'r>(
 pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
     let (heading, cells) = column_values(table, index, rows);
     let column = Columns::label(table, index);
-    let mut warnings = Vec::from_iter(
-        cells
-            .iter()
-            .find_map(|(cell, _)| unsupported_method_warning(cell)),
-    );
+    let values = || cells.iter().map(|(cell, _)| *cell);
+    let mut warnings = Vec::from_iter(values().find_map(unsupported_method_warning));
     if may_have_seats(&heading, &cells) {
         warnings.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
     }
     let stems = ["withdr", "disqual", "drop"];
     let is_withdrawal = |word: &String| stems.iter().any(|it| word.starts_with(it));
-    let values = || cells.iter().map(|(cell, _)| *cell);
     let has_statuses = has_listed_word(&heading, "status") && values().min() != values().max();
     let has_withdrawals = values().any(|cell| words(cell).first().is_some_and(is_withdrawal));
     if has_statuses || heading.iter().any(is_withdrawal) || has_withdrawals {

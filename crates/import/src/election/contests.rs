@@ -10,8 +10,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{MAX_CONTESTS, MAX_GROUPS};
-use files::text;
-use files::text::words;
+use files::text::{self, words};
 use spreadsheet::Table;
 
 use super::Problem;
@@ -120,11 +119,8 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
         let in_contest = |what| format!("in `{}`, {what}", contest.name);
         contest.winning = contest.winning.merge(stated).map_err(in_contest)?;
         let stated = row.parse_delegates()?;
-        contest.delegates = contest
-            .delegates
-            .clone()
-            .merge(stated)
-            .map_err(in_contest)?;
+        let merged = contest.delegates.clone().merge(stated);
+        contest.delegates = merged.map_err(in_contest)?;
         if !row.has_blank_cell.is_empty() {
             let stated =
                 parse_yes_no(&row.has_blank_cell).filter(|it| contest.has_blank != Some(!it));

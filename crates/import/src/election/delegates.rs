@@ -1,8 +1,7 @@
 //! Reads what cells and options say about the national delegates of a contest.
 
 use caucus::{DelegateRounding, DelegateRule, DistrictId};
-use files::text;
-use files::text::{has_listed_word, is_listed_word, words};
+use files::text::{self, has_listed_word, is_listed_word, words};
 
 use super::winning::Threshold;
 

@@ -42,9 +42,8 @@ impl District {
             None => return None,
         };
         let number = district_number(&words.remove(index))?;
-        let office = office_words(&words);
         Some(Self {
-            shared_words: office,
+            shared_words: office_words(&words),
             number,
         })
     }

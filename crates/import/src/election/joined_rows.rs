@@ -6,8 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use files::text;
-use files::text::words;
+use files::text::{self, words};
 use spreadsheet::{Row, Table, is_sum_label};
 
 use super::Problem;
@@ -167,10 +166,9 @@ impl<'a> RowsByPrecinct<'a> {
     fn summed_size(&self, row_set: &[&Precinct]) -> Option<u64> {
         let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
         for precinct_row in row_set {
-            if let (Some(size), Some(row)) = (
-                precinct_row.delegates_or_voters,
-                self.rows.get(precinct_row.row_index),
-            ) {
+            if let Some(size) = precinct_row.delegates_or_voters
+                && let Some(row) = self.rows.get(precinct_row.row_index)
+            {
                 let is_total = (0..self.column_count)
                     .any(|index| is_sum_label(&words(row.cell(index)), |_| false));
                 let result = self.columns.results.iter().map(|index| row.cell(*index));

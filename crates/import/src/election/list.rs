@@ -136,9 +136,7 @@ fn read_rows(
 }
 
 fn heading_use(classified_rows: &[ClassifiedRow<'_>], columns: &Columns) -> HeadingUse {
-    let has_headings = classified_rows
-        .iter()
-        .any(|row| row.kind == RowKind::Heading);
+    let has_headings = classified_rows.iter().any(|it| it.kind == RowKind::Heading);
     if classified_rows.iter().any(|row| !row.county.is_empty()) {
         HeadingUse::Counties
     } else if has_headings && columns.index_of(ColumnKind::County).is_none() {

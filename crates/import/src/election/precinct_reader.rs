@@ -40,9 +40,8 @@ impl<'a> PrecinctReader<'a> {
         };
         let [name, code, county, district] =
             NAME_KINDS.map(|kind| join_cells(self.columns.indexes_of(kind).iter().map(cell_text)));
-        let is_whole_county = [Name, Id]
-            .iter()
-            .all(|it| self.columns.indexes_of(*it) == self.columns.indexes_of(County));
+        let is_county = |kind| self.columns.indexes_of(kind) == self.columns.indexes_of(County);
+        let is_whole_county = is_county(Name) && is_county(Id);
         Precinct {
             line: row.line(),
             code: if is_whole_county {

@@ -36,12 +36,9 @@ pub(super) fn reuse_ids(
         })
     };
     let rows = precincts.iter().zip(earlier_ids).zip(first_import_ids);
-    rows.map(
-        |((precinct, earlier_id), first_import_id)| match earlier_id {
-            Some(id) => Ok(id.clone()),
-            None => unused_id(precinct, first_import_id),
-        },
-    )
+    rows.map(|((precinct, earlier_id), first_import_id)| {
+        earlier_id.map_or_else(|| unused_id(precinct, first_import_id), |id| Ok(id.clone()))
+    })
     .collect()
 }
 

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use files::text;
-use files::text::{DecimalMark, has_listed_word, is_listed_word, whole_number_digits};
+use files::text::{self, DecimalMark, has_listed_word, is_listed_word, whole_number_digits};
 use spreadsheet::{HeaderMatch, Table};
 
 use super::column_kind::{ColumnKind, header_words};

@@ -201,7 +201,6 @@ impl<'a> ListedCounty<'a> {
         let district =
             district_id(&precinct.district).map_err(|name| id_error("district", name))?;
         let mut id = self.name_words.clone();
-        let name = self.name().to_owned();
         if self.name_words.is_empty() {
             let (placeholder_id, _) = NO_COUNTY;
             id.push(placeholder_id.to_owned());
@@ -218,7 +217,7 @@ impl<'a> ListedCounty<'a> {
             id: id.ok_or_else(|| id_error("county", self.name()))?,
             worth,
             district,
-            name,
+            name: self.name().to_owned(),
         })
     }
 

@@ -106,11 +106,8 @@ fn mark_splits(contest_lists: &mut [Vec<SheetContest>], contests: &[Contest]) {
         let count =
             |list: &[SheetContest]| office.iter().filter(|it| has_contest(list, it.id)).count();
         if contest_lists.iter().any(|list| count(list) == 1) {
-            for entry in contest_lists
-                .iter_mut()
-                .filter(|list| count(list) > 1)
-                .flatten()
-            {
+            let split_lists = contest_lists.iter_mut().filter(|list| count(list) > 1);
+            for entry in split_lists.flatten() {
                 entry.is_split |= office.iter().any(|it| it.id == entry.id);
             }
         }

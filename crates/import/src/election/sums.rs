@@ -3,7 +3,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use files::text;
 use files::text::words;
 use spreadsheet::{is_sum_label, is_sum_of_area, is_sum_word};
 
@@ -101,15 +100,14 @@ pub(super) fn is_sum(row: &Precinct) -> bool {
 }
 
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
-    let words = [words(&row.name), words(&row.code), words(&row.county)].concat();
+    let cells = [words(&row.name), words(&row.code), words(&row.county)];
+    let words = cells.concat();
     // Results have a row of percentages beside their totals.
     let is_percentage =
         row.name.is_empty() && matches!(&words[..], [word] if word.starts_with("percent"));
     is_percentage
         || is_sum_label(&words, |word| counties.contains(word))
-        || [&row.name, &row.code, &row.county]
-            .into_iter()
-            .any(|it| is_sum_of_area(&text::words(it)))
+        || cells.iter().any(|it| is_sum_of_area(it))
 }
 
 /// The lines whose number is the sum of the rows since the last sum, or of all sums before. One such row can be chance,

@@ -39,11 +39,9 @@ impl TakenMarks {
         let hash = sha256(origin.as_str().as_bytes()).to_hex();
         let (suffix, _) = hash.split_at(8.min(hash.len()));
         self.earlier_folders.push(self.folder);
-        Self {
-            keyword: format!("{DEFAULT_KEYWORD}-{suffix}"),
-            folder: format!("{DEFAULT_FOLDER} {suffix}"),
-            earlier_folders: self.earlier_folders,
-        }
+        self.keyword = format!("{DEFAULT_KEYWORD}-{suffix}");
+        self.folder = format!("{DEFAULT_FOLDER} {suffix}");
+        self
     }
 
     /// Whether these flags have the keyword. Some servers change its case.

@@ -32,9 +32,7 @@ pub struct Audit {
     pub equivalents: Equivalents,
     /// The findings by code, with an entry for every code. The worst codes come first.
     pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
-    /// How well the rules reproduce the published awards.
     pub reproduced_awards: ReproducedAwards,
-    /// How many units have exactly the published equivalents.
     pub exact_sdes: ExactSdes,
     /// The results, added up from the sheets.
     pub results: Results,

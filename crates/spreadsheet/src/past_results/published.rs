@@ -2,8 +2,7 @@
 
 use crate::{FieldError, has_exponent};
 use caucus::{People, PublishedFigure, PublishedRow, RoundedScore};
-use files::text;
-use files::text::is_digits;
+use files::text::{self, is_digits};
 
 use crate::past_results::batch_time::BatchTime;
 
@@ -48,11 +47,8 @@ pub(crate) fn parse_sde(text: &str) -> Result<RoundedScore, FieldError> {
     let expanded = text::without_exponent(text);
     RoundedScore::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
-        if text
-            .strip_prefix('-')
-            .and_then(RoundedScore::parse)
-            .is_some()
-        {
+        let negated = text.strip_prefix('-').and_then(RoundedScore::parse);
+        if negated.is_some() {
             FieldError::Negative(owned_text())
         } else if has_exponent(text) && expanded.is_none() {
             FieldError::Exponent(owned_text())

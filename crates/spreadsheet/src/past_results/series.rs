@@ -44,7 +44,6 @@ impl Series {
         Ok(Self::of(snapshots))
     }
 
-    /// The series of these snapshots, in this order.
     pub fn of(snapshots: Vec<Snapshot>) -> Self {
         let mut steps = Vec::with_capacity(snapshots.len());
         let mut before = CellsByUnit::new();

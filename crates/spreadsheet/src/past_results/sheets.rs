@@ -83,15 +83,14 @@ fn infer_site(
     let site = explain_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
-        SiteExplanation::AsCounted { delegates: awards }
-        | SiteExplanation::Stale {
-            delegates: awards, ..
-        } => (None, awards),
+        SiteExplanation::AsCounted { delegates } | SiteExplanation::Stale { delegates, .. } => {
+            (None, delegates)
+        }
         SiteExplanation::OtherAttendance {
-            delegates: awards,
+            delegates,
             attendees,
             ..
-        } => (Some(attendees), awards),
+        } => (Some(attendees), delegates),
         SiteExplanation::NotMultiple => {
             let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
             (None, nearest_delegates(worth, published))

@@ -16,11 +16,10 @@ pub(super) struct Record {
 
 impl Record {
     pub(super) const fn new(line: u64, cells: Vec<String>) -> Self {
-        let merged = Vec::new();
         Self {
             line,
             cells,
-            merged_texts: merged,
+            merged_texts: Vec::new(),
         }
     }
 

@@ -2,8 +2,7 @@
 
 use std::cmp::Reverse;
 
-use files::text;
-use files::text::DecimalMark;
+use files::text::{self, DecimalMark};
 
 use super::body::Body;
 use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};

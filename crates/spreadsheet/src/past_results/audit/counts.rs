@@ -13,7 +13,6 @@ use super::findings::{FindingsByCode, SnapshotChecks};
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{matching} of {total}")]
 pub struct MatchRate {
-    /// How many meet the condition.
     pub matching: u64,
     pub total: u64,
 }

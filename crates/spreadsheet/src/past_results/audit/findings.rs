@@ -143,14 +143,11 @@ impl<'a> SnapshotChecks<'a> {
         // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
         let mut by_fingerprint: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
-            let SheetFingerprints {
-                whole: all,
-                columns,
-            } = SheetFingerprints::of(self.rules, worksheet);
+            let SheetFingerprints { whole, columns } = SheetFingerprints::of(self.rules, worksheet);
             let keys = columns
                 .into_iter()
                 .map(|(id, fingerprint)| (fingerprint, Some(id)));
-            for key in keys.chain(all.map(|fingerprint| (fingerprint, None))) {
+            for key in keys.chain(whole.map(|fingerprint| (fingerprint, None))) {
                 by_fingerprint.entry(key).or_default().push(id.clone());
             }
         }

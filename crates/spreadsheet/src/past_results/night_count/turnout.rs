@@ -10,7 +10,6 @@ use super::sums::has_sum_label;
 use super::votes::{ListedPrecinct, Turnout, VotesFile, line_warning, name_key};
 use crate::past_results::paths::stem_of;
 
-/// Gives the precincts their turnout.
 pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let table = Table::read(file, &["county"])?;
     let name = stem_of(file);
