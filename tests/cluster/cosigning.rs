@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use ledger::{Command as LedgerCommand, UnixMillis, View};
 use proto::v1;
-use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submit_response::Result as SubmitResult;
 use replica::interfaces::State as _;
 use replica::rocks::RocksState;
@@ -86,12 +85,12 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
 async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitResult {
     let note = stage.note(n).unwrap().bytes().to_vec().into();
     let request = v1::SubmitRequest { note, wait_ms };
-    let ask = |channel| {
-        let request = request.clone();
-        async move { SubmissionsClient::new(channel).submit(request).await }
-    };
     let index = usize::try_from(ordinal).unwrap() - 1;
-    let answer = stage.cluster.connections.ask_one(index, TIMEOUT, ask).await;
+    let answer = stage
+        .cluster
+        .connections
+        .ask_one(index, TIMEOUT, &request)
+        .await;
     answer.unwrap().result.unwrap()
 }
 

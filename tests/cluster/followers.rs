@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use proto::v1::results_client::ResultsClient;
 use proto::v1::{ResultsSnapshot, WatchResultsRequest};
 use tests::stage::Stage;
 use tokio::time::timeout;
@@ -22,15 +21,12 @@ fn comparable_fields(snapshot: ResultsSnapshot) -> ResultsSnapshot {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_sees_each_report_with_its_unit() {
     let stage = Stage::prepare(4, 1).unwrap().start().await.unwrap();
-    let follow = |channel| async move {
-        let request = WatchResultsRequest {
-            units: true,
-            unreleased: true,
-            ..WatchResultsRequest::default()
-        };
-        ResultsClient::new(channel).watch_results(request).await
+    let request = WatchResultsRequest {
+        units: true,
+        unreleased: true,
+        ..WatchResultsRequest::default()
     };
-    let mut snapshots = stage.cluster.connections.ask_any(follow).await.unwrap();
+    let mut snapshots = stage.cluster.connections.ask_any(&request).await.unwrap();
     for reported in 0..4 {
         let shown = async {
             loop {

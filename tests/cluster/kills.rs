@@ -6,7 +6,6 @@ use std::time::Duration;
 use anyhow::Context;
 use cluster_client::clock::Clock;
 use proto::v1;
-use proto::v1::results_client::ResultsClient;
 use rustix::process::Signal;
 use tests::figures::{self, TestMeasurements};
 use tests::load::{Load, RECEIPTS_TO_RESUME, STALL_LIMIT, Times};
@@ -177,11 +176,8 @@ async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
     let stage = stage(3).await;
     let cluster = &stage.cluster;
     cluster.kill(cluster.leader().await.unwrap()).await.unwrap();
-    let ask = |channel| async {
-        let request = v1::GetResultsRequest::default();
-        ResultsClient::new(channel).get_results(request).await
-    };
-    cluster.connections.ask_any(ask).await.unwrap();
+    let request = v1::GetResultsRequest::default();
+    cluster.connections.ask_any(&request).await.unwrap();
 }
 
 /// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some

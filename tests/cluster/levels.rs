@@ -269,17 +269,10 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
     let everywhere = async {
         let mut lacking = stage.cluster.ordinals().len();
         while lacking > 0 {
-            let ask = |channel| {
-                let request = request.clone();
-                async move {
-                    let mut receipts = v1::receipts_client::ReceiptsClient::new(channel);
-                    receipts.get_receipt(request).await
-                }
-            };
             let answers = stage
                 .cluster
                 .connections
-                .ask_all(Duration::from_secs(2), ask)
+                .ask_all(Duration::from_secs(2), &request)
                 .await;
             let has = |answer: &v1::GetReceiptResponse| {
                 matches!(

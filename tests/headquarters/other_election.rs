@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use proto::v1::GetStatusRequest;
-use proto::v1::status_client::StatusClient;
 use receipt::Fingerprint;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -13,11 +11,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
     let stage = Stage::open(4).await.unwrap();
     let other = Fingerprint::of(tlog::sha256(b"another election"));
     let desks = Headquarters::open(&stage.cluster, &[]).await.unwrap().desks;
-    let ask = async |channel| {
-        StatusClient::new(channel)
-            .get_status(GetStatusRequest {})
-            .await
-    };
+    let ask = &cluster_client::request::GetStatus::default();
     for (fingerprint, answering) in [(stage.cluster.keyed_election.fingerprint, 3), (other, 0)] {
         let connections = stage
             .cluster

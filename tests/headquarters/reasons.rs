@@ -2,7 +2,6 @@
 
 use headquarters::{ChairContact, Role};
 use proto::v1::GetEffectRequest;
-use proto::v1::effects_client::EffectsClient;
 use testkit::ProgramOutput;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -132,10 +131,5 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         ..GetEffectRequest::default()
     };
     let connections = &stage.cluster.connections;
-    let ask = async |channel| {
-        EffectsClient::new(channel)
-            .get_effect(request.clone())
-            .await
-    };
-    assert_eq!(connections.ask_any(ask).await.unwrap().refusal, "");
+    assert_eq!(connections.ask_any(&request).await.unwrap().refusal, "");
 }

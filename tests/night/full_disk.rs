@@ -89,7 +89,7 @@ const CEREMONY: &[Step] = &[
 ];
 
 /// Writes a plan with its people and machines.
-const PLAN: &str = r#"
+const PLAN: &str = r"
     tally election plan --example | sed 's/caucus-2028-ia/e/; s/2028-/2040-/' > keys/plan.toml
     for person in authority:A1 authority:A2 admin:a1 admin:a2 registrar:r1 registrar:r2 publisher:p1 publisher:p2 \
         reviewer:v1 reviewer:v2 operator:o1 operator:o2 observer:b1 observer:b2 reader:rd; do
@@ -97,7 +97,7 @@ const PLAN: &str = r#"
     done > keys/people.txt
     for node in 2 3 4 '5 --spare'; do
         tally node keygen --origin tally.example/e --log-key n1/log.key --plain --out n${node% *} --id n${node% *} --ordinal $node
-    done > keys/machines.txt"#;
+    done > keys/machines.txt";
 
 const PAPERS: &[Step] = &[
     Whole("election bundle", "bundle"),
@@ -250,11 +250,11 @@ async fn log_archive_keeps_its_pages_after_a_failed_write_and_refuses_a_second_r
         failed.stderr.contains("the results page was not renewed"),
         "{failed:?}"
     );
-    assert!(pages() == old_pages);
+    assert_eq!(pages(), old_pages);
     let second = scene.shell("flock site tally log archive site").exits(2);
     assert!(second.stderr.contains("is running in `site`"), "{second:?}");
     scene.shell("tally log archive site").exits(0);
-    assert!(pages() != old_pages);
+    assert_ne!(pages(), old_pages);
 }
 
 async fn start_stage() -> Stage {

@@ -6,7 +6,7 @@ use admin::auditor;
 use admin::cluster::ClusterStart;
 use admin::members::View;
 use cluster_client::clock::SystemClock;
-use cluster_client::connection::{self, Connections, NodeAddress};
+use cluster_client::connection::{Connections, NodeAddress};
 use ledger::RuleLevel;
 use proto::v1;
 use receipt::Election;
@@ -123,11 +123,10 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
             v1::recover_request::Part::Start(founding_request(&stage, start).await),
             v1::recover_request::Part::Leaves(v1::Leaves { entries }),
         ];
-        let parts = parts.map(|part| v1::RecoverRequest { part: Some(part) });
-        let answer = connections.ask_one(count % 3, Duration::from_secs(40), |channel| {
-            let parts = futures::stream::iter(parts.clone());
-            async move { connection::election_client(channel).recover(parts).await }
-        });
+        let parts = parts
+            .map(|part| v1::RecoverRequest { part: Some(part) })
+            .to_vec();
+        let answer = connections.ask_one(count % 3, Duration::from_secs(40), &parts);
         let error = answer.await.unwrap_err().to_string();
         assert!(error.contains("fewer leaves"), "{error}");
         let size = u64::try_from(count).unwrap();
@@ -193,15 +192,10 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     };
     let request = founding_request(&stage, start).await;
     let patience = Duration::from_secs(40);
-    let admitted = connections.ask_all(patience, |channel| {
-        let request = request.clone();
-        async move { connection::election_client(channel).admit(request).await }
-    });
+    let admit = cluster_client::request::Admit(&request);
+    let admitted = connections.ask_all(patience, &admit);
     assert!(admitted.await.iter().all(|(_, answer)| answer.is_ok()));
-    let founded = connections.ask_one(0, patience, |channel| {
-        let request = request.clone();
-        async move { connection::election_client(channel).init(request).await }
-    });
+    let founded = connections.ask_one(0, patience, &request);
     // The call is dropped while the new cluster elects its first leader.
     let is_founded = async {
         let first_status = async || View::fetch(connections).await.nodes.remove(0).1.unwrap();

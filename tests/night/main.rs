@@ -18,6 +18,8 @@ mod keys;
 #[cfg(test)]
 mod laptop;
 #[cfg(test)]
+mod no_answer;
+#[cfg(test)]
 mod recovery;
 #[cfg(test)]
 mod safeguards;

@@ -14,7 +14,6 @@ use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::SeededRandom;
 use proto::v1;
-use proto::v1::results_client::ResultsClient;
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, NodeId};
 use setup::{KeyedElection, Keys, NodePlan, Plan, WitnessPlan, WrittenPaths};
@@ -444,14 +443,7 @@ impl Cluster {
             .context("ordinals begin at 1")?;
         request.units = true;
         request.unreleased = true;
-        let request = &request;
-        let ask = |channel| async move {
-            ResultsClient::new(channel)
-                .max_decoding_message_size(64 << 20)
-                .get_results(request.clone())
-                .await
-        };
-        let answer = self.connections.ask_one(index, PATIENCE, ask).await;
+        let answer = self.connections.ask_one(index, PATIENCE, &request).await;
         answer.map_err(|trouble| anyhow::anyhow!("results of node {ordinal}: {trouble}"))
     }
 

@@ -5,7 +5,6 @@ use anyhow::{Context, ensure};
 use caucus::ContestId;
 use ledger::{Tables, View};
 use proto::v1;
-use proto::v1::exports_client::ExportsClient;
 use results::{Day, Download, Format, Issuer, Moment, Publication, PublicationInfo};
 use serde_json::Value;
 
@@ -26,18 +25,8 @@ async fn fetch_contest(
         contest: contest.map_or_default(|id| id.to_string()),
         ..v1::GetExportRequest::default()
     };
-    let ask = |channel| {
-        let request = request.clone();
-        async move { ExportsClient::new(channel).get_export(request).await }
-    };
-    let mut stream = cluster.connections.ask_any_file(ask).await?;
-    let mut head = None;
-    let mut file = Vec::new();
-    while let Some(chunk) = stream.message().await? {
-        head = head.or(chunk.head);
-        file.extend_from_slice(&chunk.data);
-    }
-    let head = head.context("the node sent no file")?;
+    let mut files = cluster.connections.ask_any(&request).await?;
+    let (head, file) = files.pop().context("the node sent no file")?;
     ensure!(
         tlog::sha256(&file).as_bytes().as_slice() == head.sha256.as_ref(),
         "the file does not match its hash"

@@ -32,8 +32,7 @@ use spreadsheet::past_results::RosterFiles;
 use tlog::{Origin, UnixSeconds, b64};
 
 use super::block_on;
-use super::shared::args::{self, warn_if_short_fingerprint};
-use super::shared::{amendments, container, file_io, input_files, names, trust};
+use super::shared::{amendments, args, container, file_io, input_files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
@@ -374,7 +373,11 @@ fn print_result(output: Output, created: &KeyedElection, written: &WrittenPaths)
 
 impl FetchBundle {
     async fn run(self, output: Output) -> CliResult {
-        warn_if_short_fingerprint(Some(self.fingerprint), output);
+        let flags = BundleFlags {
+            bundle: Some(self.folder.clone()),
+            fingerprint: Some(self.fingerprint),
+        };
+        flags.warn_if_short_fingerprint(output);
         let bundle = if let Some(folder) = &self.from {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
@@ -383,11 +386,7 @@ impl FetchBundle {
             answer.map_err(|error| fetch_failure(&error))?.0
         };
         bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;
-        let trust = BundleFlags {
-            bundle: Some(self.folder),
-            fingerprint: Some(self.fingerprint),
-        };
-        ShowFingerprint { trust }.run(output)
+        ShowFingerprint { trust: flags }.run(output)
     }
 }
 

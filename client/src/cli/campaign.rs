@@ -18,7 +18,6 @@ use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
 
-use super::auditor::results;
 use super::shared::{
     Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, file_io,
@@ -169,10 +168,8 @@ impl Compare {
             return Ok(None);
         };
         if !rules.has_contests() {
-            return Err(
-                CliError::usage("this election has only one list of candidates")
-                    .advise("leave out --contest"),
-            );
+            let what = "this election has only one list of candidates";
+            return Err(CliError::usage(what).advise("leave out --contest"));
         }
         let ids = rules.parts().filter_map(contest_id);
         let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
@@ -287,10 +284,8 @@ async fn fetch(
         all_contests: true,
         ..v1::GetResultsRequest::default()
     };
-    // All units take a node as long as a file does.
     let results = connections
-        .ask_any_file(|channel| results::fetch_from_node(connections, channel, &request));
-    let results = results
+        .ask_any(&request)
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;
     if results.embargoed {
@@ -312,7 +307,9 @@ async fn fetch(
     let mut added_units = Vec::new();
     let ids = results.units.iter().flat_map(|it| UnitId::parse(&it.unit));
     for id in ids.filter(|id| roster.unit(id).is_none()) {
-        added_units.extend(current_report::fetch_unit(connections, &id).await);
+        let unit = current_report::fetch_unit(connections, &id).await;
+        added_units
+            .extend(unit.map_err(|error| trust::no_answer("fetch an added precinct", &error))?);
     }
     let published = PublishedSheets::of(rules, roster, added_units, &results.units)
         .map_err(unusable_results)?;

@@ -40,7 +40,7 @@ fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteEr
 fn damage_of(file: &Path) -> (String, Damage) {
     match read(file, FileRetention::Discard).unwrap_err() {
         ReadError::Damaged { part, damage } => (part, damage),
-        error @ ReadError::Disk(_) => panic!("{error}"),
+        error @ (ReadError::Disk(_) | ReadError::Unpack(_)) => panic!("{error}"),
     }
 }
 

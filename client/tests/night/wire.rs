@@ -14,8 +14,6 @@ use cluster_client::bundle::{FetchError, fetch};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::retry::{Delivery, RetrySchedule};
 use cluster_client::sheet::Sheet;
-use proto::v1::GetStatusRequest;
-use proto::v1::status_client::StatusClient;
 use receipt::Leaf;
 use tlog::UnixSeconds;
 
@@ -189,12 +187,10 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
     let (_, election) = fetch(&connections, fingerprint).await.unwrap();
     assert!(fingerprint.matches(election.genesis()));
     // Later answers cannot be verified like the bundle.
-    let ask = async |channel| {
-        StatusClient::new(channel)
-            .get_status(GetStatusRequest {})
-            .await
-    };
-    let status = connections.ask_any(ask).await.unwrap();
+    let status = connections
+        .ask_any(&cluster_client::request::GetStatus::default())
+        .await
+        .unwrap();
     assert_eq!(status.genesis.as_ref(), election.genesis().as_bytes());
 }
 

@@ -114,7 +114,7 @@ test("reviewers call back chairs without a code, and no card signs a certificati
     const board = await visit("");
     await sees(board, "had figures from a call without a code, which were replaced");
     assert.match(night.tally("results"), /0 confirmed, 2 reported once.*\n.*the same on at least 2 of 3 nodes/);
-    assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; NOT CONFIRMED/);
+    assert.match(night.tally(`results --nodes ${night.apis[0]}`), /says n1; not checked against most nodes/);
     await certify(paula);
     await saveStatement(paula);
     await begin(paula, "hold");

@@ -7,7 +7,8 @@ use std::time::Duration;
 use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
 use cluster_client::clock::Clock;
-use cluster_client::connection::{Connections, NodeAddress, election_client};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::request::Admit;
 use proto::v1;
 use receipt::founders::{Founder, founders_hash};
 use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
@@ -51,11 +52,7 @@ impl ClusterStart<'_> {
             };
             let request = first_start.request(members, clock)?;
             admit_founders(connections, &request).await?;
-            let init = |channel| async { election_client(channel).init(request.clone()).await };
-            check_init_answer(
-                connections,
-                connections.ask_one(0, INIT_TIMEOUT, init).await,
-            )?;
+            check_init_answer(connections, send_start(connections, &request, clock).await)?;
         }
         wait_until_started(connections, 1, clock).await
     }
@@ -81,10 +78,7 @@ impl ClusterStart<'_> {
             let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
                 TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
             );
-            let answer = connections.ask_one(0, timeout, |channel| {
-                let requests = futures::stream::iter(requests.clone());
-                async move { election_client(channel).recover(requests).await }
-            });
+            let answer = connections.ask_one(0, timeout, &requests);
             check_init_answer(connections, answer.await)?;
         }
         wait_until_started(connections, size, clock).await
@@ -181,9 +175,8 @@ pub async fn retire_old_nodes(
     let request = v1::RetireRequest {
         bundle: Some(bundle::to_wire(bundle)),
     };
-    let retire = |channel| async { election_client(channel).retire(request.clone()).await };
     let answers = connections
-        .ask_all(STATUS_TIMEOUT, retire)
+        .ask_all(STATUS_TIMEOUT, &request)
         .await
         .into_iter();
     answers
@@ -261,14 +254,29 @@ async fn admit_founders(connections: &Connections, request: &v1::InitRequest) ->
 }
 
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
-    let admit = |channel| async { election_client(channel).admit(request.clone()).await };
-    for (address, answer) in connections.ask_all(FIRST_LEAF_TIMEOUT, admit).await {
+    for (address, answer) in connections
+        .ask_all(FIRST_LEAF_TIMEOUT, &Admit(request))
+        .await
+    {
         check_refusal(answer.map_err(|trouble| Error::NoAnswer {
             address,
             failure: trouble,
         })?)?;
     }
     Ok(())
+}
+
+/// On a busy machine the first node may give up before the nodes have a leader. A second request continues the start.
+async fn send_start(
+    connections: &Connections,
+    request: &v1::InitRequest,
+    clock: &impl Clock,
+) -> Result<v1::InitResponse, NodeFailure> {
+    let send = async || match connections.ask_one(0, INIT_TIMEOUT, request).await {
+        Err(failure) if failure.may_pass() => Err(failure),
+        answer => Ok(answer),
+    };
+    poll_until(clock, INIT_TIMEOUT, send).await?
 }
 
 /// Reads the answer of the node that starts the cluster. A timeout is no error here: the caller checks

@@ -146,7 +146,7 @@ pub enum FetchError {
 /// When the election closes, according to the first node that answers. This is not verified: use it for
 /// advice only.
 pub async fn closing_time(connections: &Connections) -> Option<UnixSeconds> {
-    let answer = connections.ask_any(connection::get_bundle);
+    let answer = connections.ask_any(&v1::GetBundleRequest {});
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
     versions.map(|(_, manifest)| manifest.closes).max()
@@ -203,8 +203,9 @@ async fn fetch_matching(
         }
     };
     let fetched = connections
-        .ask_any_that(connection::get_bundle, accept)
-        .await;
+        .ask_any_that(&v1::GetBundleRequest {}, accept)
+        .await
+        .map(|(_, fetched)| fetched);
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
             connections.expect_election(election.genesis());
@@ -260,11 +261,7 @@ async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(Leaf
         )),
         level: v1::Level::Receipt.into(),
     };
-    let answers = connections.ask_all(RECEIPT_TIMEOUT, |channel| async {
-        v1::receipts_client::ReceiptsClient::new(channel)
-            .get_receipt(request.clone())
-            .await
-    });
+    let answers = connections.ask_all(RECEIPT_TIMEOUT, &request);
     let receipts = answers.await.into_iter().filter_map(|(_, answer)| {
         let v1::get_receipt_response::Result::Receipt(bytes) = answer.ok()?.result? else {
             return None;

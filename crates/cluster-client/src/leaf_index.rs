@@ -5,34 +5,44 @@ use std::time::Duration;
 use proto::embargo::EmbargoNotice;
 use proto::v1::get_receipt_request::Leaf;
 use proto::v1::get_receipt_response::Result as ReceiptResult;
-use proto::v1::receipts_client::ReceiptsClient;
 use proto::v1::{GetReceiptRequest, Level};
 use receipt::UnverifiedReceipt;
 use tlog::LeafHash;
+use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use crate::answer::NodeFailure;
-use crate::connection::{Connections, NodeAddress};
+use crate::agreement::Poll;
+use crate::connection::Connections;
+use crate::request::{CallResult, Request, Subject};
 
 /// How long a node may take. It first waits a second for a leader if it lacks the leaf.
 const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Each node's number of the leaf; `None` if a leader has confirmed that the log lacks it. No answer is a proof.
-pub async fn ask_all(
-    connections: &Connections,
-    leaf: LeafHash,
-) -> Vec<(NodeAddress, Result<Option<u64>, NodeFailure>)> {
-    let answers = connections.ask_all(NODE_TIMEOUT, |channel| ask(channel, leaf));
-    answers.await
+pub async fn ask_all(connections: &Connections, leaf: LeafHash) -> Poll<Option<u64>> {
+    connections
+        .ask_each_node(NODE_TIMEOUT, &FindLeaf(leaf))
+        .await
 }
 
-async fn ask(channel: Channel, leaf: LeafHash) -> Result<Response<Option<u64>>, Status> {
+struct FindLeaf(LeafHash);
+
+impl Request for FindLeaf {
+    type Answer = Option<u64>;
+    const SUBJECT: Subject = Subject::Public;
+
+    async fn send(&self, channel: Channel, _: MetadataMap) -> CallResult<Self::Answer> {
+        find(channel, self.0).await
+    }
+}
+
+async fn find(channel: Channel, leaf: LeafHash) -> CallResult<Option<u64>> {
     let request = GetReceiptRequest {
         leaf: Some(Leaf::LeafHash(leaf.as_bytes().to_vec().into())),
         level: Level::Receipt.into(),
     };
-    let answer = match ReceiptsClient::new(channel).get_receipt(request).await {
+    let answer = match request.send(channel, MetadataMap::new()).await {
         Ok(answer) => answer,
         Err(status) => {
             // Under an embargo the refusal has the number.

@@ -2,6 +2,8 @@
 //!
 //! ```text
 //! submission   from a sheet to a receipt: read, sign, store, send, verify
+//! request      everything that a node can be asked, with the type of its answer
+//! agreement    whether most nodes give the same answer
 //! bundle       the files that verify a receipt: read from a folder or fetched from a node
 //! form         a receipt as a file, as JSON, and as the text of a QR code
 //! leaf_index   where the current log has a leaf, or whether it has lost it
@@ -15,6 +17,7 @@
 //! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
 //! besides the outbox's directory.
 
+pub mod agreement;
 pub mod bundle;
 pub mod cause;
 pub mod clock;
@@ -22,6 +25,7 @@ pub mod disk;
 pub mod form;
 pub mod leaf_index;
 pub mod random;
+pub mod request;
 pub mod shell;
 pub mod submission;
 pub mod text_repair;

@@ -5,7 +5,6 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, anyhow};
-use proto::v1::results_client::ResultsClient;
 use replica::interfaces::{Image, State};
 use replica::rocks::RocksState;
 use store::DataDir;
@@ -194,11 +193,8 @@ fn bytes_within(folder: &Path) -> anyhow::Result<u64> {
 impl TallyNodes {
     /// Fetches the current results, as a results page does.
     pub(super) async fn results(&self) -> anyhow::Result<()> {
-        let ask = |channel| async move {
-            let request = proto::v1::GetResultsRequest::default();
-            ResultsClient::new(channel).get_results(request).await
-        };
-        self.cluster().connections.ask_any(ask).await?;
+        let request = proto::v1::GetResultsRequest::default();
+        self.cluster().connections.ask_any(&request).await?;
         Ok(())
     }
 

@@ -6,7 +6,6 @@ use std::time::Duration;
 use admin::members::{View, view};
 use cluster_client::connection::Connections;
 use proto::v1;
-use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::Role;
 use receipt::{Order, OrderVerb};
 use tests::stage::Stage;
@@ -91,10 +90,7 @@ async fn send_order(connections: &Connections, node: usize, note: &SignedNote) -
     let request = v1::OrderRequest {
         order: note.bytes().to_vec().into(),
     };
-    let answer = connections.ask_one(node, Duration::from_secs(5), |channel| {
-        let request = request.clone();
-        async move { ClusterClient::new(channel).obey(request).await }
-    });
+    let answer = connections.ask_one(node, Duration::from_secs(5), &request);
     match answer.await.unwrap().result.unwrap() {
         v1::order_response::Result::Obeyed(_) => String::new(),
         v1::order_response::Result::Refused(refused) => refused.code,

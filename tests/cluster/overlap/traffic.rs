@@ -12,7 +12,6 @@ use cluster_client::connection::Connections;
 use cluster_client::retry::Delivery;
 use futures::future::{join_all, try_join_all};
 use proto::v1;
-use proto::v1::results_client::ResultsClient;
 use receipt::Receipt;
 use receipt::leaf::{Evidence, MediaType};
 use tests::history::{Op, OperationKind, WriteOutcome};
@@ -198,16 +197,16 @@ impl Traffic {
 
     /// Asks one node for results that a majority confirms. A read that fails shows nothing, and is not recorded.
     async fn read(&self, node: usize) {
-        let ask = |channel| async {
-            let request = v1::GetResultsRequest {
-                unreleased: true,
-                ..v1::GetResultsRequest::default()
-            };
-            ResultsClient::new(channel).get_results(request).await
+        let request = v1::GetResultsRequest {
+            unreleased: true,
+            ..v1::GetResultsRequest::default()
         };
         while !self.is_over.get() {
             let start = Instant::now();
-            let answer = self.client.connections().ask_one(node, Duration::ZERO, ask);
+            let answer = self
+                .client
+                .connections()
+                .ask_one(node, Duration::ZERO, &request);
             if let Ok(results) = answer.await {
                 let size = results.tree_size;
                 let root = results.root.to_vec();

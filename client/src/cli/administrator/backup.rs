@@ -137,7 +137,6 @@ impl VerifyBackup {
     }
 }
 
-/// Unpacks a backup into a temporary folder and verifies it.
 pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
     let inventory = read_backup(file, FileRetention::Write(temporary.path()))?;
@@ -162,7 +161,6 @@ fn read_backup(file: &Path, retention: FileRetention<'_>) -> CliResult<Inventory
     })
 }
 
-/// Verifies the unpacked log, and compares it with the inventory.
 fn verify_unpacked(
     file: &Path,
     inventory: &Inventory,

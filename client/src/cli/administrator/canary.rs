@@ -36,6 +36,9 @@ const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The longest pause after a failure. A repair then shows at once, and so does a lasting fault.
 const RETRY_SECONDS: u64 = 10;
 
+/// Each comparison of the scripts downloads all files from every machine.
+const SCRIPTS_INTERVAL: Duration = Duration::from_secs(30);
+
 /// Prometheus looks at the watchers equally often.
 const WATCHERS_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -169,8 +172,13 @@ impl Canary {
         if !card_sites.is_empty() {
             let ca_pem = file_io::read(network.ca_file()?)?;
             let on_result = monitor.comparison_sink(|it| &mut it.scripts);
-            let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
-            tokio::spawn(check);
+            let connections = network.connect()?;
+            tokio::spawn(async move {
+                loop {
+                    on_result(script_check::compare_once(&card_sites, &ca_pem, &connections).await);
+                    tokio::time::sleep(SCRIPTS_INTERVAL).await;
+                }
+            });
         }
         if let Some(address) = self.prometheus.clone() {
             let prometheus = ApiClient::prometheus(address)?;
@@ -249,11 +257,9 @@ impl Reporter<'_> {
         if let Some(current) = &current
             && !current.worksheet.is_zero()
         {
-            return Err(CliError::usage(format!(
-                "`{}` has a report with people: the canary would replace it",
-                self.unit.id
-            ))
-            .advise("give the key of a unit that exists only for the canary"));
+            let what = format!("`{unit}` has a report with people: the canary would replace it");
+            let advice = "give the key of a unit that exists only for the canary";
+            return Err(CliError::usage(what).advise(advice));
         }
         let mut header = chair::header(election, &mut SystemRandom, self.clock.unix());
         let previous = current
@@ -314,17 +320,11 @@ fn encode_metrics(stats: &RunStats) -> String {
     let failures = gauge("tally_canary_failed_since_success", help, streak);
     let last_success = stats.last_success.map(|(time, elapsed)| {
         let help = "When the last receipt came.";
-        let time = gauge(
-            "tally_canary_last_success_timestamp_seconds",
-            help,
-            time.get(),
-        );
-        let elapsed = duration_gauge(
-            "tally_canary_roundtrip_seconds",
-            "How long the last receipt took.",
-            Duration::from_millis(elapsed),
-        );
-        time + &elapsed
+        let name = "tally_canary_last_success_timestamp_seconds";
+        let time = gauge(name, help, time.get());
+        let help = "How long the last receipt took.";
+        let elapsed = Duration::from_millis(elapsed);
+        time + &duration_gauge("tally_canary_roundtrip_seconds", help, elapsed)
     });
     reports + &failures + &last_success.unwrap_or_default()
 }

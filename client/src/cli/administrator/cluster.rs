@@ -1,6 +1,4 @@
 //! `tally cluster`: starts a cluster, and manages its nodes.
-//!
-//! This module starts a cluster. The other commands are in their own modules.
 
 mod allowed_builds;
 mod cosigning;
@@ -123,11 +121,10 @@ impl InitCluster {
         self.remote.trust.warn_if_short_fingerprint(output);
         let opened = trust::open_bundle(&self.remote.trust)?;
         if self.remote.trust.fingerprint.is_none() {
-            return Err(
-                CliError::usage("a fingerprint is needed to start a cluster")
-                    .why("without it nothing proves that this is the right bundle")
-                    .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
-            );
+            let what = "a fingerprint is needed to start a cluster";
+            return Err(CliError::usage(what)
+                .why("without it nothing proves that this is the right bundle")
+                .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"));
         }
         let connections = self.remote.network.connect()?;
         let key = self.admin_key.open(output)?;

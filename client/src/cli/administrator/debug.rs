@@ -101,8 +101,7 @@ impl DebugBundle {
             .ok_or_else(|| CliError::new(Exit::Failed, "a name is too long for the archive"))?;
         file_io::write_private(&self.out, &bytes)?;
         let file = self.out.display().to_string();
-        let names = texts.into_iter();
-        let names: Vec<String> = names.map(|(name, _)| name).collect();
+        let names: Vec<String> = texts.into_iter().map(|(name, _)| name).collect();
         let json = json!({ "file": file, "holds": names });
         output.result("tally.debug/v1", &json, || {
             let names = names.join(", ");

@@ -27,7 +27,7 @@ use super::status::{health_exit, not_checked_line, restartable_line};
 use super::{script_check, verdict};
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{CliResult, Output, Wording, effect, file_io, warnings, without_nulls};
+use crate::cli::shared::{CliResult, Output, Wording, file_io, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -119,12 +119,23 @@ impl Checkup {
         } else {
             checkup::run(view, now, None)
         };
-        let night_state = match view.leader() {
-            Ok(_) => effect::fetch_for_text(connections, "").await,
-            Err(_) => None,
-        };
-        let early_reports = night_state.unwrap_or_default().early;
-        checks.extend(check_early_reports(&early_reports, zone_source).await);
+        // Without a leader, other checks fail.
+        if view.leader().is_ok() {
+            checks.extend(match connections.effect_of("").await {
+                Ok(night) => check_early_reports(&night.early, zone_source).await,
+                Err(error) => {
+                    let problem = format!(
+                        "not checked whether reports came before the election opened: {error}"
+                    );
+                    Check::of_problems(
+                        "early_reports",
+                        Verdict::Warning,
+                        [problem],
+                        "run this command again",
+                    )
+                }
+            });
+        }
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match page_hosts {
             [] => check_pages(&nodes, false).await,
@@ -177,7 +188,6 @@ impl Checkup {
     }
 }
 
-/// Whether readers get current results.
 async fn check_results_site(site: &WebSite, ca_pem: &[u8]) -> Check {
     let fault = admin::health::check_results(site, ca_pem).await.err();
     let problem = fault.map(|cause| format!("{site} gives readers no current results: {cause}"));
@@ -186,7 +196,6 @@ async fn check_results_site(site: &WebSite, ca_pem: &[u8]) -> Check {
     Check::passed("readers", passed).unless_problems(Verdict::Failed, problem, remedy)
 }
 
-/// A warning if reports came before the election opened.
 async fn check_early_reports(
     early_reports: &[EarlyReport],
     zone_source: Option<&NetworkFlags>,

@@ -182,8 +182,10 @@ impl LogMonitor {
     /// The logs of the nodes that show a checkpoint of this election. New nodes need a newer bundle.
     async fn valid_logs(&mut self) -> Option<Vec<NodeLog>> {
         let view = View::fetch(&self.connections).await;
+        let mut ids = BTreeSet::new();
         let logs = view
             .responding()
+            .filter(|node| ids.insert(&node.status.node))
             .map(|node| NodeLog::fetch(&self.connections, node));
         let mut logs: Vec<NodeLog> = join_all(logs).await.into_iter().flatten().collect();
         logs.retain(|log| log.checkpoint.is_some());
@@ -264,9 +266,8 @@ impl NodeLog {
             return Ok(size == self.size && self.root == Some(*root));
         }
         let proof = self.source.consistency(size, self.size).await?;
-        Ok(self
-            .root
-            .is_some_and(|own_root| proof.verify(size, self.size, root, &own_root).is_ok()))
+        let is_proven = |own_root: Hash| proof.verify(size, self.size, root, &own_root).is_ok();
+        Ok(self.root.is_some_and(is_proven))
     }
 
     /// `None` if the node may only lag, or sends no proof.

@@ -132,7 +132,6 @@ impl Keygen {
         output.result("tally.node-keys/v1", &json, || line)
     }
 
-    /// The log key: the given one, or a new one.
     fn log_key(&self, output: Output) -> CliResult<SignerKey> {
         let Some(file) = &self.log_key else {
             return Ok(make_log_key(&self.origin, &mut SystemRandom));

@@ -24,7 +24,7 @@ use admin::cluster;
 use admin::desks::images_of;
 use clap::{Args, Subcommand};
 use cluster_client::clock::SystemClock;
-use cluster_client::connection::Connections;
+use cluster_client::connection::{Connections, LONG_PATIENCE};
 use cluster_client::{Client, bundle};
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
@@ -38,7 +38,7 @@ use crate::cli::headquarters::restore;
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, OutboxFolder, Output, effect, file_io, trust, warn,
+    Advise, CliError, CliResult, Exit, OrFail, OutboxFolder, Output, file_io, trust, warn,
 };
 pub(crate) use list::{CopySummary, EvidenceFlags};
 
@@ -111,16 +111,15 @@ impl RecoverCommand {
     }
 }
 
-/// What the publishers must do after a recovery.
 async fn publication_advice(connections: &Connections) -> &'static str {
-    match effect::fetch_night_state(connections).await {
-        Some(state) if state.published == 0 && !state.shows_reports => {
+    match connections.night_state().await {
+        Ok(state) if state.published == 0 && !state.shows_reports => {
             "nothing is published; publishers check the results, then run `tally publish`"
         }
-        Some(_) => {
+        Ok(_) => {
             "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
         }
-        None => "no node reports which figures are published; look at the results page now",
+        Err(_) => "not checked which figures are published; look at the results page now",
     }
 }
 
@@ -133,6 +132,7 @@ impl StartRecovery {
         check_copy(manifest, &leaves)?;
         let key = self.admin_key.open(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
+        let connections = connections.with_patience(LONG_PATIENCE);
         let start = cluster::ClusterStart {
             connections: &connections,
             bundle: &opened.bundle,
@@ -142,13 +142,16 @@ impl StartRecovery {
         let refill_summary = self.recover(start, &opened, &leaves, output).await?;
         let mut amendments = 0_usize;
         for receipt in opened.bundle.lost_amendments(&opened.election) {
-            match effect::fetch_for_text(&connections, &receipt.leaf().text()).await {
-                Some(it) if it.recorded => amendments = amendments.saturating_add(1),
-                answer => warn(&format!(
+            match connections.effect_of(&receipt.leaf().text()).await {
+                Ok(it) if it.recorded => amendments = amendments.saturating_add(1),
+                Ok(it) => warn(&format!(
                     "the amendment in leaf {} of the old log is not in force again, so `tally recover refill` sends it: {}",
                     receipt.index(),
-                    answer.map_or_else(|| "no node says why".to_owned(), |it| it.refusal)
+                    it.refusal
                 )),
+                Err(error) => {
+                    trust::warn_not_checked("whether a lost amendment is in force again", &error);
+                }
             }
         }
         let publication = publication_advice(&connections).await;

@@ -26,7 +26,6 @@ pub(super) struct RunStats {
 }
 
 impl RunStats {
-    /// Records a success with its measure, or a failure.
     pub(super) fn add(&mut self, success: Option<u64>, now: UnixSeconds) {
         if let Some(measure) = success {
             self.succeeded = self.succeeded.saturating_add(1);
@@ -48,7 +47,6 @@ impl SharedStats {
         self.0.lock()
     }
 
-    /// The route `GET /metrics`, whose text `encode_metrics` writes.
     pub(super) fn metrics_route(
         &self,
         encode_metrics: impl Fn(&RunStats) -> String + Clone + Send + Sync + 'static,

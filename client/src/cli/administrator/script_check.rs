@@ -2,8 +2,6 @@
 //! every card that is opened with it.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
-use std::time::Duration;
 
 use admin::health;
 use admin::health::{Comparison, Download, FileResponse, WebSite};
@@ -14,9 +12,6 @@ use cluster_client::connection::{Connections, NodeAddress};
 use crate::cli::shared::page_files::{self, exported_file, exported_nodes};
 
 pub(super) const SCRIPTS_CHECK: &str = "scripts";
-
-/// The pause between two comparisons of the canary. Each downloads all files from every machine.
-const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 
 const CHANGED_ADVICE: &str = "if the pages were exported by another version, export them again; otherwise take that server \
                        out of use and replace the cards that were opened there, as docs/SECURITY.md says";
@@ -45,19 +40,6 @@ pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View
     let mut versions = view.statuses().map(|it| it.version.as_str());
     let must_match = versions.any(|version| version == files::VERSION);
     Some(to_check(&differences, must_match))
-}
-
-/// Compares these sites until it is dropped, and tells each result.
-pub(super) async fn watch(
-    sites: Vec<WebSite>,
-    ca_pem: Vec<u8>,
-    connections: Connections,
-    on_result: impl Fn(Comparison),
-) -> Infallible {
-    loop {
-        on_result(compare_once(&sites, &ca_pem, &connections).await);
-        tokio::time::sleep(CHECK_INTERVAL).await;
-    }
 }
 
 /// Other scripts are expected during an upgrade.

@@ -151,7 +151,6 @@ pub(crate) fn health_exit(healthy: bool, view: &View) -> Exit {
     }
 }
 
-/// Lists the nodes that may be restarted now.
 pub(crate) fn restartable_line(nodes: &[String]) -> String {
     if nodes.is_empty() {
         return "no node that responds may be restarted now".to_owned();
@@ -159,7 +158,6 @@ pub(crate) fn restartable_line(nodes: &[String]) -> String {
     format!("may be restarted now, one at a time: {}", nodes.join(", "))
 }
 
-/// Names the nodes that have not tested the path of a report, if there are any.
 pub(super) fn not_checked_line(nodes: &[impl Borrow<str>]) -> Option<String> {
     let names = nodes.join(", ");
     (!nodes.is_empty()).then(|| {

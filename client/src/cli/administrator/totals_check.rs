@@ -7,11 +7,9 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use admin::health::Comparison;
+use cluster_client::agreement::Comparable as _;
 use cluster_client::connection::Connections;
-use proto::v1::GetResultsRequest;
-
-use crate::cli::auditor::results;
-use crate::cli::shared::agreement::comparable_figures;
+use proto::v1::{GetResultsRequest, ResultsSnapshot};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(15);
 const TIMEOUT: Duration = Duration::from_secs(2);
@@ -23,13 +21,19 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
         ..GetResultsRequest::default()
     };
     let ask_all = async || {
-        let answers = connections.ask_all(TIMEOUT, |channel| {
-            results::fetch_from_node(&connections, channel, &request)
+        let poll = connections.ask_each_node(TIMEOUT, &request).await;
+        let answers = poll.answers.into_iter().map(|(node, it)| {
+            let totals = Totals {
+                results: it.answer.content(),
+                version: it.version,
+            };
+            (node.to_string(), Some(totals))
         });
-        let answers = answers.await.into_iter();
-        answers
-            .map(|(node, it)| (node.to_string(), it.ok().map(comparable_figures)))
-            .collect()
+        let silent = poll
+            .failures
+            .iter()
+            .map(|(node, _)| (node.to_string(), None));
+        answers.chain(silent).collect()
     };
     let mut differs = false;
     loop {
@@ -39,6 +43,22 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
             on_result(comparison);
         }
         tokio::time::sleep(CHECK_INTERVAL).await;
+    }
+}
+
+struct Totals {
+    results: ResultsSnapshot,
+    version: String,
+}
+
+/// Releases may word the same figures differently, so during an upgrade only the totals are compared.
+impl PartialEq for Totals {
+    fn eq(&self, other: &Self) -> bool {
+        if self.version == other.version {
+            self.results == other.results
+        } else {
+            self.results.statewide == other.results.statewide
+        }
     }
 }
 

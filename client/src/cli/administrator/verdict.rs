@@ -20,11 +20,8 @@ pub(super) async fn fetch(
     let connections = network.connect()?;
     let ca_pem = file_io::read(network.ca_file()?)?;
     if card_sites.is_empty() {
-        card_sites.extend(
-            ["TALLY_PAGES", "TALLY_SECOND_PAGES"]
-                .into_iter()
-                .filter_map(parse_env),
-        );
+        let variables = ["TALLY_PAGES", "TALLY_SECOND_PAGES"];
+        card_sites.extend(variables.into_iter().filter_map(parse_env));
     }
     let monitor = Monitor::new(Targets {
         nodes: network.nodes.clone(),
@@ -55,17 +52,12 @@ pub(super) async fn fetch(
 
 /// The verdict's lines, with the runbooks' paths on this machine.
 pub(super) fn text(verdict: &Verdict) -> String {
-    with_doc_paths(
-        &verdict.to_string(),
-        &std::env::current_exe().unwrap_or_default(),
-    )
+    let program = std::env::current_exe().unwrap_or_default();
+    with_doc_paths(&verdict.to_string(), &program)
 }
 
 /// A value that cannot be used leaves out its check. It must not keep a command from judging the nodes.
 fn parse_env<T: FromStr>(name: &str) -> Option<T> {
-    std::env::var(name)
-        .ok()
-        .filter(|it| !it.is_empty())?
-        .parse()
-        .ok()
+    let text = std::env::var(name).ok().filter(|it| !it.is_empty())?;
+    text.parse().ok()
 }

@@ -88,7 +88,6 @@ impl Audit {
         })
     }
 
-    /// Reads the release and the earlier ones.
     fn read(&self, rules: &SheetRules) -> Result<(RosterFiles, Series), TableError> {
         let folder = folder_of(&self.release);
         let parent = || folder.join("..");
@@ -167,10 +166,7 @@ const fn occurs_in_release(code: FindingCode) -> bool {
 /// The three data sets by group, with their sums. Equivalents are included only if the release has them.
 fn totals(rules: &SheetRules, audit: &AuditResult) -> Value {
     let rows = &audit.results.statewide;
-    let name = |row: &ResultRow| {
-        let group = row.group.as_ref();
-        group.map_or_default(ToString::to_string)
-    };
+    let name = |row: &ResultRow| row.group.as_ref().map_or_default(ToString::to_string);
     let vote_totals = |sum: &Sum| {
         let count = |row: &ResultRow| row.sum_of(rules, sum);
         let groups = rows.iter().map(|row| (name(row), count(row)));
@@ -259,11 +255,9 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
                 format!("  national delegates      {}", seats.join(", ")),
             ]);
         }
-        Equivalents::Absent => {
-            heading.push(
-                "  equivalents             none published, so awards were not checked".to_owned(),
-            );
-        }
+        Equivalents::Absent => heading.push(
+            "  equivalents             none published, so awards were not checked".to_owned(),
+        ),
     }
     let mut parts = vec![
         heading.join("\n"),

@@ -6,7 +6,7 @@ use ledger::PaperState;
 use proto::v1;
 use results::canvass::{Canvass, CanvassArea, CanvassUnit};
 
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{
     Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, print, table, trust,
 };
@@ -87,15 +87,8 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> CliResult<C
         local,
         unreleased: true,
     };
-    let answer = connections.ask_any_file(|channel| async move {
-        v1::canvass_client::CanvassClient::new(channel)
-            .max_decoding_message_size(MAX_ANSWER_BYTES)
-            .get_canvass(connections.request(request))
-            .await
-    });
-    let document = answer
-        .await
-        .map_err(|error| trust::no_answer("fetch the canvass", &error))?;
+    let answer = connections.ask_any(&request).await;
+    let document = answer.map_err(|error| trust::no_answer("fetch the canvass", &error))?;
     serde_json::from_slice(&document.json)
         .or_fail(Exit::Invalid, "cannot read the canvass that a node sent")
         .advise("ask another node with --nodes, or update this program")

@@ -1,11 +1,11 @@
 //! `--contest`, and what people are told about the contests that they do not see.
 
 use clap::Args;
-use cluster_client::answer::NodeFailure;
-use cluster_client::connection::Error;
+use cluster_client::connection::{Connections, Error};
+use cluster_client::request::Request;
 use proto::v1::ContestName;
 
-use crate::cli::shared::{CliError, trust};
+use crate::cli::shared::{CliError, CliResult, trust};
 
 /// The choice of a contest.
 #[derive(Debug, Args)]
@@ -44,22 +44,21 @@ impl ContestFlag {
     }
 }
 
-/// How a node begins its answer if the contest does not exist, or does not have the unit.
-const REFUSAL_TEXTS: [&str; 2] = ["the election has no contest `", "the contest `"];
+pub(super) async fn ask<R: Request>(
+    connections: &Connections,
+    action: &str,
+    request: &R,
+) -> CliResult<R::Answer> {
+    let answer = connections.ask_any(request).await;
+    answer.map_err(|error| no_answer(action, &error))
+}
 
 /// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
 pub(crate) fn no_answer(action: &str, error: &Error) -> CliError {
-    let Error::AllFailed(errors) = error else {
-        return trust::no_answer(action, error);
-    };
-    for (_, node_error) in errors {
-        if let NodeFailure::Misbehaved(why) = node_error
-            && REFUSAL_TEXTS.iter().any(|start| why.starts_with(start))
-        {
-            return CliError::usage(format!("cannot {action}"))
-                .why(why)
-                .advise("give another id or name with --contest, or leave the option out");
-        }
+    match error.unknown_name() {
+        Some(why) => CliError::usage(format!("cannot {action}"))
+            .why(why)
+            .advise("give another id or name with --contest, or leave the option out"),
+        None => trust::no_answer(action, error),
     }
-    trust::no_answer(action, error)
 }

@@ -4,16 +4,16 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use cluster_client::connection::{CallResult, Connections};
+use cluster_client::agreement::Agreement;
+use cluster_client::connection::Connections;
+use cluster_client::request::ExportFile;
 use files::whole::Access;
 use proto::v1;
 use results::Download;
 use serde_json::{Value, json};
-use tonic::Streaming;
-use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::agreement::Agreement;
+use crate::cli::shared::agreement;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{
@@ -121,9 +121,6 @@ impl Format {
     }
 }
 
-/// A file as a node has sent it.
-pub(in crate::cli) type ExportFile = (v1::ExportHead, Vec<u8>);
-
 impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.reader.connect(output, &self.network)?;
@@ -133,20 +130,26 @@ impl ExportResults {
             contest: self.contest.id(),
             all_contests: self.all_contests,
         };
-        let (source, downloads) = download(&connections, request.clone()).await?;
+        let (downloads, agreement, provenance) = download(&connections, &request).await?;
         for file in &downloads {
             self.check(file)?;
         }
-        let (is_confirmed, provenance) =
-            confirm_with_nodes(&connections, &request, &source, &downloads).await;
+        if matches!(agreement, Some(Agreement::Differs(..))) {
+            let what = "the nodes make different files, so none was written";
+            let advice = "`tally log verify` shows the true figures; --local takes one node's file";
+            let failure = CliError::new(Exit::Unhealthy, what);
+            return Err(failure.why(provenance).advise(advice));
+        }
+        let is_confirmed = agreement::is_majority(agreement.as_ref());
         if self.reader.is_under_embargo(&self.network).await {
             warn("exports have only published figures; `tally results --unreleased` shows all");
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
             return save_all(output, folder, &downloads, (is_confirmed, &provenance));
         }
-        let [(metadata, bytes)] = <[ExportFile; 1]>::try_from(downloads)
-            .map_err(|_| incomplete_file("the node sent several files instead of one"))?;
+        let [(metadata, bytes)] = <[ExportFile; 1]>::try_from(downloads).map_err(|_| {
+            CliError::new(Exit::NoAnswer, "the node sent several files instead of one")
+        })?;
         if let Some(hint) = self
             .contest
             .hint(&metadata.contest, &metadata.other_contests)
@@ -163,28 +166,24 @@ impl ExportResults {
             return print_bytes(&bytes);
         };
         file_io::write_new(path, &bytes)?;
-        output.result(
-            "tally.exported/v1",
-            &file_json(path, &metadata, is_confirmed),
-            || format!("{}\n{provenance}", file_text(path, &metadata)),
-        )
+        let value = file_json(path, &metadata, is_confirmed);
+        let text = || format!("{}\n{provenance}", file_text(path, &metadata));
+        output.result("tally.exported/v1", &value, text)
     }
 
     fn check(&self, (metadata, bytes): &ExportFile) -> CliResult<()> {
         let hash = tlog::sha256(bytes);
         if hash.as_bytes().as_slice() != metadata.sha256.as_ref() {
-            return Err(
-                CliError::invalid("the file does not have the hash that the node sent")
-                    .why(format!("its hash is {}", hash.to_hex()))
-                    .advise("try again, or ask another node with --nodes"),
-            );
+            let what = "the file does not have the hash that the node sent";
+            return Err(CliError::invalid(what)
+                .why(format!("its hash is {}", hash.to_hex()))
+                .advise("try again, or ask another node with --nodes"));
         }
         if self.format == Format::Nist
             && let Some(problem) = results::check_nist(bytes).first()
         {
-            return Err(
-                CliError::invalid("the file breaks a rule of its format").why(problem.to_string())
-            );
+            let what = "the file breaks a rule of its format";
+            return Err(CliError::invalid(what).why(problem.to_string()));
         }
         Ok(())
     }
@@ -244,97 +243,26 @@ fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
     format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
 }
 
-/// Whether most nodes make the same files, and a sentence that says so.
-async fn confirm_with_nodes(
-    connections: &Connections,
-    request: &v1::GetExportRequest,
-    source: &str,
-    downloads: &[ExportFile],
-) -> (bool, String) {
-    let ask = async |channel| {
-        let stream = open_stream(connections, channel, request).await?;
-        let files = read_files(stream.into_inner()).await?;
-        Ok(tonic::Response::new(without_times(&files)))
-    };
-    let size = downloads.first().map_or(0, |(head, _)| head.tree_size);
-    if request.local {
-        return (false, format!("results at {size} leaves, says {source}"));
-    }
-    let expected = without_times(downloads);
-    let agreement = Agreement::count(connections, ask, |it| it == expected).await;
-    let text = format!("results at {size} leaves, {}", agreement.text(source));
-    (agreement.is_majority(), text)
-}
-
-/// The files without their times, because each node states when it has made them.
-fn without_times(files: &[ExportFile]) -> Vec<String> {
-    let is_time = |part: &&str| {
-        part.trim_end_matches(['"', ',', '\r', '\n'])
-            .parse::<jiff::Timestamp>()
-            .is_ok()
-    };
-    let texts = files.iter().map(|(_, bytes)| {
-        let text = String::from_utf8_lossy(bytes);
-        text.split_inclusive(['"', ',', '\r', '\n'])
-            .filter(|it| !is_time(it))
-            .collect()
-    });
-    texts.collect()
-}
-
-/// Fetches the files of a request from the first node that answers. There is at least one.
-pub(in crate::cli) async fn download_all(
-    connections: &Connections,
-    request: v1::GetExportRequest,
-) -> CliResult<Vec<ExportFile>> {
-    Ok(download(connections, request).await?.1)
-}
-
-/// As [`download_all`], with the address of the node.
+/// Fetches the files of a request, whether most nodes make the same, and a sentence that says so.
 async fn download(
     connections: &Connections,
-    request: v1::GetExportRequest,
-) -> CliResult<(String, Vec<ExportFile>)> {
-    let answer =
-        connections.ask_any_file_from(|channel| open_stream(connections, channel, &request));
-    let (source, stream) = answer
-        .await
-        .map_err(|error| contest::no_answer("fetch the export", &error))?;
-    let downloads = read_files(stream)
-        .await
-        .map_err(|status| incomplete_file(status.message()))?;
-    if downloads.is_empty() {
-        return Err(incomplete_file("the node sent no file"));
-    }
-    Ok((source.to_string(), downloads))
-}
-
-async fn open_stream(
-    connections: &Connections,
-    channel: Channel,
     request: &v1::GetExportRequest,
-) -> CallResult<Streaming<v1::ExportChunk>> {
-    let mut client = v1::exports_client::ExportsClient::new(channel);
-    client
-        .get_export(connections.request(request.clone()))
-        .await
-}
-
-async fn read_files(
-    mut stream: Streaming<v1::ExportChunk>,
-) -> Result<Vec<ExportFile>, tonic::Status> {
-    let mut downloads: Vec<ExportFile> = Vec::new();
-    while let Some(chunk) = stream.message().await? {
-        downloads.extend(chunk.head.map(|metadata| (metadata, Vec::new())));
-        if let Some((_, bytes)) = downloads.last_mut() {
-            bytes.extend_from_slice(&chunk.data);
-        }
-    }
-    Ok(downloads)
-}
-
-fn incomplete_file(why: &str) -> CliError {
-    CliError::new(Exit::NoAnswer, "the file is incomplete").why(why)
+) -> CliResult<(Vec<ExportFile>, Option<Agreement>, String)> {
+    let no_answer = |error| contest::no_answer("fetch the export", &error);
+    let (files, agreement, source) = if request.local {
+        let (node, files) = connections
+            .ask_any_that(request, Ok)
+            .await
+            .map_err(no_answer)?;
+        (files, None, format!("says {node}"))
+    } else {
+        let (shown, agreement) = connections.ask_majority(request).await.map_err(no_answer)?;
+        let source = agreement::text(&agreement, &shown.node);
+        (shown.answer, Some(agreement), source)
+    };
+    let size = files.first().map_or(0, |(head, _)| head.tree_size);
+    let provenance = format!("results at {size} leaves, {source}");
+    Ok((files, agreement, provenance))
 }
 
 impl CheckExport {
@@ -367,15 +295,7 @@ impl Feed {
                 limit: 0,
                 contest: self.contest.id(),
             };
-            let page = connections
-                .ask_any_file(|channel| async {
-                    v1::exports_client::ExportsClient::new(channel)
-                        .max_decoding_message_size(MAX_PAGE_BYTES)
-                        .get_feed(connections.request(request.clone()))
-                        .await
-                })
-                .await
-                .map_err(|error| contest::no_answer("fetch the feed", &error))?;
+            let page = contest::ask(connections, "fetch the feed", &request).await?;
             print(&String::from_utf8_lossy(&page.page))?;
             if self.one || page.cursor >= page.tree_size || page.cursor <= cursor {
                 output.say(&format!("the next cursor is {}", page.cursor));
@@ -383,24 +303,5 @@ impl Feed {
             }
             cursor = page.cursor;
         }
-    }
-}
-
-/// The largest page that the client reads. A page may list every unit.
-const MAX_PAGE_BYTES: usize = 64 * 1024 * 1024;
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn contents_differ_by_a_figure_and_not_by_a_time() {
-        let [first, later, other] = [("00", 7), ("01", 7), ("00", 8)].map(|(second, votes)| {
-            let time = format!("2028-01-31T19:00:{second}Z");
-            let text = format!("Ash,{votes},{time}\r\n{{\"generated\": \"{time}\"}}");
-            without_times(&[(v1::ExportHead::default(), text.into_bytes())])
-        });
-        assert_eq!(first, later);
-        assert_ne!(first, other);
     }
 }

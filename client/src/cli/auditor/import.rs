@@ -61,7 +61,6 @@ pub(crate) struct ReplayReleases {
     outbox: OutboxFolder,
 }
 
-/// A release that was replayed, and the results after it.
 struct ReplayedRelease {
     release: String,
     added: usize,
@@ -106,12 +105,9 @@ impl ReplayReleases {
         let (releases, report_count, generated) = replay_result?;
         let notes = replayer.notes().split_at_checked(report_count);
         let (reports, acts) = notes.unwrap_or_default();
-        let summary = match &self.election {
-            Some(folder) => Some(block_on(
-                self.send(output, folder, &replayer, reports, acts),
-            )?),
-            None => None,
-        };
+        let folder = self.election.as_deref();
+        let sending = folder.map(|folder| self.send(output, folder, &replayer, reports, acts));
+        let summary = sending.map(block_on).transpose()?;
         let json = to_json(&rules, &releases, &generated, acts, summary.as_ref());
         output.result("tally.import/v1", &json, || {
             to_text(&rules, &releases, &generated, acts, summary.as_ref())
@@ -194,11 +190,10 @@ impl ReplayReleases {
                 let name = send::save(outbox, &note)?;
                 let result = send::deliver(outbox, client, &name, &note, retry).await?;
                 if result.state == "receipted" {
-                    Ok(())
-                } else {
-                    Err(CliError::new(result.exit, format!("{what} has no receipt"))
-                        .why(result.message))
+                    return Ok(());
                 }
+                let failure = CliError::new(result.exit, format!("{what} has no receipt"));
+                Err(failure.why(result.message))
             }
         };
         output.say(&format!("sending {} notes", replayer.notes().len()));

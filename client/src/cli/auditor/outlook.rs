@@ -47,18 +47,11 @@ impl Outlook {
             units: self.units,
             contest: self.contest.id(),
         };
-        let outlook = connections
-            .ask_any(|channel| async {
-                v1::results_client::ResultsClient::new(channel)
-                    .get_outlook(connections.request(request.clone()))
-                    .await
-            })
-            .await
-            .map_err(|error| contest::no_answer("fetch the outlook", &error))?;
+        let outlook = contest::ask(connections, "fetch the outlook", &request).await?;
         let wording = if output.json {
             Wording::for_json()
         } else {
-            self.wording(connections, outlook.unreleased).await
+            self.wording(connections, outlook.unreleased).await?
         };
         output.result("tally.outlook/v1", &outlook, || {
             if outlook.outcomes.len() > 1 {
@@ -71,16 +64,16 @@ impl Outlook {
     }
 
     /// An outlook has only the ids of candidates. The results have their names.
-    async fn wording(&self, connections: &Connections, unreleased: bool) -> Wording {
+    async fn wording(&self, connections: &Connections, unreleased: bool) -> CliResult<Wording> {
         let request = v1::GetResultsRequest {
             local: true,
             unreleased,
             contest: self.contest.id(),
             ..v1::GetResultsRequest::default()
         };
-        let results = results::fetch(connections, request).await;
-        let rows = results.iter().flat_map(|it| &it.statewide);
-        Wording::default().with_rows(rows.map(|row| (&row.group, &row.name)))
+        let results = results::fetch(connections, request).await?;
+        let rows = results.statewide.iter();
+        Ok(Wording::default().with_rows(rows.map(|row| (&row.group, &row.name))))
     }
 }
 
@@ -151,15 +144,14 @@ fn area_text(
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
-    let challengers = area.rivals.iter();
-    let mut challengers =
-        challengers.filter(|it| !tied.contains(&it.group) && area.outcome_decided.is_none());
-    let nearest = challengers.next();
-    let shown_challengers = nearest
-        .into_iter()
-        .chain(challengers.filter(|it| !it.decided));
+    let is_challenger =
+        |it: &&v1::RivalOutlook| !tied.contains(&it.group) && area.outcome_decided.is_none();
     let is_limited = area.units_unbounded == 0;
-    lines.extend(shown_challengers.map(|it| challenger_text(it, is_limited, wording)));
+    for (rank, challenger) in area.rivals.iter().filter(is_challenger).enumerate() {
+        if rank == 0 || !challenger.decided {
+            lines.push(challenger_text(challenger, is_limited, wording));
+        }
+    }
     if !is_decided && !area.units.is_empty() {
         lines.push(units_table(&area.units));
         let row_count = u64::try_from(area.units.len()).unwrap_or(u64::MAX);
@@ -229,11 +221,8 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
 /// A candidate's distance from the leader. The nodes' limits leave out precincts without one, so they are shown only if
 /// there is no such precinct.
 fn challenger_text(challenger: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
-    let lead_text = format!(
-        "  {} is {} behind",
-        wording.row_name(&challenger.group),
-        challenger.margin
-    );
+    let name = wording.row_name(&challenger.group);
+    let lead_text = format!("  {name} is {} behind", challenger.margin);
     let causes = [
         ("under review", &challenger.open_held),
         ("disputed", &challenger.open_disputed),

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 
 use caucus::{GroupId, ResultRow, SheetRules};
 use clap::Args;
-use cluster_client::connection::{CallResult, Connections};
+use cluster_client::agreement::Agreement;
+use cluster_client::connection::Connections;
 use jiff::tz::TimeZone;
 use proto::v1;
 use results::{OfficialStatus, percent_rounded_down};
@@ -12,11 +13,10 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use spreadsheet::past_results::Equivalents;
 use tlog::UnixSeconds;
-use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::agreement::{Agreement, comparable_figures};
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
+use crate::cli::shared::agreement;
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
@@ -75,7 +75,7 @@ pub(crate) struct Snapshot {
 
 #[expect(clippy::ref_option, reason = "serde passes a reference to the field")]
 fn is_majority<S: Serializer>(agreement: &Option<Agreement>, to: S) -> Result<S::Ok, S::Error> {
-    to.serialize_bool(agreement.is_some_and(Agreement::is_majority))
+    to.serialize_bool(agreement::is_majority(agreement.as_ref()))
 }
 
 impl Results {
@@ -88,44 +88,33 @@ impl Results {
             contest: self.contest.id(),
             all_contests: false,
         };
-        let mut snapshot = Snapshot::from(fetch(&connections, request.clone()).await?);
-        if snapshot.wire.linearizable {
-            let figures = comparable_figures(snapshot.wire.clone());
-            let ask = |channel| fetch_from_node(&connections, channel, &request);
-            let agreement =
-                Agreement::count(&connections, ask, |it| comparable_figures(it) == figures);
-            snapshot.agreement = Some(agreement.await);
-        }
+        let snapshot = if self.local {
+            Snapshot::from(fetch(&connections, request).await?)
+        } else {
+            let answer = connections.ask_majority(&request).await;
+            let (shown, agreement) =
+                answer.map_err(|error| contest::no_answer("fetch the results", &error))?;
+            Snapshot {
+                agreement: Some(agreement),
+                ..Snapshot::from(shown.answer)
+            }
+        };
         let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
             let wire = &snapshot.wire;
             let text = snapshot.to_text(self.areas, &wording);
             self.contest
                 .with_hint(text, &wire.contest, &wire.other_contests)
-        })
+        })?;
+        Ok(agreement::exit(snapshot.agreement.as_ref()))
     }
 }
 
-/// Fetches the results from the first node that answers.
 pub(crate) async fn fetch(
     connections: &Connections,
     request: v1::GetResultsRequest,
 ) -> CliResult<v1::ResultsSnapshot> {
-    connections
-        .ask_any(|channel| fetch_from_node(connections, channel, &request))
-        .await
-        .map_err(|error| contest::no_answer("fetch the results", &error))
-}
-
-pub(crate) async fn fetch_from_node(
-    connections: &Connections,
-    channel: Channel,
-    request: &v1::GetResultsRequest,
-) -> CallResult<v1::ResultsSnapshot> {
-    v1::results_client::ResultsClient::new(channel)
-        .max_decoding_message_size(MAX_ANSWER_BYTES)
-        .get_results(connections.request(request.clone()))
-        .await
+    contest::ask(connections, "fetch the results", &request).await
 }
 
 /// The precincts in each state.
@@ -180,7 +169,6 @@ fn impossible_units_text(units: u64) -> Option<String> {
     (units > 0).then(|| format!("these sums include {precincts} whose figures cannot be right"))
 }
 
-/// Whether the group has any people, votes or delegates.
 pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
     row.first_alignment > 0 || row.final_alignment > 0 || row.delegates > 0 || row.result > 0
 }
@@ -235,8 +223,8 @@ impl Snapshot {
     pub(crate) fn heading(&self, wording: &Wording) -> String {
         let wire = &self.wire;
         let rehearsal = if wire.rehearsal { "REHEARSAL " } else { "" };
-        let confirmation = if let Some(agreement) = self.agreement {
-            agreement.text(&wire.node)
+        let confirmation = if let Some(agreement) = &self.agreement {
+            agreement::text(agreement, &wire.node)
         } else if wire.linearizable {
             format!("says {}", wire.node)
         } else {
@@ -297,12 +285,10 @@ impl Snapshot {
         let official = official.and_then(|it| OfficialStatus::parse(&it.official));
         let certification = self.wire.certification.map(|certification| {
             let time = wording.time(UnixSeconds::new(certification.time));
-            match official {
-                None if certification.corrected => {
-                    format!("certification of {time}, corrected since")
-                }
-                Some(_) | None => format!("certification of {time}"),
+            if official.is_none() && certification.corrected {
+                return format!("certification of {time}, corrected since");
             }
+            format!("certification of {time}")
         });
         let texts = [official.map(|it| it.to_string()), certification];
         texts.into_iter().flatten().map(|it| it + "; ").collect()

@@ -98,11 +98,10 @@ impl PrintStatement {
         output.result("tally.statement/v1", &value, || {
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);
-            let has_later_records = !log.later_records.is_empty();
-            let heading = if has_later_records {
-                "At the certification:\n"
-            } else {
+            let heading = if log.later_records.is_empty() {
                 ""
+            } else {
+                "At the certification:\n"
             };
             format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;

@@ -17,8 +17,7 @@ use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, current_report, file_io, trust,
-    unit_name,
+    CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, file_io, trust, unit_name,
 };
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
@@ -49,7 +48,6 @@ pub(crate) struct Trace {
     reader: ReadKeyFlag,
 }
 
-/// A node's answer about the unit, and the state of the receipt.
 #[derive(Debug, Serialize)]
 struct TracedUnit {
     /// The node's answer, without the row that was moved to `unit`.
@@ -130,30 +128,20 @@ impl Trace {
             local: self.local,
             contest: self.contest.clone().unwrap_or_default(),
         };
-        let answer = connections.ask_any(|channel| async {
-            v1::trace_client::TraceClient::new(channel)
-                .max_decoding_message_size(MAX_TRACE_BYTES)
-                .get_unit(connections.request(request.clone()))
-                .await
-        });
-        answer
-            .await
-            .map_err(|error| trace_failure(&self.unit, &error))
+        let answer = connections.ask_any(&request).await;
+        answer.map_err(|error| trace_failure(&self.unit, &error))
     }
 }
 
 fn trace_failure(unit: &str, error: &Error) -> CliError {
     let action = format!("fetch the trace of `{unit}`");
-    if !current_report::is_unknown_unit_error(error) {
+    if error.unknown_name() != Some(proto::NO_SUCH_UNIT) {
         return contest::no_answer(&action, error);
     }
     CliError::new(Exit::NoAnswer, format!("cannot {action}"))
         .why("the election has no precinct with this id")
         .advise("give the id from its card, or a name that only this precinct has")
 }
-
-/// The largest answer that the client reads. It is enough for a long list of notes of the greatest length.
-const MAX_TRACE_BYTES: usize = 16 * 1024 * 1024;
 
 /// Verifies the receipt, and that it belongs to the leaf of the current report.
 fn check_receipt(
@@ -184,7 +172,6 @@ fn check_receipt(
     }
 }
 
-/// Writes every note and the receipt to new files.
 fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> CliResult<()> {
     let mut files = Vec::new();
     for entry in &wire.trail {

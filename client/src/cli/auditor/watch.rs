@@ -8,7 +8,7 @@ use proto::v1;
 
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
-use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
+use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{CliResult, Exit, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
@@ -39,12 +39,11 @@ pub(crate) struct Watch {
 
 /// The pause between two attempts to find a node that responds.
 const RETRY_PAUSE: Duration = Duration::from_millis(250);
-/// The number of attempts without an answer before the command gives up.
 const MAX_TRIES: u32 = 40;
 
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let connections = self.reader.connect(output, &self.network)?;
+        let connections = self.reader.add_to(output, self.network.connect()?)?;
         let mut state = ShownChanges::default();
         let mut tries = 0;
         loop {
@@ -80,15 +79,7 @@ impl Watch {
             unreleased: self.unreleased,
             contest: self.contest.id(),
         };
-        let mut stream = connections
-            .ask_any(|channel| async {
-                v1::results_client::ResultsClient::new(channel)
-                    .max_decoding_message_size(MAX_ANSWER_BYTES)
-                    .watch_results(connections.request(request.clone()))
-                    .await
-            })
-            .await
-            .map_err(|error| contest::no_answer("follow the results", &error))?;
+        let mut stream = contest::ask(connections, "follow the results", &request).await?;
         while !self.is_complete(state)
             && let Ok(Some(wire)) = stream.message().await
         {

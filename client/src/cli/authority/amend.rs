@@ -80,10 +80,8 @@ impl ActArgs for AmendElection {
         }
         for Renaming { old, new } in &self.move_precinct {
             let district = find_district(session.election.latest().roster(), new)?;
-            edits.push(Edit::to_district(
-                find_precinct(session, old).await?,
-                &district,
-            ));
+            let id = find_precinct(session, old).await?;
+            edits.push(Edit::to_district(id, &district));
         }
         edits.sort_by_key(|edit| edit.subject().sort_key());
         check_fits_leaf(&edits)?;
@@ -115,9 +113,8 @@ impl AmendElection {
             let choices = roster.counties().map(|it| (&it.id, &it.name));
             let id = find_id("county", old, choices)?;
             if roster.counties().any(|it| it.id != id && it.name == *new) {
-                return Err(CliError::usage(format!(
-                    "another county has the name `{new}`"
-                )));
+                let what = format!("another county has the name `{new}`");
+                return Err(CliError::usage(what));
             }
             for section in roster.sections_of(&id) {
                 edits.push(new_edit(EditSubject::County(section.id.clone()), new)?);
@@ -297,11 +294,10 @@ fn check_fits_leaf(edits: &[Edit]) -> CliResult<()> {
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
     match pairs.find(|(edit, next)| edit.subject().sort_key() == next.subject().sort_key()) {
-        Some((duplicate, _)) => Err(CliError::usage(format!(
-            "{} is given twice",
-            duplicate.subject().sort_key()
-        ))
-        .advise("give it once")),
+        Some((duplicate, _)) => {
+            let what = format!("{} is given twice", duplicate.subject().sort_key());
+            Err(CliError::usage(what).advise("give it once"))
+        }
         None => Ok(()),
     }
 }

@@ -85,7 +85,6 @@ pub(crate) struct WriteSuccessors {
     depth: u8,
 }
 
-/// Writes version 1 from a plan.
 pub(super) fn write_first_version(
     output: Output,
     file: &Path,

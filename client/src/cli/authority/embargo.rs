@@ -23,7 +23,6 @@ pub(crate) struct FirstResultsFlag {
 }
 
 impl FirstResultsFlag {
-    /// The rules with this time, if one was given.
     pub(crate) fn apply(
         &self,
         rules: ElectionRules,
@@ -103,7 +102,6 @@ pub(super) fn in_words(rules: &ElectionRules) -> Option<String> {
         .then(|| format!("{EMBARGO_TERMS}{plan}"))
 }
 
-/// Fails if the release is planned before the election opens.
 pub(crate) fn check_ends_after_opening(rules: &ElectionRules, opens: UnixSeconds) -> CliResult<()> {
     match rules.planned_release() {
         Some(time)

@@ -66,16 +66,13 @@ enum Audience {
 struct GuideInputs {
     election: String,
     results_url: String,
-    /// The chairs' page.
     report_url: String,
-    /// Headquarters' page.
     desk_url: String,
     /// Headquarters' telephone public number, or where to find the secret one.
     telephone: String,
     has_embargo: bool,
     /// The planned end of the embargo, if the election names one.
     planned_release: Option<ZonedDateTime>,
-    /// Whether a sheet has several contests.
     has_contests: bool,
 }
 
@@ -123,7 +120,6 @@ impl PrintGuide {
     }
 }
 
-/// Adds the second address below the first.
 fn with_second_url(
     mut pages: [GuidePage; 2],
     second_url: Option<&str>,
@@ -176,12 +172,10 @@ fn with_advice(
 }
 
 fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> GuideSection {
-    let items = (1..).zip(texts);
+    let step = |(number, text): (u8, &str)| (number.to_string(), text.to_owned());
     GuideSection {
         title: title.to_owned(),
-        items: items
-            .map(|(number, text): (u8, _)| (number.to_string(), text.to_owned()))
-            .collect(),
+        items: (1..).zip(texts).map(step).collect(),
     }
 }
 

@@ -7,7 +7,6 @@ use tlog::{Limits, SignatureLine, SignedNote};
 
 use crate::cli::shared::{CliError, CliResult, file_io};
 
-/// A manifest file: signed, partly signed or unsigned.
 pub(super) struct ManifestFile {
     pub(super) text: String,
     pub(super) signatures: Vec<SignatureLine>,

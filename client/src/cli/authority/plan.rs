@@ -256,7 +256,6 @@ fn parse_person(line: &str) -> Option<PersonKey> {
     })
 }
 
-/// The lines that are neither empty nor comments, with their numbers from 1.
 fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(text.lines().map(str::trim))

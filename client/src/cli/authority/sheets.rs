@@ -107,7 +107,7 @@ impl PrintSheets {
         leaves.retain(|leaf| leaf.is_of_election(election.id(), election.genesis()));
         if leaves.is_empty() {
             warn(
-                "no node sent this election's log; the sheets follow the saved bundle, which lacks changes by `tally roster`",
+                "not checked against this election's log, which no node has sent; the sheets follow the saved bundle, which lacks changes by `tally roster`",
             );
             if election.latest().rules().has_embargo() {
                 warn("under an embargo, nodes send the log only with --read-key FILE");

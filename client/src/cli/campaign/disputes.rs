@@ -44,7 +44,6 @@ struct Plan {
     changed_units: Vec<String>,
 }
 
-/// Shows the disputes, asks, signs and sends them, and prints what became of each.
 pub(super) async fn raise(
     session: &SigningSession,
     connections: &Connections,

@@ -2,11 +2,11 @@
 
 use admin::members::View;
 use cluster_client::connection::Connections;
-use proto::v1;
+use cluster_client::request::GetStatus;
 use receipt::{Election, ElectionKind, Manifest};
 use tlog::UnixSeconds;
 
-use crate::cli::shared::{CliResult, SigningSession, warn};
+use crate::cli::shared::{CliResult, SigningSession, trust, warn};
 
 /// Whether a report with this time is a trial by the election's date. The nodes say what it was recorded as.
 pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
@@ -45,12 +45,11 @@ pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> 
 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
 async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> bool {
-    let answer = connections.ask_any(|channel| async move {
-        let mut client = v1::status_client::StatusClient::new(channel);
-        client.get_status(v1::GetStatusRequest {}).await
-    });
+    let answer = connections.ask_any(&GetStatus::default()).await;
+    let question = "whether the election has opened";
+    let answer = answer.inspect_err(|error| trust::warn_not_checked(question, error));
     let is_early = |time: u64| time < opens.get();
-    let first_time = answer.await.ok().and_then(|node| node.time);
+    let first_time = answer.ok().and_then(|node| node.time);
     if !first_time.is_some_and(is_early) {
         return false;
     }

@@ -154,9 +154,7 @@ impl EntryRow {
     }
 
     fn to_text(&self) -> String {
-        let leaf = self
-            .leaf_index
-            .map_or_else(String::new, |index| format!("leaf {index}"));
+        let leaf = self.leaf_index.map_or_default(|it| format!("leaf {it}"));
         let refusal = self.refusal.as_deref().unwrap_or_default();
         let line = format!(
             "{:<9}  {:<45} {:<11} {leaf}{refusal}",
@@ -216,7 +214,7 @@ impl Send {
             return Ok(None);
         };
         effect::authenticate_reader(client.connections(), leaf).await;
-        let answer = effect::fetch_for_text(client.connections(), &leaf.text()).await;
+        let answer = client.connections().effect_of(&leaf.text()).await.ok();
         let wording = Wording::from_rules(client.election().latest().rules());
         let wording = wording.with_zone_of(&self.remote.network).await;
         // The nodes' own refusal is saved with the note. It does not name its cause.
@@ -231,7 +229,7 @@ impl Send {
         let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
         lines.extend(match &answer {
             Some(answer) => EffectView { leaf, answer }.change_lines(&wording),
-            None => vec!["No node shows the effect of this act.".to_owned()],
+            None => vec!["Not checked: no node shows the effect of this act.".to_owned()],
         });
         let prompt_output = output.with_quiet(output.quiet && self.yes);
         prompt_output.say(&lines.join("\n"));

@@ -166,7 +166,6 @@ impl VerifyReceipts {
     }
 }
 
-/// The exit for all receipts: first an invalid one, then one that cannot be verified.
 fn worst_exit(receipts: &[ReceiptVerdict]) -> Exit {
     [Exit::Invalid, Exit::CannotVerify]
         .into_iter()
@@ -240,6 +239,17 @@ impl ReceiptVerdict {
             ..ReceiptVerdict::default()
         }
     }
+
+    fn to_text(&self) -> String {
+        let checks = self.checks.iter();
+        let checks = checks.map(|check| format!("  {} {}", check.mark, check.sentence));
+        let ignored = self.ignored.iter().map(|line| format!("  \u{2013} {line}"));
+        let figures = self.figure_lines.lines().map(|line| format!("    {line}"));
+        let mut lines = vec![self.file.clone()];
+        lines.extend(checks.chain(ignored).chain(figures));
+        lines.push(self.sentence.clone());
+        lines.join("\n")
+    }
 }
 
 impl CheckRow {
@@ -293,7 +303,6 @@ fn read_whole_receipt(file: &Path) -> CliResult<UnverifiedReceipt> {
     }
 }
 
-/// Verifies a receipt; fails with this advice if it is not valid.
 fn require_valid(
     file: &Path,
     receipt: &UnverifiedReceipt,
@@ -337,19 +346,6 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) 
         .chain(receipts)
         .collect::<Vec<_>>()
         .join("\n\n")
-}
-
-impl ReceiptVerdict {
-    fn to_text(&self) -> String {
-        let checks = self.checks.iter();
-        let checks = checks.map(|check| format!("  {} {}", check.mark, check.sentence));
-        let ignored = self.ignored.iter().map(|line| format!("  \u{2013} {line}"));
-        let figures = self.figure_lines.lines().map(|line| format!("    {line}"));
-        let mut lines = vec![self.file.clone()];
-        lines.extend(checks.chain(ignored).chain(figures));
-        lines.push(self.sentence.clone());
-        lines.join("\n")
-    }
 }
 
 impl ShowReceipt {

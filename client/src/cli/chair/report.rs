@@ -50,7 +50,6 @@ pub(crate) struct ReportSession {
     voucher: Option<VoucherCode>,
     evidence: Vec<Evidence>,
     raw_sheet: Option<RawWorksheet>,
-    /// The draft with the answers to the questions.
     draft: Option<Draft>,
 }
 
@@ -87,7 +86,6 @@ impl ReportSession {
         })
     }
 
-    /// Reads the sheet from its file, or asks for its figures, and checks every cell.
     pub(crate) fn read_worksheet(&mut self) -> CliResult<Worksheet> {
         let raw = match self.raw_sheet.take() {
             Some(raw) => raw,
@@ -100,7 +98,6 @@ impl ReportSession {
         })
     }
 
-    /// Asks for every figure and saves each answer.
     fn ask(&mut self) -> CliResult<RawWorksheet> {
         let output = self.session.output;
         let mut terminal = Terminal::new(output)?;
@@ -120,7 +117,6 @@ impl ReportSession {
         raw_sheet.map_err(|failure| self.with_draft_advice(failure))
     }
 
-    /// Tells the user where the draft is and how to continue, if there is one.
     fn with_draft_advice(&self, failure: CliError) -> CliError {
         let Some(path) = self.draft.as_ref().map(Draft::path) else {
             return failure;
@@ -221,7 +217,6 @@ impl ReportSession {
         is_own.then_some((note, *submission))
     }
 
-    /// Shows the sheet, its award and its findings, asks, signs, saves the report and sends it.
     pub(crate) async fn report(
         &mut self,
         seq: u64,

@@ -6,7 +6,7 @@ use clap::Args;
 use crate::cli::block_on;
 use crate::cli::shared::{
     CliError, CliResult, Facts, NetworkAndBundleFlags, Output, ReadKeyFlag, amendments,
-    current_report, unit_name,
+    current_report, trust, unit_name,
 };
 
 /// Print an empty sheet for a unit, to fill in.
@@ -55,11 +55,13 @@ impl BlankSheet {
         }
         let connections = self.reader.connect(output, &self.remote.network)?;
         let unit = current_report::fetch_unit(&connections, id).await;
-        unit.ok_or_else(|| not_found().why("neither the bundle nor a node that responds has it; under an embargo, give its chair's key with --read-key"))
+        let unit = unit.map_err(|error| {
+            trust::no_answer("look for a precinct that the bundle lacks", &error)
+        })?;
+        unit.ok_or_else(not_found)
     }
 }
 
-/// The failure for a unit that is not on the roster.
 pub(crate) fn unknown_unit(unit: &UnitId) -> CliError {
     CliError::usage(format!("there is no unit `{unit}` in this election"))
         .advise("check the precinct's id on the sheet; `tally election show --units` lists all")

@@ -42,7 +42,6 @@ pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> CliError {
         .advise("`tally sheet UNIT` prints an empty one to fill in")
 }
 
-/// The failure for a sheet with invalid cells; it lists all of them.
 pub(crate) fn invalid_cells(problems: &[Problem]) -> CliError {
     CliError::usage("this sheet cannot be sent as it is").why_each(problems)
 }

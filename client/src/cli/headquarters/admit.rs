@@ -77,7 +77,6 @@ impl Admit {
     }
 }
 
-/// The outcome of sending several enrolments.
 pub(super) enum SendOutcome {
     /// All were sent. `people` are those whose keys can sign now; `exit` tells whether the nodes refused any.
     Finished { people: Vec<Facts>, exit: Exit },
@@ -186,8 +185,6 @@ pub(super) fn is_named_after(key: &KeyName, election: &Election, number: PersonN
 
 fn is_signed_by_card(offer: &Offer, election: &Election) -> bool {
     let genesis = b64::encode_hash(election.genesis());
-    match (&offer.vouched, &offer.card) {
-        (Some(note), Some(card)) => DeskKey::is_vouched(note, &genesis, &offer.vkey, card),
-        (None, _) | (_, None) => false,
-    }
+    let proof = offer.vouched.as_ref().zip(offer.card.as_ref());
+    proof.is_some_and(|(note, card)| DeskKey::is_vouched(note, &genesis, &offer.vkey, card))
 }

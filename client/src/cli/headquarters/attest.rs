@@ -83,7 +83,6 @@ impl ActArgs for Attest {
     }
 }
 
-/// The unit of the first key, if it is a secretary's.
 fn secretary_unit(session: &SigningSession) -> Option<UnitId> {
     let name = session.keys.first()?.verifier().name().to_string();
     signers::slot_of(&session.election, &name)

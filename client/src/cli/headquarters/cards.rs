@@ -113,12 +113,8 @@ impl StaffCards {
         let lists = restore::with_lists(&lists_file, &staff_lists)?;
         for list in &staff_lists {
             let answer = desks.ask(None, list).await;
-            answer.map_err(|error| {
-                desk_failure(
-                    "the cards do not work, so their file was not written",
-                    &error,
-                )
-            })?;
+            let what = "the cards do not work, so their file was not written";
+            answer.map_err(|error| desk_failure(what, &error))?;
         }
         lists.replace().map_err(file_io::unwritten(&lists_file))?;
         pdf.finish().map_err(file_io::unwritten(&self.out))?;
@@ -193,7 +189,6 @@ impl StaffCards {
             ))
     }
 
-    /// Shows who gets which role, and asks a person at a terminal.
     fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
         let row = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             let role = role_name(person.role);
@@ -227,7 +222,6 @@ impl StaffCards {
         Ok((cards, file_io::begin(&self.out, &pdf, Access::Owner)?))
     }
 
-    /// Two registrars admit the signing keys of all cards.
     async fn admit_keys(
         &self,
         output: Output,
@@ -299,7 +293,6 @@ enum SigningStart {
     Later,
 }
 
-/// The message if the signatures do not count yet.
 const ADMIT_ADVICE: &str = "The holders' signatures do not count yet. Run `tally headquarters admit` with two registrars' keys.";
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
@@ -328,10 +321,8 @@ pub(crate) fn draw(
     addresses: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> CliResult<Vec<u8>> {
-    let pdf_cards = cards
-        .iter()
-        .map(|card| printed_card(election, card, addresses));
-    let pdf_cards: Vec<pdf::Card> = pdf_cards.collect();
+    let print = |card| printed_card(election, card, addresses);
+    let pdf_cards: Vec<pdf::Card> = cards.iter().map(print).collect();
     pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 

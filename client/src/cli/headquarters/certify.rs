@@ -14,7 +14,7 @@ use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::current_report::fetch_entries;
 use crate::cli::shared::{
-    ActArgs, CliError, CliResult, SigningSession, current_report, effect, warn, warnings,
+    ActArgs, CliError, CliResult, SigningSession, current_report, trust, warn, warnings,
 };
 
 /// Certify the results; two publishers sign.
@@ -100,7 +100,6 @@ async fn fetch_results(
     results::fetch(connections, request).await
 }
 
-/// Finds the newest totals among the first `leaves` leaves, searching backwards.
 async fn newest_totals(connections: &Connections, tree_size: u64) -> CliResult<TotalsRef> {
     let mut end = tree_size;
     while end > 0 {
@@ -138,7 +137,6 @@ fn parse_totals(entry: &[u8]) -> Option<DerivedTotals> {
     }
 }
 
-/// Shows the results if they match the totals that the note names.
 async fn show_results(
     session: &SigningSession,
     connections: &Connections,
@@ -148,21 +146,19 @@ async fn show_results(
     let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
     let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
-        CliError::invalid(format!(
-            "leaf {} is not the totals in the note",
-            certified.index
-        ))
-        .advise("ask another node with --nodes")
+        let what = format!("leaf {} is not the totals in the note", certified.index);
+        CliError::invalid(what).advise("ask another node with --nodes")
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
     // The check comes second, so it notices every change that the fetched figures include.
     let close = certification(session, certified);
-    match effect::fetch_for_text(connections, &close.text()).await {
-        Some(effect) if effect.totals_outdated => return Err(no_totals_failure(RESULTS_CHANGED)),
-        Some(_) => {}
-        None => warn(
-            "only the candidates' totals were compared with the log, because no node answered about the rest",
-        ),
+    let effect = connections.effect_of(&close.text()).await;
+    let action = "check whether the totals are current";
+    if effect
+        .map_err(|error| trust::no_answer(action, &error))?
+        .totals_outdated
+    {
+        return Err(no_totals_failure(RESULTS_CHANGED));
     }
     let log_summary = checked_log::verify_and_describe(session, connections, certified).await?;
     session.explain(&contests);
@@ -170,7 +166,7 @@ async fn show_results(
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
         Ok(_) => {}
-        Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
+        Err(_) => warn("not checked which precincts agree with paper; `tally canvass` says why"),
     }
     Ok(())
 }

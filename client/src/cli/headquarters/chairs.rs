@@ -53,7 +53,7 @@ pub(crate) struct SendChairList {
     #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
     key: PathBuf,
     /// The column with the value WHAT.
-    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = parse_choice)]
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = |text: &str| ColumnChoice::parse_among(ColumnKind::OF_CHAIRS, text))]
     columns: Vec<ColumnChoice>,
     /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
@@ -153,8 +153,4 @@ impl SendChairList {
         }
         Ok(chairs)
     }
-}
-
-fn parse_choice(text: &str) -> Result<ColumnChoice, String> {
-    ColumnChoice::parse_among(ColumnKind::OF_CHAIRS, text)
 }

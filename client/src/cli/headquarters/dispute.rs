@@ -44,7 +44,7 @@ pub(crate) struct AnswerDispute {
     #[arg(value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
     dispute: LeafName,
     /// Whether the campaign was right: yes or no.
-    #[arg(long, value_name = "YES|NO", value_parser = parse_answer)]
+    #[arg(long, value_name = "YES|NO", value_parser = |text: &str| YesNo::parse(text).ok_or("yes or no"))]
     upheld: YesNo,
     #[command(flatten)]
     why: ReasonFlag,
@@ -113,7 +113,6 @@ pub(super) fn checked_cells(
     Ok(cells)
 }
 
-/// The failure for a cell that the unit's sheet does not have.
 fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     let names = |columns: &[Column]| {
         let names = columns.iter().map(|column| format!("`{}`", column.id));
@@ -170,10 +169,6 @@ pub(super) fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
         cell: Cell { column, group },
         claimed: parse_number(claimed).ok_or_else(syntax_error)?,
     })
-}
-
-fn parse_answer(text: &str) -> Result<YesNo, String> {
-    YesNo::parse(text).ok_or_else(|| "yes or no".to_owned())
 }
 
 #[cfg(test)]

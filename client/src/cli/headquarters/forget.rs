@@ -17,7 +17,6 @@ use crate::cli::shared::{
     CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, warn,
 };
 
-/// The pause between two checks of what the nodes have deleted.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 const DEFAULT_PHOTO_FOLDER: &str = "photographs";
@@ -142,7 +141,6 @@ async fn check_preconditions(
     Ok(())
 }
 
-/// Saves the photographs into the given folder, or into one that a person names.
 async fn offer_to_save(
     session: &SigningSession,
     desks: &DeskClient,
@@ -158,11 +156,8 @@ async fn offer_to_save(
         None if options.yes => PathBuf::from(DEFAULT_PHOTO_FOLDER),
         None if output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
-            PathBuf::from(
-                prompt
-                    .default(DEFAULT_PHOTO_FOLDER.to_owned())
-                    .interact_text()?,
-            )
+            let prompt = prompt.default(DEFAULT_PHOTO_FOLDER.to_owned());
+            PathBuf::from(prompt.interact_text()?)
         }
         None => return Ok(()),
     };
@@ -235,9 +230,7 @@ async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
         return Err(CliError::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
-    let deletions = desk_states
-        .iter()
-        .filter_map(|state| state.forgotten.as_ref());
+    let deletions = desk_states.into_iter().filter_map(|state| state.forgotten);
     Ok(deletions.map(|it| it.times).max().unwrap_or_default())
 }
 

@@ -148,10 +148,8 @@ impl Encrypt {
     fn run(self, output: Output) -> CliResult {
         let file = secrets::read(&self.file)?;
         if file.is_sealed() {
-            return Err(CliError::usage(format!(
-                "`{}` is encrypted already",
-                self.file.display()
-            )));
+            let what = format!("`{}` is encrypted already", self.file.display());
+            return Err(CliError::usage(what));
         }
         let failure = |error| secrets::key_file_error(&self.file, &error);
         let key = file.open(None).map_err(failure)?;

@@ -127,7 +127,6 @@ impl PublishOrHoldArgs {
     }
 }
 
-/// The county that a person has named; fails with the similar names.
 pub(crate) fn require_county_in(roster: &Roster, name: &str) -> CliResult<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();

@@ -175,7 +175,10 @@ async fn show_differences(session: &SigningSession, unit: &UnitId, worksheet: &W
     let Some(connections) = &session.connections else {
         return;
     };
-    if let Ok(Some(current)) = current_report::find(connections, unit).await {
+    let Ok(current) = current_report::find(connections, unit).await else {
+        return session.explain("not checked against the current figures, which no node has sent");
+    };
+    if let Some(current) = current {
         let changes = current_report::change_lines(session.rules(), &current.worksheet, worksheet);
         if changes.is_empty() {
             session.explain("the current figures are the same");

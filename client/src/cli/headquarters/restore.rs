@@ -148,10 +148,8 @@ pub(crate) fn save_reported_photographs(
 }
 
 fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
-    outbox.join(format!(
-        "{}.photographs",
-        Fingerprint::of(*election.genesis())
-    ))
+    let fingerprint = Fingerprint::of(*election.genesis());
+    outbox.join(format!("{fingerprint}.photographs"))
 }
 
 /// The file with the signed lists of new cards after its earlier ones. They contain names and roles, and nothing that can
@@ -200,10 +198,8 @@ async fn resend_lists(
     let mut count = 0_usize;
     for SavedList { note, .. } in lists {
         let lost = lost.to_vec();
-        match desks
-            .ask(None, &DeskRequest::RestoreStaff { note, lost })
-            .await
-        {
+        let request = DeskRequest::RestoreStaff { note, lost };
+        match desks.ask(None, &request).await {
             Ok(_) => count = count.saturating_add(1),
             // The nodes have a newer list, for example because the command ran before.
             Err(error @ DeskError::Refused { .. }) => warn(&format!("a list was skipped: {error}")),

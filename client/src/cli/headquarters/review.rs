@@ -121,7 +121,6 @@ impl ActArgs for Review {
     }
 }
 
-/// Checks that a leaf has figures for this unit, and shows what they would change.
 fn check_chosen_figures(
     session: &SigningSession,
     unit: &UnitId,

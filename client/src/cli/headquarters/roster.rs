@@ -197,10 +197,8 @@ impl AddUnit {
             .map(|it| it.id.clone())
             .ok_or_else(|| {
                 let districts = sections.iter().filter_map(|it| it.district.as_ref());
-                CliError::usage(format!(
-                    "the precinct needs one of the districts of `{name}`"
-                ))
-                .why_each(districts.map(|it| format!("--district {it}")))
+                let what = format!("the precinct needs one of the districts of `{name}`");
+                CliError::usage(what).why_each(districts.map(|it| format!("--district {it}")))
             })
     }
 

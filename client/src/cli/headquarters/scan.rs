@@ -117,10 +117,8 @@ fn refuse_original(
     let original = original_file_or_hash.and_then(|file| std::fs::read(file).ok());
     let original = original.and_then(|bytes| photo::upright_jpeg(&bytes).ok());
     if is_same_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
-        let what = format!(
-            "nothing is covered in `{}`: it shows the original photograph",
-            copy_file.display()
-        );
+        let file = copy_file.display();
+        let what = format!("nothing is covered in `{file}`: it shows the original photograph");
         return Err(CliError::usage(what).advise(
             "paint over every name and signature, save the picture, and give it in --copy",
         ));
@@ -133,15 +131,12 @@ fn save_preview(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
     let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
     let file = session.outbox.disk().path().join(name);
     file_io::replace(&file, picture)?;
-    let message = format!(
-        "Everybody will see exactly this file; open it now:\n  {}",
-        file.display()
-    );
+    let file = file.display();
+    let message = format!("Everybody will see exactly this file; open it now:\n  {file}");
     session.explain(&message);
     Ok(())
 }
 
-/// Sends the note, and then the copy that it names.
 async fn send(
     output: Output,
     desks: &DeskClient,

@@ -55,10 +55,8 @@ pub(crate) struct SignNote {
 impl SignNote {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         if self.notes.len() > 1 && self.options.sign_only.is_some() {
-            return Err(
-                CliError::usage("--sign-only cannot write several notes to one file")
-                    .advise("sign each note with a separate command"),
-            );
+            let what = "--sign-only cannot write several notes to one file";
+            return Err(CliError::usage(what).advise("sign each note with a separate command"));
         }
         let notes = self.notes.iter().map(|file| read_acts(file, self.early));
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
@@ -109,10 +107,8 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     let narrower = acts.collect::<CliResult<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let kind_and_reason = |leaf: &Leaf| {
-        Some((
-            leaf.kind(),
-            effect::as_publish_or_hold(leaf)?.reason.clone(),
-        ))
+        let gate = effect::as_publish_or_hold(leaf)?;
+        Some((leaf.kind(), gate.reason.clone()))
     };
     let is_like_first = |act: &PendingAct| {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))

@@ -43,7 +43,10 @@ impl Uploader {
         let is_recovered =
             |version: &receipt::Version| version.manifest().recovered_prefix.is_some();
         let reported_hashes = if election.versions().iter().any(is_recovered) {
-            reported_images(&connections, &election).await
+            let reported = reported_images(&connections, &election).await;
+            reported.map_err(|error| {
+                trust::no_answer("check which photographs are in the log", &error)
+            })?
         } else {
             BTreeSet::new()
         };

@@ -60,7 +60,6 @@ fn act_command<A: Args>() -> Command {
 }
 
 impl<A: ActArgs> ActCommand<A> {
-    /// Opens the election, shows the leaf, asks, signs, sends, and prints the outcome.
     pub(crate) fn run(self, output: Output) -> CliResult {
         block_on(async {
             let mut session = self.signers.open_with_locked_keys(output).await?;
@@ -92,7 +91,6 @@ impl<A: ActArgs> ActCommand<A> {
     }
 }
 
-/// Asks whether to publish what was left out by name too.
 fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> CliResult<bool> {
     let answer =
         answer.filter(|it| it.refusal.is_empty() && warnings::blocking_warning(it).is_none());

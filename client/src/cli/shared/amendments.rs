@@ -96,6 +96,12 @@ pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> CliResult<Arc<Elect
             );
             Ok(Arc::new(newer))
         }
+        Ok(Err(_) | Ok(Err(bundle::FetchError::NoAnswer(_)))) => {
+            warn(
+                "not checked whether the saved bundle has all changes of names and candidates, because no node has answered",
+            );
+            Ok(saved_election)
+        }
         Ok(_) | Err(_) => Ok(saved_election),
     }
 }

@@ -15,9 +15,6 @@ use receipt::Fingerprint;
 use super::expected_election::ExpectedElection;
 use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, warn};
 
-/// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
-pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
-
 pub(crate) fn parse_telephone(text: &str) -> Result<Telephone, &'static str> {
     Telephone::parse(text).ok_or("a telephone number is written like 515-555-0100")
 }
@@ -114,7 +111,12 @@ impl BundleFlags {
     /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
     pub(crate) fn warn_if_short_fingerprint(&self, output: Output) {
-        warn_if_short_fingerprint(self.fingerprint, output);
+        if self.fingerprint.is_some_and(|code| code.is_short()) {
+            output.say(
+                "the fingerprint given is a short code, and two elections can be made with the same one; \
+                 `tally election fingerprint` prints the long one to compare",
+            );
+        }
     }
 }
 
@@ -125,16 +127,6 @@ pub(crate) struct NetworkAndBundleFlags {
     pub(crate) network: NetworkFlags,
     #[command(flatten)]
     pub(crate) trust: BundleFlags,
-}
-
-/// As [`BundleFlags::warn_if_short_fingerprint`], for a fingerprint alone.
-pub(crate) fn warn_if_short_fingerprint(fingerprint: Option<Fingerprint>, output: Output) {
-    if fingerprint.is_some_and(|code| code.is_short()) {
-        output.say(
-            "the fingerprint given is a short code, and two elections can be made with the same one; \
-             `tally election fingerprint` prints the long one to compare",
-        );
-    }
 }
 
 /// A folder of this program among the user's data.
@@ -166,7 +158,6 @@ impl OutboxFolder {
         })
     }
 
-    /// Opens the outbox and creates its folder if it is missing.
     pub(crate) fn open(&self) -> CliResult<Outbox<Directory>> {
         let folder = self.folder()?;
         let what = format!("cannot open the outbox `{}`", folder.display());

@@ -32,7 +32,12 @@ impl ChosenReport {
             (Some(hash), None) => return Ok((hash, None)),
             (Some(hash), Some(connections)) => {
                 // The hash was given, so the act can be signed even if no node responds.
-                let current = current_report::find(connections, unit).await.ok().flatten();
+                let Ok(current) = current_report::find(connections, unit).await else {
+                    warn(&format!(
+                        "not checked whether that leaf is the current report of {unit}"
+                    ));
+                    return Ok((hash, None));
+                };
                 let Some(current) = current.filter(|it| it.hash == hash) else {
                     warn(&format!("that leaf is not the current report of {unit}"));
                     return Ok((hash, None));

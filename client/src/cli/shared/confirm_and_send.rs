@@ -12,7 +12,8 @@ use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
 use super::{
-    CliError, CliResult, Exit, SessionKey, SigningSession, Wording, amendments, warn, warnings,
+    CliError, CliResult, Exit, SessionKey, SigningSession, Wording, amendments, trust, warn,
+    warnings,
 };
 
 /// How many acts are on their way at the same time.
@@ -48,8 +49,11 @@ impl Acts {
 }
 
 impl SigningSession {
+    /// Without an answer, it says so.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
-        effect::fetch_for_text(self.reachable_connections()?, &leaf.text()).await
+        let answer = self.reachable_connections()?.effect_of(&leaf.text()).await;
+        let warn = |error: &_| trust::warn_not_checked("what this act changes", error);
+        answer.inspect_err(warn).ok()
     }
 
     /// Asks the nodes for the effect of an act that is about to be signed. `request` has its flags.
@@ -66,7 +70,7 @@ impl SigningSession {
         let Some(connections) = self.reachable_connections() else {
             return Ok(None);
         };
-        let answer = effect::fetch_for_request(connections, request.clone()).await;
+        let answer = connections.ask_any(&request).await.ok();
         let hides_totals = |it: &ActEffect| {
             let is_embargoed = it.before.as_ref().is_some_and(|state| state.embargoed);
             is_embargoed
@@ -82,11 +86,11 @@ impl SigningSession {
             return Ok(answer);
         };
         effect::authenticate_reader(connections, leaf).await;
-        let with_totals = effect::fetch_for_request(connections, request).await;
-        Ok(with_totals.or(answer))
+        let with_totals = connections.ask_any(&request).await;
+        let warn = |error: &_| trust::warn_not_checked("which totals this publishes", error);
+        Ok(with_totals.inspect_err(warn).ok().or(answer))
     }
 
-    /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
     pub(crate) async fn confirm_and_send(
         &self,
         question: &str,
@@ -167,11 +171,8 @@ impl SigningSession {
     pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            self.explain(
-                &EffectView { leaf, answer }
-                    .change_lines(&wording)
-                    .join("\n"),
-            );
+            let lines = EffectView { leaf, answer }.change_lines(&wording);
+            self.explain(&lines.join("\n"));
             let warnings = answer.warnings.iter();
             warnings
                 .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
@@ -235,17 +236,17 @@ impl SigningSession {
         if effect::as_publish_or_hold(leaf).is_some_and(|act| !matches!(act.scope, Scope::Unit(_)))
         {
             warn(
-                "no node shows the effect or its warnings; counties and precincts that were published or left out by name stay as they are",
+                "not checked: no node shows the effect or its warnings; counties and precincts that were published or left out by name stay as they are",
             );
         } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
             self.output
                 .say("your numbers are compared with the report after you have sent them");
         } else if self.connections.is_some() {
-            self.output.say("no node shows the effect of this act");
+            self.output
+                .say("not checked: no node shows the effect of this act");
         }
     }
 
-    /// Adds the state after a recorded act to its outcome.
     async fn with_night_state(&self, mut result: SendResult, leaf: &Leaf) -> SendResult {
         if result.state != "receipted" {
             return result;

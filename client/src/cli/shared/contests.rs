@@ -86,7 +86,6 @@ pub(crate) fn line_meaning(kind: LineKind) -> &'static str {
     }
 }
 
-/// Adds the contests and the sheets, if the election has any.
 pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
     if !rules.has_contests() {
         return facts;
@@ -117,7 +116,6 @@ pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<Str
     lines.collect()
 }
 
-/// The words for a contest's outcome.
 pub(crate) fn headline(summary: &v1::Summary) -> Option<&String> {
     summary.outcome.as_ref().map(|it| &it.text)
 }

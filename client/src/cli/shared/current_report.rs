@@ -7,7 +7,6 @@ use proto::v1;
 use receipt::{Election, Leaf};
 use tlog::{LeafHash, leaf_hash};
 
-use super::args::MAX_ANSWER_BYTES;
 use super::describe::{self, row};
 use super::{CliError, CliResult, Wording, findings, trust, warn};
 
@@ -36,12 +35,9 @@ pub(crate) struct CurrentReport {
 impl CurrentReport {
     /// The current figures of the cells that corrections have changed after the entry with this hash.
     pub(crate) fn corrected_since(&self, hash: &LeafHash) -> Vec<(Cell, u64)> {
-        let later = self
-            .trail
-            .iter()
-            .skip_while(|it| leaf_hash(&it.note) != *hash);
+        let is_earlier = |entry: &&v1::TrailEntry| leaf_hash(&entry.note) != *hash;
         let mut corrected_cells = Vec::new();
-        for entry in later {
+        for entry in self.trail.iter().skip_while(is_earlier) {
             if let Ok((Leaf::CellCorrection(correction), _)) = Leaf::parse_entry(&entry.note) {
                 corrected_cells.extend(correction.was.into_iter().map(|(cell, _)| cell));
             }
@@ -51,175 +47,7 @@ impl CurrentReport {
             .filter(|(cell, _)| corrected_cells.contains(cell))
             .collect()
     }
-}
 
-/// Fetches a unit's current report; `None` if the unit has not reported.
-pub(crate) async fn find(
-    connections: &Connections,
-    unit: &UnitId,
-) -> CliResult<Option<CurrentReport>> {
-    fetch(connections, unit, false).await
-}
-
-/// As [`find`]. With `allow_stale` the first node's answer counts, which needs no leader.
-pub(crate) async fn fetch(
-    connections: &Connections,
-    unit: &UnitId,
-    allow_stale: bool,
-) -> CliResult<Option<CurrentReport>> {
-    let trace = fetch_trace(connections, unit, allow_stale)
-        .await
-        .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
-    let (Some(result), Some(report)) = (&trace.result, &trace.head) else {
-        return Ok(None);
-    };
-    let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
-    // The act signs this hash, so it is computed from the note that was shown.
-    let hash = entry_at(report.leaf_index)
-        .map(|entry| leaf_hash(&entry.note))
-        .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
-        .ok_or_else(|| {
-            inconsistent_node("the hash of the current report does not match the note")
-        })?;
-    let figures = match entry_at(trace.figures_leaf) {
-        Some(entry) => entry.note.to_vec(),
-        None => fetch_entry(connections, trace.figures_leaf).await?,
-    };
-    let figures = Leaf::parse_entry(&figures).ok();
-    let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
-    let worksheet = worksheet
-        .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
-    let open = trace.findings.iter().filter(|it| it.state == "open");
-    Ok(Some(CurrentReport {
-        leaf_index: report.leaf_index,
-        hash,
-        seq: report.seq,
-        figures_leaf: trace.figures_leaf,
-        state: result.standing.clone(),
-        is_published: result.released,
-        open_findings: open.cloned().collect(),
-        other_records: trace.beside,
-        trail: trace.trail,
-        worksheet,
-    }))
-}
-
-/// A unit as it is on the roster now, by the first node that answers. Warns if its reports no longer count.
-pub(crate) async fn fetch_unit(connections: &Connections, id: &UnitId) -> Option<Unit> {
-    let trace = fetch_trace(connections, id, true).await.ok()?;
-    let unit = Unit::parse_line(&trace.roster_line).ok();
-    let unit = unit.filter(|unit| unit.id == *id)?;
-    if !trace.open {
-        warn(&format!(
-            "{} ({id}) was closed or meets with another precinct; its figures do not count",
-            unit.name
-        ));
-    }
-    Some(unit)
-}
-
-/// What to say before a report is signed for a unit that [is settled](super::SigningSession::is_settled).
-pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
-     changes no figure unless reviewers at headquarters decide so";
-
-/// Whether the nodes say that the election has no such unit.
-pub(crate) async fn is_unknown_unit(connections: &Connections, id: &UnitId) -> bool {
-    fetch_trace(connections, id, false)
-        .await
-        .is_err_and(|it| is_unknown_unit_error(&it))
-}
-
-/// Whether a request has failed because the election has no such unit.
-pub(crate) fn is_unknown_unit_error(error: &Error) -> bool {
-    let is_unknown =
-        |it: &NodeFailure| matches!(it, NodeFailure::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
-    matches!(error, Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)))
-}
-
-pub(super) async fn fetch_trace(
-    connections: &Connections,
-    id: &UnitId,
-    allow_stale: bool,
-) -> Result<v1::UnitTrace, Error> {
-    let request = v1::GetUnitRequest {
-        unit: id.to_string(),
-        local: allow_stale,
-        ..v1::GetUnitRequest::default()
-    };
-    let ask = |channel| async {
-        v1::trace_client::TraceClient::new(channel)
-            .max_decoding_message_size(MAX_ANSWER_BYTES)
-            .get_unit(connections.request(request.clone()))
-            .await
-    };
-    if allow_stale {
-        return connections.ask_any(ask).await;
-    }
-    // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
-    let mut answers = Vec::new();
-    let nodes = connections.addresses().count();
-    let answer = connections.ask_any_that(ask, |trace| {
-        answers.push(trace);
-        let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
-        (answers.len() > nodes / 2)
-            .then_some(())
-            .ok_or_else(too_few)
-    });
-    let outcome = answer.await;
-    let newest = answers.into_iter().max_by_key(|trace| {
-        let report_index = trace.head.as_ref().map(|report| report.leaf_index);
-        (trace.tree_size, report_index)
-    });
-    newest.map_or_else(|| outcome.map(|()| v1::UnitTrace::default()), Ok)
-}
-
-/// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
-pub(crate) fn majority(connections: &Connections, election: &Election) -> usize {
-    let address_majority = (connections.addresses().count() / 2).saturating_add(1);
-    address_majority.min(election.latest().manifest().receipt_quorum())
-}
-
-fn inconsistent_node(why: &str) -> CliError {
-    CliError::invalid("a node contradicts itself about the unit")
-        .why(why)
-        .advise("ask another node with --nodes, and tell headquarters")
-}
-
-/// Fetches the current report of a unit; fails if there is none.
-pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> CliResult<CurrentReport> {
-    find(connections, unit).await?.ok_or_else(|| {
-        CliError::usage(format!("`{unit}` has no report yet"))
-            .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
-    })
-}
-
-pub(crate) async fn fetch_entries(
-    connections: &Connections,
-    from: u64,
-    limit: u64,
-) -> CliResult<v1::GetEntriesResponse> {
-    let request = v1::GetEntriesRequest { from, limit };
-    let page = connections.ask_any(|channel| async move {
-        v1::transparency_client::TransparencyClient::new(channel)
-            .max_decoding_message_size(MAX_ANSWER_BYTES)
-            .get_entries(connections.request(request))
-            .await
-    });
-    page.await
-        .map_err(|error| trust::no_answer("fetch leaves of the log", &error))
-}
-
-/// Fetches the exact bytes of a leaf.
-pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> CliResult<Vec<u8>> {
-    let page = fetch_entries(connections, index, 1).await?;
-    let entry = page.entries.first().filter(|_| page.from == index);
-    entry.map(|entry| entry.to_vec()).ok_or_else(|| {
-        CliError::usage(format!("there is no leaf {index} in the log"))
-            .advise("`tally log archive DIR` fetches all leaves")
-    })
-}
-
-impl CurrentReport {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
     pub(crate) fn leaf_had_effect(&self, leaf: u64, effects: &[&str]) -> bool {
         let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);
@@ -262,6 +90,153 @@ impl CurrentReport {
         }
         lines.join("\n")
     }
+}
+
+/// Fetches a unit's current report; `None` if the unit has not reported.
+pub(crate) async fn find(
+    connections: &Connections,
+    unit: &UnitId,
+) -> CliResult<Option<CurrentReport>> {
+    fetch(connections, unit, false).await
+}
+
+/// As [`find`]. With `allow_stale` the first node's answer counts, which needs no leader.
+pub(crate) async fn fetch(
+    connections: &Connections,
+    unit: &UnitId,
+    allow_stale: bool,
+) -> CliResult<Option<CurrentReport>> {
+    let trace = fetch_trace(connections, unit, allow_stale)
+        .await
+        .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
+    let trace = trace.ok_or_else(|| {
+        CliError::usage(format!("there is no precinct `{unit}` in this election"))
+    })?;
+    let (Some(result), Some(report)) = (&trace.result, &trace.head) else {
+        return Ok(None);
+    };
+    let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
+    // The act signs this hash, so it is computed from the note that was shown.
+    let hash = entry_at(report.leaf_index)
+        .map(|entry| leaf_hash(&entry.note))
+        .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
+        .ok_or_else(|| {
+            inconsistent_node("the hash of the current report does not match the note")
+        })?;
+    let figures = match entry_at(trace.figures_leaf) {
+        Some(entry) => entry.note.to_vec(),
+        None => fetch_entry(connections, trace.figures_leaf).await?,
+    };
+    let figures = Leaf::parse_entry(&figures).ok();
+    let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
+    let worksheet = worksheet
+        .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
+    let open = trace.findings.iter().filter(|it| it.state == "open");
+    Ok(Some(CurrentReport {
+        leaf_index: report.leaf_index,
+        hash,
+        seq: report.seq,
+        figures_leaf: trace.figures_leaf,
+        state: result.standing.clone(),
+        is_published: result.released,
+        open_findings: open.cloned().collect(),
+        other_records: trace.beside,
+        trail: trace.trail,
+        worksheet,
+    }))
+}
+
+/// A unit as it is on the roster now, by the first node that answers. Warns if its reports no longer count.
+pub(crate) async fn fetch_unit(
+    connections: &Connections,
+    id: &UnitId,
+) -> Result<Option<Unit>, Error> {
+    let Some(trace) = fetch_trace(connections, id, true).await? else {
+        return Ok(None);
+    };
+    let unit = Unit::parse_line(&trace.roster_line).ok();
+    let unit = unit.filter(|unit| unit.id == *id);
+    if let Some(unit) = unit.as_ref().filter(|_| !trace.open) {
+        warn(&format!(
+            "{} ({id}) was closed or meets with another precinct; its figures do not count",
+            unit.name
+        ));
+    }
+    Ok(unit)
+}
+
+/// What to say before a report is signed for a unit that [is settled](super::SigningSession::is_settled).
+pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
+     changes no figure unless reviewers at headquarters decide so";
+
+/// `None` if the nodes say that the election has no such unit.
+pub(super) async fn fetch_trace(
+    connections: &Connections,
+    id: &UnitId,
+    allow_stale: bool,
+) -> Result<Option<v1::UnitTrace>, Error> {
+    let request = v1::GetUnitRequest {
+        unit: id.to_string(),
+        local: allow_stale,
+        ..v1::GetUnitRequest::default()
+    };
+    // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
+    let mut answers = Vec::new();
+    let nodes = connections.addresses().count();
+    let answer = connections.ask_any_that(&request, |trace| {
+        answers.push(trace);
+        let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
+        (allow_stale || answers.len() > nodes / 2)
+            .then_some(())
+            .ok_or_else(too_few)
+    });
+    match answer.await {
+        Err(error) if answers.is_empty() && error.unknown_name().is_none() => Err(error),
+        Ok(_) | Err(_) => Ok(answers.into_iter().max_by_key(|trace| {
+            let report_index = trace.head.as_ref().map(|report| report.leaf_index);
+            (trace.tree_size, report_index)
+        })),
+    }
+}
+
+/// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
+pub(crate) fn majority(connections: &Connections, election: &Election) -> usize {
+    let address_majority = (connections.addresses().count() / 2).saturating_add(1);
+    address_majority.min(election.latest().manifest().receipt_quorum())
+}
+
+fn inconsistent_node(why: &str) -> CliError {
+    CliError::invalid("a node contradicts itself about the unit")
+        .why(why)
+        .advise("ask another node with --nodes, and tell headquarters")
+}
+
+pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> CliResult<CurrentReport> {
+    find(connections, unit).await?.ok_or_else(|| {
+        CliError::usage(format!("`{unit}` has no report yet"))
+            .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
+    })
+}
+
+pub(crate) async fn fetch_entries(
+    connections: &Connections,
+    from: u64,
+    limit: u64,
+) -> CliResult<v1::GetEntriesResponse> {
+    let request = v1::GetEntriesRequest { from, limit };
+    let page = connections.ask_any(&request);
+    page.await
+        .map_err(|error| trust::no_answer("fetch leaves of the log", &error))
+}
+
+/// Fetches the exact bytes of a leaf.
+pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> CliResult<Vec<u8>> {
+    let page = fetch_entries(connections, index, 1).await?;
+    let entry = page.entries.first().filter(|_| page.from == index);
+    entry.map(|entry| entry.to_vec()).ok_or_else(|| {
+        CliError::usage(format!("there is no leaf {index} in the log"))
+            .advise("`tally log archive DIR` fetches all leaves")
+    })
 }
 
 /// The cells in which two sheets differ, one line each.

@@ -104,13 +104,11 @@ pub(crate) fn cell(rules: &SheetRules, cell: &Cell, wording: &Wording) -> String
     }
 }
 
-/// A group's name, or its id if the rules do not have it.
 pub(crate) fn group(rules: &SheetRules, id: &GroupId) -> String {
     let group = rules.group(id);
     group.map_or_else(|| id.to_string(), |group| group.name.clone())
 }
 
-/// A unit's name and id, or only its id if the roster does not have it.
 pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
     let known = election.latest().roster().unit(id);
     known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
@@ -221,13 +219,9 @@ impl Describer<'_> {
             Leaf::Review(review) => self.review(review),
             Leaf::Void(void) => {
                 let unit = self.unit(&void.unit);
-                vec![
-                    format!("Void the current report of {unit}; the log keeps it"),
-                    row(
-                        self.wording.screen_or_json("report", "goes"),
-                        leaf_code(&void.of),
-                    ),
-                ]
+                let heading = format!("Void the current report of {unit}; the log keeps it");
+                let label = self.wording.screen_or_json("report", "goes");
+                vec![heading, row(label, leaf_code(&void.of))]
             }
             Leaf::Dispute(dispute) => self.dispute(dispute),
             Leaf::Answer(answer) => {
@@ -395,7 +389,6 @@ impl Describer<'_> {
         lines
     }
 
-    /// These lines, followed by a whole sheet with its evidence.
     fn with_sheet(&self, mut lines: Vec<String>, figures: &AttestedFigures) -> Vec<String> {
         lines.extend(sheet_lines(self.rules(), figures, self.wording));
         for file in &figures.evidence {

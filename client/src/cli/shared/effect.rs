@@ -5,47 +5,22 @@ use std::fmt::Display;
 
 use caucus::Standing;
 use cluster_client::connection::Connections;
-use proto::v1::{self, ActEffect, GetEffectRequest, NightState, UnitEffect};
+use proto::v1::{self, ActEffect, NightState, UnitEffect};
 use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
 use results::OfficialStatus;
 
 use super::describe::row;
-use super::{Output, Wording, warnings};
-
-/// Asks the nodes for the effect of an act. `None` if no node answers.
-pub(crate) async fn fetch_for_request(
-    connections: &Connections,
-    request: GetEffectRequest,
-) -> Option<ActEffect> {
-    let answer = connections.ask_any(|channel| async {
-        let mut client = v1::effects_client::EffectsClient::new(channel);
-        client
-            .get_effect(connections.request(request.clone()))
-            .await
-    });
-    answer.await.ok()
-}
-
-/// As [`fetch_for_request`], for the text of one act, or for the state if it is empty.
-pub(crate) async fn fetch_for_text(connections: &Connections, text: &str) -> Option<ActEffect> {
-    let request = GetEffectRequest {
-        text: text.to_owned(),
-        ..GetEffectRequest::default()
-    };
-    fetch_for_request(connections, request).await
-}
-
-pub(crate) async fn fetch_night_state(connections: &Connections) -> Option<NightState> {
-    fetch_for_text(connections, "").await?.before
-}
+use super::{Output, Wording, trust, warnings};
 
 /// Makes later requests carry the reading key's signature, if `leaf` publishes or withholds. Under an embargo nodes
 /// answer about these acts without it, but leave out the totals. Requests are signed only after a refusal, and the effect
 /// of a close is refused.
 pub(crate) async fn authenticate_reader(connections: &Connections, leaf: &Leaf) {
     if let Some(Gate { header, reason, .. }) = as_publish_or_hold(leaf).cloned() {
-        fetch_for_text(connections, &Leaf::Close(Close { header, reason }).text()).await;
+        let close = Leaf::Close(Close { header, reason });
+        // The request that needs the signature reports its own failure.
+        let _ = connections.effect_of(&close.text()).await;
     }
 }
 
@@ -60,8 +35,10 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
         if remaining > 0 && !is_multi_unit(leaf) {
             continue;
         }
-        let Some(answer) = &fetch_for_text(connections, &leaf.text()).await else {
-            return;
+        let answer = connections.effect_of(&leaf.text()).await;
+        let answer = match &answer {
+            Ok(answer) => answer,
+            Err(error) => return trust::warn_not_checked("what the state is now", error),
         };
         for warning in &answer.warnings {
             warnings::print(warning, &Wording::default());
@@ -72,7 +49,6 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
     }
 }
 
-/// The content of a publish or hold; `None` for other acts.
 pub(crate) const fn as_publish_or_hold(leaf: &Leaf) -> Option<&Gate> {
     if let Leaf::Publish(gate) | Leaf::Hold(gate) = leaf {
         Some(gate)

@@ -34,7 +34,6 @@ impl Exit {
         if is_ok { Exit::Done } else { self }
     }
 
-    /// The first of these exits that is not [`Exit::Done`], if there is one.
     pub(crate) fn first_failure(exits: impl IntoIterator<Item = Exit>) -> Exit {
         let failure = exits.into_iter().find(|exit| *exit != Exit::Done);
         failure.unwrap_or(Exit::Done)

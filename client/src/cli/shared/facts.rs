@@ -25,7 +25,6 @@ impl Facts {
         self
     }
 
-    /// Adds a fact unless it is empty.
     #[must_use]
     pub(crate) fn with_nonempty(mut self, name: &'static str, value: impl Serialize) -> Facts {
         let fact = Fact::new(value);
@@ -35,7 +34,6 @@ impl Facts {
         self
     }
 
-    /// Adds a list of things, each with its own facts.
     #[must_use]
     pub(crate) fn with_list(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
         self.0.push((name, Fact::List(items)));

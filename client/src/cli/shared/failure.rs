@@ -42,7 +42,6 @@ impl CliError {
         CliError::new(Exit::Invalid, what)
     }
 
-    /// The failure for a name that the election does not have; it lists the known names.
     pub(crate) fn unknown_name<'n, N: fmt::Display + 'n>(
         what: &str,
         name: &N,
@@ -86,12 +85,10 @@ pub(crate) trait OrFail<T>: Sized {
     /// The value, or a failure with the error as its cause.
     fn or_fail(self, exit: Exit, what: impl Into<String>) -> CliResult<T>;
 
-    /// The value, or the failure for a file or folder that cannot be read.
     fn or_unreadable(self, path: &Path) -> CliResult<T> {
         self.or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))
     }
 
-    /// The value, or the failure for a file or folder that cannot be written.
     fn or_unwritable(self, path: &Path) -> CliResult<T> {
         self.or_fail(Exit::Failed, format!("cannot write `{}`", path.display()))
     }
@@ -116,17 +113,14 @@ impl<T> Advise for CliResult<T> {
 
 impl From<ListError> for CliError {
     fn from(ListError { what, why, advice }: ListError) -> CliError {
-        let exit = Exit::Usage;
         CliError {
-            what,
             why,
             advice,
-            exit,
+            ..CliError::usage(what)
         }
     }
 }
 
-/// A question at the terminal got no answer.
 impl From<dialoguer::Error> for CliError {
     fn from(error: dialoguer::Error) -> CliError {
         CliError::new(Exit::Interrupted, "no answer to the question").caused_by(&error)

@@ -27,7 +27,6 @@ pub(crate) struct FoundLeaf {
     pub(crate) leaf: Option<Leaf>,
 }
 
-/// Parses the name of a leaf: a number, a hash, or else a file.
 pub(crate) fn parse_leaf_name(text: &str) -> Result<LeafName, String> {
     if let Some(index) = caucus::parse_number(text) {
         return Ok(LeafName::Index(index));
@@ -41,7 +40,6 @@ pub(crate) fn parse_leaf_name(text: &str) -> Result<LeafName, String> {
     Ok(LeafName::Receipt(PathBuf::from(text)))
 }
 
-/// Parses a hash in base64 or in hexadecimal digits.
 pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
     tlog::b64::decode_hash(text).or_else(|| Hash::from_hex(text))
 }

@@ -53,7 +53,6 @@ impl Output {
         print(&printable::json(&line))
     }
 
-    /// Prints the names of files that a command has written.
     pub(crate) fn print_files(self, files: &[String]) -> CliResult {
         let value = json!({ "files": files });
         self.result("tally.files/v1", &value, || files.join("\n"))
@@ -68,7 +67,6 @@ impl Output {
         })
     }
 
-    /// The same output, with or without messages.
     pub(crate) const fn with_quiet(self, quiet: bool) -> Output {
         Output { quiet, ..self }
     }

@@ -50,7 +50,6 @@ impl Progress {
         }
     }
 
-    /// Begins the step that makes the keys of a roster's units.
     pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
         Self::start(output, "making the keys of", roster.unit_count(), "units")
     }

@@ -87,7 +87,6 @@ pub(crate) fn ask_sheet(
     Ok(raw)
 }
 
-/// Asks for the cells of each contest of a unit's sheet.
 fn ask_contests(
     prompter: &mut impl Prompter,
     rules: &ElectionRules,
@@ -101,8 +100,7 @@ fn ask_contests(
         prompter.say(&contest.name);
         for column in rules.form().group_columns() {
             for group in contest_rules.groups() {
-                let qualified_id = contest_rules.whole_group(&group.id);
-                let id = qualified_id;
+                let id = contest_rules.whole_group(&group.id);
                 let name = group.name.clone();
                 ask_cell(prompter, &mut raw, &caucus::Group { id, name }, column)?;
                 save(&raw)?;
@@ -267,21 +265,12 @@ pub(crate) fn ask_second_entry(
             prompter.say(&contest.name);
         }
         let groups = contest_rules.groups().iter();
-        let qualified_groups = groups.map(|it| {
-            (
-                contest_rules.whole_group(&it.id),
-                &it.name,
-                form.group_columns(),
-            )
-        });
-        let contest_row = contest_rules.contest().map(|it| {
-            (
-                it.id.row_id(),
-                &it.name,
-                contest_rules.per_contest_columns(),
-            )
-        });
-        for (id, name, columns) in qualified_groups.chain(contest_row) {
+        let columns = form.group_columns();
+        let group_rows = groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, columns));
+        let contest = contest_rules.contest();
+        let contest_columns = contest_rules.per_contest_columns();
+        let contest_row = contest.map(|it| (it.id.row_id(), &it.name, contest_columns));
+        for (id, name, columns) in group_rows.chain(contest_row) {
             for column in columns {
                 let cell = prompter.cell(&format!("{}, {name}", column.name))?;
                 let row = sheet.groups.entry(id.to_string()).or_default();
@@ -298,7 +287,6 @@ pub(crate) struct Terminal {
 }
 
 impl Terminal {
-    /// The terminal; fails if there is none.
     pub(crate) fn new(output: Output) -> CliResult<Terminal> {
         if output.can_ask() {
             return Ok(Terminal { output });
@@ -346,7 +334,6 @@ impl Prompter for Terminal {
     }
 }
 
-/// What the command says if a question gets no answer.
 const STOPPED: &str = "stopped at a question; nothing was sent";
 
 #[cfg(test)]

@@ -7,7 +7,7 @@ use proto::warning::Code;
 use receipt::Leaf;
 use tlog::UnixSeconds;
 
-use super::{CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, effect, warnings};
+use super::{CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, warnings};
 
 /// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
 const BACKDATE_SECONDS: u64 = 240;
@@ -52,9 +52,14 @@ impl SigningSession {
             read_request: String::from_utf8_lossy(note.bytes()).into_owned(),
             ..GetEffectRequest::default()
         };
-        let answer =
-            effect::fetch_for_request(&connections.clone().reading_with(key), request).await;
-        if answer.is_some_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
+        let answer = connections
+            .clone()
+            .reading_with(key)
+            .ask_any(&request)
+            .await;
+        let question = "whether the reason has a listed person's name";
+        let answer = answer.inspect_err(|error| super::trust::warn_not_checked(question, error));
+        if answer.is_ok_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
             return Err(private_data_error());
         }
         Ok(())

@@ -4,10 +4,10 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 
 use clap::Args;
-use cluster_client::connection::Connections;
+use cluster_client::connection::{Connections, LONG_PATIENCE};
 use tlog::SignerKey;
 
-use super::{CliResult, NetworkFlags, Output, Passphrases, effect};
+use super::{CliResult, NetworkFlags, Output, Passphrases};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, Args)]
@@ -37,8 +37,9 @@ impl ReadKeyFlag {
         }
     }
 
+    /// For commands that have nothing to show without an answer.
     pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> CliResult<Connections> {
-        self.add_to(output, network.connect()?)
+        self.add_to(output, network.connect()?.with_patience(LONG_PATIENCE))
     }
 
     pub(crate) fn add_to(
@@ -61,7 +62,7 @@ impl ReadKeyFlag {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };
-        let night = effect::fetch_night_state(&connections).await;
-        night.is_none_or(|night| night.embargoed)
+        let night = connections.night_state().await;
+        !night.is_ok_and(|night| !night.embargoed)
     }
 }

@@ -3,7 +3,6 @@
 
 use caucus::{Finding, FindingCode, GroupId, Severity, TieToBreak};
 
-/// Describes a game of chance that must be played.
 pub(crate) fn game_due_text(tie: &TieToBreak) -> String {
     let groups: Vec<&str> = tie.groups.iter().map(GroupId::as_str).collect();
     let outcome = match tie.kind {

@@ -9,9 +9,8 @@ use cluster_client::answer::Effect;
 use cluster_client::retry::DeliveryReceipt;
 use receipt::{Leaf, Receipt};
 
-use super::{Exit, current_report, describe};
+use super::{Exit, current_report, describe, warn};
 
-/// How a recorded report relates to the unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
     Current,
@@ -33,7 +32,12 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
         return None;
     };
     let lookup = current_report::find(client.connections(), &attest.unit).await;
-    let Some(current) = lookup.ok()? else {
+    let Ok(current) = lookup else {
+        return Some(
+            "\nNot checked: whether your numbers agree with the current report.".to_owned(),
+        );
+    };
+    let Some(current) = current else {
         return Some(
             "\nThe precinct has no report yet. The nodes compare your numbers when it arrives."
                 .to_owned(),
@@ -93,8 +97,9 @@ pub(crate) async fn fetch_status(
         }
     }
     let lookup = current_report::find(client.connections(), &report.unit).await;
-    // The current report could not be fetched. The client then assumes that the two differ.
     let Ok(Some(current)) = lookup else {
+        // Without an answer, the safe advice is that for two reports that differ.
+        warn("not checked whether the other report has the same figures");
         return Some(RivalStatus::Rival);
     };
     let index = delivery.receipt.index().get();
@@ -123,7 +128,7 @@ impl RivalStatus {
                 let text = format!("Already reported with the same figures: {detail}.");
                 return (Exit::Done, text);
             }
-            Self::Replaced => (Exit::Done, "Received before: a correction has replaced it."),
+            Self::Replaced => (Exit::Done, "Received, and a correction has replaced it."),
             Self::Rival => (
                 Exit::Conflict,
                 "Received, but another report counts for this unit. Headquarters will look at both.",
@@ -134,7 +139,7 @@ impl RivalStatus {
             ),
             Self::NotCounted => (
                 Exit::Conflict,
-                "Received before, but it does not count: it waits for reviewers or was voided, or this \
+                "Received, but it does not count: it waits for reviewers or was voided, or this \
                  unit does not meet. Call headquarters.",
             ),
         };

@@ -109,11 +109,8 @@ impl Passphrases {
             return Err(CliError::usage("the keys are encrypted")
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
-        dialoguer::Password::new()
-            .with_prompt("passphrase of the machines' keys")
-            .interact()
-            .map(|input| format!("{input}\n"))
-            .map_err(CliError::from)
+        let prompt = dialoguer::Password::new().with_prompt("passphrase of the machines' keys");
+        Ok(format!("{}\n", prompt.interact()?))
     }
 
     /// Opens the plain or encrypted key of a certificate.
@@ -122,11 +119,8 @@ impl Passphrases {
         if !keyfile::is_sealed_pem(&text) {
             return Ok(text);
         }
-        open_pem(
-            path,
-            &text,
-            &self.passphrase_text(output, std::iter::empty())?,
-        )
+        let passphrase = self.passphrase_text(output, std::iter::empty())?;
+        open_pem(path, &text, &passphrase)
     }
 
     pub(crate) fn signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
@@ -135,7 +129,6 @@ impl Passphrases {
             .map_err(|error| key_file_error(path, &error))
     }
 
-    /// Opens the signing key in each of these files.
     pub(crate) fn signers(&self, output: Output, paths: &[PathBuf]) -> CliResult<Vec<SignerKey>> {
         paths.iter().map(|path| self.signer(output, path)).collect()
     }
@@ -150,11 +143,8 @@ impl Passphrases {
                     .with_prompt("passphrase")
                     .validate_with(|input: &String| Passphrase::parse(input).map(drop))
                     .interact()?;
-                if dialoguer::Password::new()
-                    .with_prompt("once more")
-                    .interact()?
-                    == input
-                {
+                let repetition = dialoguer::Password::new().with_prompt("once more");
+                if repetition.interact()? == input {
                     return Passphrase::parse(&input)
                         .or_fail(Exit::Usage, "this passphrase cannot be used");
                 }
@@ -219,7 +209,6 @@ pub(crate) fn read(path: &Path) -> CliResult<KeyFile> {
     Ok(file)
 }
 
-/// As [`read`], without the warning.
 pub(crate) fn read_without_warning(path: &Path) -> CliResult<KeyFile> {
     keyfile::read(path).map_err(|error| key_file_error(path, &error))
 }

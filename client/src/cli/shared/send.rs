@@ -118,7 +118,6 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> CliResult<E
     }
 }
 
-/// Whether the entry has the same text, with any signatures.
 fn has_same_text(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> bool {
     let saved = outbox.note(name).ok().flatten();
     saved.is_some_and(|bytes| SignedNote::parse(&bytes).is_ok_and(|it| it.text() == note.text()))
@@ -149,8 +148,8 @@ pub(crate) async fn deliver(
                 let comparison =
                     rival::compare_second_entry(&client, delivery.receipt.leaf()).await;
                 result.message.extend(comparison);
-                let night = super::effect::fetch_night_state(connections).await;
-                if night.is_none_or(|night| night.embargoed) {
+                let night = connections.night_state().await;
+                if !night.is_ok_and(|night| !night.embargoed) {
                     result.add_line("The receipt contains what you signed. Share it only once the embargo has ended.");
                 }
             }

@@ -23,8 +23,8 @@ use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
     CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
-    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, file_io,
-    key_card, trust,
+    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, file_io, key_card,
+    trust,
 };
 
 /// The keys that sign, and the options for sending.
@@ -167,8 +167,8 @@ impl SigningSession {
         let Some(connections) = self.reachable_connections().filter(|_| may_need_key) else {
             return Ok(());
         };
-        let night = effect::fetch_night_state(connections).await;
-        if night.is_some_and(|it| !it.embargoed) {
+        let night = connections.night_state().await;
+        if night.is_ok_and(|it| !it.embargoed) {
             return Ok(());
         }
         self.output.say(
@@ -231,8 +231,11 @@ impl SigningSession {
     pub(crate) async fn unit(&self, id: &UnitId) -> Option<Unit> {
         let current = match self.reachable_connections() {
             Some(connections) => current_report::fetch_unit(connections, id).await,
-            None => None,
+            None => Ok(None),
         };
+        let warn =
+            |error: &_| trust::warn_not_checked("whether the precinct was changed tonight", error);
+        let current = current.inspect_err(warn).ok().flatten();
         current.or_else(|| self.election.latest().roster().unit(id).cloned())
     }
 
@@ -242,7 +245,9 @@ impl SigningSession {
             return false;
         };
         let trace = current_report::fetch_trace(connections, id, true).await;
-        trace.is_ok_and(|it| it.settled)
+        let question = "whether this report will wait for reviewers";
+        let trace = trace.inspect_err(|error| trust::warn_not_checked(question, error));
+        trace.is_ok_and(|it| it.is_some_and(|trace| trace.settled))
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.
@@ -268,7 +273,6 @@ impl SigningSession {
         self.output.with_quiet(self.output.quiet && !will_ask)
     }
 
-    /// Prints a text through [`Self::prompt_output`].
     pub(crate) fn explain(&self, text: &str) {
         self.prompt_output().say(text);
     }
@@ -319,12 +323,10 @@ impl SigningSession {
         }
     }
 
-    /// Saves a note in the outbox and sends it to the cluster.
     pub(crate) async fn send(&self, note: &SignedNote) -> CliResult<SendResult> {
         self.send_with_output(self.output, note).await
     }
 
-    /// As [`Self::send`], with another output for its progress.
     pub(crate) async fn send_with_output(
         &self,
         output: Output,

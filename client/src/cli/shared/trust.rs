@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use cluster_client::answer::NodeFailure;
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::connection::{self, Connections};
 use receipt::leaf::UnknownKind;
@@ -173,7 +172,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
     let connection::Error::AllFailed(errors) = error else {
         return CliError::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
     };
-    if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo_notice()) {
+    if let Some(notice) = error.embargo_notice() {
         return embargo_failure(action, notice);
     }
     let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));
@@ -182,10 +181,7 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
             CliError::invalid(format!("cannot {action}: the nodes serve another election"));
         return failure.why_each(causes).advise(OTHER_ELECTION_ADVICE);
     }
-    let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
-        NodeFailure::Unreachable(_) | NodeFailure::TimedOut => false,
-        NodeFailure::Unavailable(_) | NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => true,
-    });
+    let is_reachable = errors.iter().any(|(_, failure)| !failure.is_silence());
     let (what, advice) = if awaits_init(error) {
         (format!("cannot {action}: {NOT_STARTED}"), START_ADVICE)
     } else if is_reachable {
@@ -202,6 +198,15 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
     CliError::new(Exit::NoAnswer, what)
         .why_each(causes)
         .advise(advice)
+}
+
+/// Says that a check is missing because no node has answered. An embargo refuses such checks by design.
+pub(crate) fn warn_not_checked(question: &str, error: &connection::Error) {
+    if error.embargo_notice().is_none() {
+        warn(&format!(
+            "not checked {question}, because no node has answered"
+        ));
+    }
 }
 
 /// The failure if a node refuses figures that are under embargo.

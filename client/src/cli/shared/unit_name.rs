@@ -79,7 +79,12 @@ impl SigningSession {
         let id = unit_id(roster, input)?;
         match self.reachable_connections() {
             _ if roster.unit(&id).is_some() => {}
-            Some(connections) if current_report::is_unknown_unit(connections, &id).await => {
+            Some(connections)
+                if matches!(
+                    current_report::fetch_trace(connections, &id, false).await,
+                    Ok(None)
+                ) =>
+            {
                 return Err(unknown_unit(roster, input, Exit::Refused));
             }
             Some(_) | None => warn(&format!(

@@ -25,7 +25,6 @@ pub(crate) struct Wording {
 }
 
 impl Wording {
-    /// For texts inside JSON.
     pub(crate) fn for_json() -> Self {
         Self {
             is_json: true,
@@ -69,7 +68,6 @@ impl Wording {
         self
     }
 
-    /// Asks the nodes for the election's time zone.
     pub(crate) async fn with_zone_of(mut self, network: &NetworkFlags) -> Self {
         let request = async { network.desk_client().ok()?.time_zone().await };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
@@ -84,7 +82,6 @@ impl Wording {
         self.is_json
     }
 
-    /// The first text on a screen, the second in JSON.
     pub(crate) const fn screen_or_json<'t>(&self, screen: &'t str, json: &'t str) -> &'t str {
         if self.is_json { json } else { screen }
     }
@@ -119,7 +116,6 @@ impl Wording {
         text.split(' ').map(name).collect::<Vec<_>>().join(" ")
     }
 
-    /// A moment with its zone.
     pub(crate) fn time(&self, moment: UnixSeconds) -> String {
         if self.is_json {
             return timestamp(moment).to_string();

@@ -4,24 +4,40 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::auditor::log::fetch::fetch_log;
-use cluster_client::connection::Connections;
+use crate::members::View;
+use cluster_client::connection::{Connections, Error};
 use receipt::{Election, Leaf};
 use tlog::{SignedNote, b64};
 
 /// The hashes, in base64, that the logs of a majority of the election's nodes name. A single lying node
-/// can hide no photograph.
-pub async fn reported_images(connections: &Connections, election: &Election) -> BTreeSet<String> {
-    let node_count = election.latest().manifest().nodes.len();
+/// can hide no photograph. It is an error if no majority sends its log.
+pub async fn reported_images(
+    connections: &Connections,
+    election: &Election,
+) -> Result<BTreeSet<String>, Error> {
+    let majority = election.latest().manifest().receipt_quorum();
+    let mut failures = Vec::new();
+    let mut senders = BTreeSet::new();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
-    for (node, _) in connections.addresses().enumerate() {
-        let leaves = fetch_log(connections, node).await.unwrap_or_default();
-        for hash in images_of(&leaves) {
-            let count = counts.entry(hash).or_default();
-            *count = count.saturating_add(1);
+    for (node, (address, status)) in View::fetch(connections).await.nodes.into_iter().enumerate() {
+        let log = async { Ok((status?.node, fetch_log(connections, node).await?)) };
+        match log.await {
+            Err(failure) => failures.push((address, failure)),
+            Ok((id, _)) if senders.contains(&id) => {}
+            Ok((id, leaves)) => {
+                senders.insert(id);
+                for hash in images_of(&leaves) {
+                    let count = counts.entry(hash).or_default();
+                    *count = count.saturating_add(1);
+                }
+            }
         }
     }
-    counts.retain(|_, count| *count > node_count / 2);
-    counts.into_keys().collect()
+    if senders.len() < majority {
+        return Err(Error::AllFailed(failures));
+    }
+    counts.retain(|_, count| *count >= majority);
+    Ok(counts.into_keys().collect())
 }
 
 /// The hashes, in base64, of the photographs that the reports among these leaves name.

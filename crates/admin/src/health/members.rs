@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use crate::members::view::{STATUS_TIMEOUT, View};
 use cluster_client::connection::{Connections, Error, NodeAddress};
-use proto::v1::activity_client::ActivityClient;
 use proto::v1::{GetActivityRequest, NodeStatus};
 
 use crate::health::observation::Observation;
@@ -46,12 +45,10 @@ impl Members {
     }
 
     pub(crate) async fn fetch_known(&self, test_age_seconds: u64) -> Observation {
-        let request = GetActivityRequest {};
-        let activity =
-            |channel| async move { ActivityClient::new(channel).get_activity(request).await };
         let (view, activities) = futures::join!(
             View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
-            self.connections.ask_all(STATUS_TIMEOUT, activity)
+            self.connections
+                .ask_all(STATUS_TIMEOUT, &GetActivityRequest {})
         );
         let activities = activities.into_iter().map(|(_, it)| it.ok());
         let mut observation = Observation::of_nodes(view, activities.collect());

@@ -135,11 +135,7 @@ async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks 
         futures::join!(probe(first), probe(second), results_age, certificates);
     ExternalChecks {
         card_sites: [first, second],
-        results_url: targets
-            .results_site
-            .iter()
-            .map(WebSite::to_string)
-            .collect(),
+        results_url: results_site.map_or_default(WebSite::to_string),
         results_probe,
         results_age,
         backup: targets.backups.as_deref().map(newest_backup),

@@ -39,7 +39,6 @@ pub struct Comparisons {
 /// The result of one check, with its sentence.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Comparison {
-    /// It has found no difference.
     Same(String),
     /// It could not be made.
     Unknown(String),

@@ -1,12 +1,12 @@
 //! The address of a web site, as people give it.
 
-use std::fmt;
 use std::str::FromStr;
 
 use reqwest::Url;
 
 /// The address of a web site, such as `https://report.example`.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{}", _0.as_str().trim_end_matches('/'))]
 pub struct WebSite(pub(crate) Url);
 
 impl FromStr for WebSite {
@@ -19,11 +19,5 @@ impl FromStr for WebSite {
         address
             .map(Self)
             .ok_or("give an address such as `https://report.example`")
-    }
-}
-
-impl fmt::Display for WebSite {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.0.as_str().trim_end_matches('/'))
     }
 }

@@ -187,11 +187,8 @@ fn check_nodes(view: &View) -> Check {
     let passed = format!("all {} nodes answer", view.nodes.len());
     let remedy = "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
          If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network";
-    Check::passed("nodes", passed).unless_problems(
-        Verdict::Failed,
-        health::unreachable_messages(view),
-        remedy,
-    )
+    let problems = health::unreachable_messages(view);
+    Check::passed("nodes", passed).unless_problems(Verdict::Failed, problems, remedy)
 }
 
 fn check_links(view: &View) -> Option<Check> {
@@ -220,11 +217,8 @@ fn check_margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
         let problem = "no leader answers, so it is unknown whether one more node may fail";
         let remedy = "fix the problems above first, and give the addresses of all nodes";
-        return Check::passed("margin", "").unless_problems(
-            Verdict::Failed,
-            [problem.to_owned()],
-            remedy,
-        );
+        let problems = [problem.to_owned()];
+        return Check::passed("margin", "").unless_problems(Verdict::Failed, problems, remedy);
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
     let responding_ids =
@@ -250,11 +244,8 @@ fn check_margin(view: &View) -> Check {
 fn check_agreement(view: &View) -> Check {
     let passed = "nodes with as many leaves have the same root";
     let remedy = "ops/runbooks/TallyRootMismatch.md says whom to inform and what to keep";
-    Check::passed("agreement", passed).unless_problems(
-        Verdict::Failed,
-        health::disagreements(view),
-        remedy,
-    )
+    let problems = health::disagreements(view);
+    Check::passed("agreement", passed).unless_problems(Verdict::Failed, problems, remedy)
 }
 
 fn check_faults(view: &View) -> Check {
@@ -341,8 +332,7 @@ fn check_versions(view: &View) -> Check {
 
 /// Whether an installed build waits for a restart, or for the end of a freeze.
 fn check_upgrades(view: &View) -> Check {
-    let problems = view.responding().filter_map(|node| {
-        let status = node.status;
+    let problems = view.statuses().filter_map(|status| {
         let id = &status.node;
         let running = &status.version;
         let installed = &status.installed_build;

@@ -104,7 +104,6 @@ impl Voters {
             }
     }
 
-    /// The problems of the voters that do not work.
     pub fn problems(&self) -> Vec<String> {
         let others = self.unhealthy.iter();
         others
@@ -134,25 +133,20 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     let status = view.node(&member.name).ok().map(|node| node.status);
     // The leader notices a dead node only after a second.
     let is_silent = status.is_none() && view.silent().next().is_some();
-    let has = |problem: fn(&NodeStatus) -> bool| status.is_some_and(problem);
     if is_silent || !view::is_responding(leader, member) {
-        Some(if status.is_some() {
-            NO_ANSWER_TO_LEADER
-        } else {
-            NOT_RESPONDING
-        })
+        Some(status.map_or(NOT_RESPONDING, |_| NO_ANSWER_TO_LEADER))
     } else if member.cut_off {
         Some(CUT_OFF)
     } else if !view::is_caught_up(leader, member) {
         Some("has not caught up")
-    } else if has(|node| node.draining) {
+    } else if status?.draining {
         Some("is drained")
-    } else if let Some(problem) = status.and_then(own_problem) {
+    } else if let Some(problem) = own_problem(status?) {
         Some(problem)
-    } else if has(super::signing::refuses_to_sign) {
+    } else if super::signing::refuses_to_sign(status?) {
         Some("does not cosign")
     } else {
-        has(|node| node.path_works == Some(false)).then_some("fails the test of a report's path")
+        (status?.path_works == Some(false)).then_some("fails the test of a report's path")
     }
 }
 

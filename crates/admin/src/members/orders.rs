@@ -7,11 +7,10 @@ use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::Connections;
+use cluster_client::request::Request;
 use proto::v1;
-use proto::v1::cluster_client::ClusterClient;
 use receipt::{Bundle, Election, OrderVerb};
 use tlog::{SignedNote, SignerKey};
-use tonic::transport::Channel;
 
 use super::view::{self, RespondingNode, View};
 use super::{Error, poll_until, wait_for};
@@ -27,9 +26,7 @@ pub struct Controls<'d> {
     /// The nodes, including spares.
     pub connections: &'d Connections,
     pub election: &'d Election,
-    /// Signs orders.
     pub key: &'d SignerKey,
-    /// Waits, and tells the time.
     pub clock: SystemClock,
 }
 
@@ -54,25 +51,21 @@ impl Controls<'_> {
     ) -> Result<v1::Obeyed, Error> {
         let order = note.bytes().to_vec().into();
         let request = v1::OrderRequest { order };
-        let call = |channel| async { ClusterClient::new(channel).obey(request.clone()).await };
-        match self.call(node, call).await?.result {
+        match self.call(node, &request).await?.result {
             Some(v1::order_response::Result::Obeyed(obeyed)) => Ok(obeyed),
             Some(v1::order_response::Result::Refused(refusal)) => Err(refusal.into()),
             None => Err(Error::EmptyAnswer),
         }
     }
 
-    async fn call<T, F>(
+    async fn call<R: Request>(
         &self,
         node: RespondingNode<'_>,
-        call: impl Fn(Channel) -> F,
-    ) -> Result<T, Error>
-    where
-        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
-    {
+        request: &R,
+    ) -> Result<R::Answer, Error> {
         let answer = self
             .connections
-            .ask_one(node.index, ORDER_TIMEOUT, call)
+            .ask_one(node.index, ORDER_TIMEOUT, request)
             .await;
         answer.map_err(|failure| Error::NoAnswer {
             address: node.address.clone(),
@@ -137,9 +130,7 @@ impl Controls<'_> {
             order: order.to_vec().into(),
             bundle: Some(bundle::to_wire(&bundle)),
         };
-        let client = |channel| ClusterClient::new(channel).max_encoding_message_size(64 << 20);
-        let call = |channel| async { client(channel).join(request.clone()).await };
-        match self.call(node, call).await?.result {
+        match self.call(node, &request).await?.result {
             Some(v1::join_response::Result::Joined(_)) => Ok(()),
             Some(v1::join_response::Result::Refused(refusal)) => Err(refusal.into()),
             None => Err(Error::EmptyAnswer),
@@ -221,7 +212,6 @@ impl Controls<'_> {
         self.order_node(id, OrderVerb::Drain).await
     }
 
-    /// Ends a drain.
     pub async fn resume(&self, id: &str) -> Result<v1::Obeyed, Error> {
         self.order_node(id, OrderVerb::Resume).await
     }

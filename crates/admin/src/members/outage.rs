@@ -45,11 +45,10 @@ impl fmt::Display for Outage {
         if let Some(node) = self.node_to_stop() {
             return write!(f, "{node} leads and gets no work done. Stop {node}.");
         }
-        let problems = self.voters.problems();
         if self.voters.has_healthy_majority() {
             return write!(f, "The nodes elect no leader.");
         }
-        let problems = problems.join(", ");
+        let problems = self.voters.problems().join(", ");
         write!(f, "Too few nodes work: {problems}. Start or fix them.")
     }
 }

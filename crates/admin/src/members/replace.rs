@@ -21,7 +21,6 @@ use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};
 use proto::v1;
-use proto::v1::cluster_client::ClusterClient;
 use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest};
 use tlog::{SignedNote, SignerKey};
@@ -34,7 +33,6 @@ const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 const LEAF_TIMEOUT: Duration = Duration::from_secs(12);
 
-/// The name of a signed version's file in its folder.
 const NOTE_FILE: &str = "manifest.note";
 
 /// Which node is replaced by which spare, and what this needs.
@@ -240,10 +238,7 @@ pub async fn send_successor(
         manifest: successor.note.bytes().to_vec().into(),
         files: successor.files.iter().cloned().map(Into::into).collect(),
     };
-    let send = async || {
-        let call = |channel| async { ClusterClient::new(channel).succeed(request.clone()).await };
-        connections.ask_any(call).await
-    };
+    let send = async || connections.ask_any(&request).await;
     match poll_until(clock, LEAF_TIMEOUT, send).await?.result {
         Some(v1::succeed_response::Result::LeafIndex(_)) => Ok(()),
         Some(v1::succeed_response::Result::Refused(refusal)) => Err(refusal.into()),

@@ -153,10 +153,9 @@ impl Controls<'_> {
         let Some(other) = others.find(|it| it.status.node == id) else {
             return Ok(node);
         };
-        let address = node.address;
-        let duplicate = other.address;
         Err(Error::WrongNode(format!(
-            "{address} and {duplicate} both answer as node `{id}`"
+            "{} and {} both answer as node `{id}`",
+            node.address, other.address
         )))
     }
 }

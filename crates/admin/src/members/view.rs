@@ -4,12 +4,11 @@ use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
 use cluster_client::clock::Clock;
-use cluster_client::connection::{self, Connections, NodeAddress};
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::request::GetStatus;
 use futures::future::join_all;
-use proto::health::SELF_TEST_HEADER;
+use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
-use proto::v1::{self, NodeStatus};
-use tonic::transport::Channel;
 
 use super::{Error, poll_until};
 
@@ -68,9 +67,10 @@ impl View {
             let answers = view.nodes.iter_mut().enumerate();
             let tests = answers.map(async |(index, (_, answer))| {
                 if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
-                    let retest = connections
-                        .ask_one(index, SELF_TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
-                    *answer = retest.await.map(connection::sanitise_status);
+                    let retest = GetStatus {
+                        self_test_age_seconds: Some(0),
+                    };
+                    *answer = connections.ask_one(index, SELF_TEST_TIMEOUT, &retest).await;
                 }
             });
             join_all(tests).await;
@@ -98,7 +98,6 @@ impl View {
         })
     }
 
-    /// The addresses at which no node answered, each with the reason.
     pub fn silent(&self) -> impl Iterator<Item = (&NodeAddress, &NodeFailure)> {
         let nodes = self.nodes.iter();
         nodes.filter_map(|(address, answer)| Some((address, answer.as_ref().err()?)))
@@ -150,28 +149,14 @@ impl View {
 }
 
 /// Asks all nodes at the same time.
-async fn fetch_view(connections: &Connections, test_age_seconds: Option<u64>) -> View {
-    let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
-    let answers = connections.ask_all(timeout, |channel| fetch_status(channel, test_age_seconds));
-    let answers = answers.await.into_iter();
-    let nodes = answers.map(|(address, answer)| (address, answer.map(connection::sanitise_status)));
+async fn fetch_view(connections: &Connections, self_test_age_seconds: Option<u64>) -> View {
+    let timeout = self_test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
+    let request = GetStatus {
+        self_test_age_seconds,
+    };
     View {
-        nodes: nodes.collect(),
+        nodes: connections.ask_all(timeout, &request).await,
     }
-}
-
-async fn fetch_status(
-    channel: Channel,
-    test_age_seconds: Option<u64>,
-) -> Result<tonic::Response<NodeStatus>, tonic::Status> {
-    let mut request = tonic::Request::new(v1::GetStatusRequest {});
-    if let Some(seconds) = test_age_seconds {
-        request
-            .metadata_mut()
-            .insert(SELF_TEST_HEADER, seconds.into());
-    }
-    let mut client = v1::status_client::StatusClient::new(channel);
-    client.get_status(request).await
 }
 
 #[cfg(test)]

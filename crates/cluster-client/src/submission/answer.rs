@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::connection::{NodeAddress, OTHER_ELECTION};
+
 pub use ledger::{Effect, Head, LeafRef, Outcome};
 
 /// A node's answer to one note. Its receipt must be verified before it is trusted.
@@ -38,6 +40,12 @@ pub enum NodeFailure {
     /// The answer does not verify or makes no sense.
     #[display("gave an answer that is wrong: {_0}")]
     Misbehaved(String),
+    /// The election has no unit or contest with the name in the request.
+    #[display("{_0}")]
+    UnknownName(String),
+    /// Its answer was counted under this other address.
+    #[display("the same node as {_0}")]
+    SameNode(NodeAddress),
 }
 
 impl NodeFailure {
@@ -50,6 +58,30 @@ impl NodeFailure {
             return None;
         };
         why.strip_prefix(proto::embargo::EMBARGOED)
+    }
+
+    pub(crate) fn unknown_name(&self) -> Option<&str> {
+        let Self::UnknownName(what) = self else {
+            return None;
+        };
+        Some(what)
+    }
+
+    /// Whether nothing came from the node.
+    pub const fn is_silence(&self) -> bool {
+        matches!(self, Self::Unreachable(_) | Self::TimedOut)
+    }
+
+    pub(crate) fn is_other_election(&self) -> bool {
+        matches!(self, Self::Unavailable(why) if why == OTHER_ELECTION)
+    }
+
+    /// Whether the node runs, and may answer the same request in a moment.
+    pub fn may_pass(&self) -> bool {
+        matches!(self, Self::Unavailable(_))
+            && self.embargo_notice().is_none()
+            && !self.is_without_election()
+            && !self.is_other_election()
     }
 
     /// Whether the node runs, but has not joined a cluster.

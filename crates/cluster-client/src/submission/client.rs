@@ -8,15 +8,16 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ledger::Effect;
 use parking_lot::RwLock;
-use receipt::{Election, Receipt, UnverifiedReceipt};
+use receipt::{Election, Leaf, Receipt, UnverifiedReceipt};
 use tlog::SignedNote;
 use tokio::sync::Notify;
 
 use crate::bundle;
 use crate::clock::{Clock as _, SystemClock};
 use crate::connection::Connections;
-use crate::retry::{Delivery, RetrySchedule, SlowNodes, deliver};
+use crate::retry::{Delivery, DeliveryReceipt, RetrySchedule, SlowNodes, deliver};
 
 /// Connections, and the election that verifies receipts. Clones share both, and what is known of slow
 /// nodes. Any number of notes may be sent at the same time.
@@ -76,10 +77,14 @@ impl Client {
                     .inspect_err(|_| bad_receipt.notify_one())
             },
         );
-        tokio::select! {
+        let mut delivery = tokio::select! {
             delivery = delivering => delivery,
             never = self.refresh_bundle(&bad_receipt) => match never {},
+        };
+        if let Delivery::Receipted(receipted) = &mut delivery {
+            receipted.effect = effect_after_retries(receipted);
         }
+        delivery
     }
 
     /// The election with the newest versions that this client knows.
@@ -102,6 +107,23 @@ impl Client {
             }
             self.clock.sleep(REFETCH_PAUSE).await;
         }
+    }
+}
+
+/// An attempt without an answer may have recorded the note, and the next one then hears "already recorded". That is no
+/// earlier report. Only for a report that is not the current one does the answer hide what recording it did.
+fn effect_after_retries(delivery: &DeliveryReceipt<Receipt>) -> Effect {
+    if delivery.effect != Effect::AlreadyRecorded || delivery.attempts == 1 {
+        return delivery.effect;
+    }
+    let Leaf::Submission(report) = delivery.receipt.leaf() else {
+        return Effect::Applied;
+    };
+    match delivery.head {
+        Some(head) if head.hash != delivery.receipt.leaf_hash() => Effect::AlreadyRecorded,
+        Some(_) if report.supersedes.is_some() => Effect::Corrected,
+        Some(_) => Effect::Recorded,
+        None => Effect::AlreadyRecorded,
     }
 }
 

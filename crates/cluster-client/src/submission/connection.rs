@@ -1,12 +1,11 @@
 //! Connections to all nodes, over TLS with the election's own authority pinned.
 //!
 //! A channel connects when it is first used and reconnects after a failure. Every node accepts every
-//! call, so the client does not need to know the leader. Answers are converted to the types of
-//! `answer.rs`; they are not verified here. `classify.rs` interprets failed calls.
+//! call, so the client does not need to know the leader. `request.rs` has what can be asked.
+//! Answers are not verified here. `classify.rs` interprets failed calls.
 
 mod classify;
 
-use std::future::Future;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -16,12 +15,13 @@ use receipt::Fingerprint;
 use tlog::SignerKey;
 use tokio::time::Instant;
 use tonic::codegen::http::HeaderMap;
+use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use self::classify::{classify_status, may_be_choosing_leader};
+use self::classify::{classify_status, may_answer_soon};
 use super::read_key::ReadKey;
 use crate::answer::{NodeAnswer, NodeFailure};
-use crate::cause;
+use crate::request::{CallResult, Request, Subject};
 use crate::retry::Courier;
 
 /// How long a node may take to accept a connection, and then to complete the TLS handshake.
@@ -30,36 +30,23 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
 /// If a node takes longer than this, the next node is asked too.
 const HEDGE_DELAY: Duration = Duration::from_millis(700);
-/// How long a node may take to write a file that was not requested since the log grew, and after how long
-/// the next node is asked too. The second limit is high because three nodes writing on one machine would
-/// slow each other down.
-const FILE_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a node may take to write a file, and after how long the next node is asked too. Pings end the wait for a
+/// frozen node earlier. Three nodes that write on one machine would slow each other down.
+const FILE_TIMEOUT: Duration = Duration::from_secs(300);
 const FILE_HEDGE_DELAY: Duration = Duration::from_secs(10);
 /// A connection without traffic is pinged this often, so that a frozen node is noticed.
 const PING_INTERVAL: Duration = Duration::from_secs(5);
-/// How long the nodes are asked again while they may be electing a leader, and the pause between two rounds.
-const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(3);
-const LEADER_CHANGE_PAUSE: Duration = Duration::from_millis(250);
-/// The largest answer that is read; a bundle with the roll of the largest contest fits.
-const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
+/// How long a slow answer or a new leader is awaited by a caller that goes on without it, and by one that would fail.
+const SHORT_PATIENCE: Duration = Duration::from_secs(3);
+pub const LONG_PATIENCE: Duration = Duration::from_secs(20);
+/// The pause before the nodes are asked again.
+pub(crate) const ROUND_PAUSE: Duration = Duration::from_millis(250);
 
 /// Why the answer of a node was not used.
 pub const OTHER_ELECTION: &str = "it belongs to another election";
 
-/// The answer or the refusal of one node.
-pub type CallResult<T> = Result<tonic::Response<T>, tonic::Status>;
-
-pub trait Call<T>: Future<Output = CallResult<T>> {}
-
-impl<T, F: Future<Output = CallResult<T>>> Call<T> for F {}
-
-#[derive(Clone, Copy)]
-struct Timeouts {
-    /// After this time the next node is asked too.
-    hedge: Duration,
-    /// After this time the node counts as not responding.
-    total: Duration,
-}
+/// Each node that was asked, with the reason why its answer was not used.
+pub type Failures = Vec<(NodeAddress, NodeFailure)>;
 
 /// The address of a node's API: `https://host:port`, or `host:port` for short.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, derive_more::Display)]
@@ -110,22 +97,32 @@ pub enum Error {
         source: tonic::transport::Error,
     },
     #[error("none of {} nodes gave an answer: {}", .0.len(), describe_failures(.0))]
-    AllFailed(Vec<(NodeAddress, NodeFailure)>),
+    AllFailed(Failures),
 }
 
 impl Error {
+    fn failures(&self) -> impl Iterator<Item = &NodeFailure> {
+        let failures = match self {
+            Self::AllFailed(failures) => failures.as_slice(),
+            Self::NoNodes | Self::SetUp { .. } => &[],
+        };
+        failures.iter().map(|(_, failure)| failure)
+    }
+
     /// Whether nodes of another election have answered, and no other node.
     pub fn is_other_election(&self) -> bool {
-        let Self::AllFailed(failures) = self else {
-            return false;
-        };
-        let answers = failures.iter().map(|(_, failure)| failure);
-        let mut answers = answers
-            .filter(|it| !matches!(it, NodeFailure::Unreachable(_) | NodeFailure::TimedOut))
-            .peekable();
-        answers.peek().is_some()
-            && answers
-                .all(|it| matches!(it, NodeFailure::Unavailable(why) if why == OTHER_ELECTION))
+        let mut answers = self.failures().filter(|it| !it.is_silence()).peekable();
+        answers.peek().is_some() && answers.all(NodeFailure::is_other_election)
+    }
+
+    /// What a node says, if it has refused because the figures are under embargo.
+    pub fn embargo_notice(&self) -> Option<&str> {
+        self.failures().find_map(NodeFailure::embargo_notice)
+    }
+
+    /// What a node says, if the election has no unit or contest with the name in the request.
+    pub fn unknown_name(&self) -> Option<&str> {
+        self.failures().find_map(NodeFailure::unknown_name)
     }
 }
 
@@ -143,6 +140,7 @@ pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
     read_key: Option<Arc<ReadKey>>,
     allows_stale_reads: bool,
+    patience: Duration,
     /// The only election whose nodes may answer.
     election: Arc<OnceLock<Fingerprint>>,
 }
@@ -186,6 +184,7 @@ impl Connections {
             nodes,
             read_key: None,
             allows_stale_reads: false,
+            patience: SHORT_PATIENCE,
             election: Arc::default(),
         })
     }
@@ -204,6 +203,12 @@ impl Connections {
             allows_stale_reads: true,
             ..self.clone()
         }
+    }
+
+    /// The same connections, whose reads wait this long for nodes that run but cannot answer yet.
+    #[must_use]
+    pub fn with_patience(self, patience: Duration) -> Connections {
+        Connections { patience, ..self }
     }
 
     /// The same connections, which refuse the nodes of any other election than this one.
@@ -229,33 +234,44 @@ impl Connections {
         answer
     }
 
-    /// The request for a call that reads figures. Make it inside `ask`, which is called again after a refusal.
-    pub fn request<T>(&self, message: T) -> tonic::Request<T> {
-        let mut request = tonic::Request::new(message);
+    fn headers<R: Request>(&self) -> MetadataMap {
+        let mut headers = MetadataMap::new();
+        if R::SUBJECT == Subject::Public {
+            return headers;
+        }
         let key = self.read_key.as_ref();
         if let Some(header) = key.and_then(|key| key.authorization().clone()) {
-            request.metadata_mut().insert("authorization", header);
+            headers.insert("authorization", header);
         }
         if self.allows_stale_reads {
-            let value = tonic::metadata::MetadataValue::from_static("true");
-            request.metadata_mut().insert(proto::LOCAL_HEADER, value);
+            headers.insert(proto::LOCAL_HEADER, MetadataValue::from_static("true"));
         }
-        request
+        headers
     }
 
     /// Calls one node, and once more with a new signature if it refuses because of an embargo.
-    async fn call<T, F: Call<T>>(
-        &self,
-        channel: &Channel,
-        ask: &impl Fn(Channel) -> F,
-    ) -> CallResult<T> {
-        let refusal = match self.check_election(ask(channel.clone()).await) {
+    async fn call<R: Request>(&self, channel: &Channel, request: &R) -> CallResult<R::Answer> {
+        let send = || request.send(channel.clone(), self.headers::<R>());
+        let refusal = match self.check_election(send().await) {
             Ok(answer) => return Ok(answer),
             Err(refusal) => refusal,
         };
         let key = self.read_key.as_ref();
         key.and_then(|key| key.renew(&refusal)).ok_or(refusal)?;
-        self.check_election(ask(channel.clone()).await)
+        self.check_election(send().await)
+    }
+
+    /// After this time a node counts as not responding.
+    pub(crate) const fn timeout<R: Request>(&self) -> Duration {
+        CONNECT_TIMEOUT.saturating_add(match R::SUBJECT {
+            Subject::Public | Subject::Figures => self.patience,
+            Subject::File => FILE_TIMEOUT,
+        })
+    }
+
+    /// Whether to ask again after a round without any answer. The first such round ended at `since`.
+    pub(crate) fn should_ask_again(&self, failures: &Failures, since: Instant) -> bool {
+        since.elapsed() < self.patience && may_answer_soon(failures)
     }
 
     /// The addresses, in the order in which this client numbers the nodes.
@@ -268,50 +284,17 @@ impl Connections {
     }
 
     /// Asks one node after the other until one answers. The next node is asked if the previous one failed
-    /// or is slow. The first answer counts. If the nodes may be electing a leader, they are asked again for a while.
-    pub async fn ask_any<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
-        self.ask_any_that(ask, Ok).await
+    /// or is slow. The first answer counts. While most nodes run but cannot answer yet, they are asked again.
+    pub async fn ask_any<R: Request>(&self, request: &R) -> Result<R::Answer, Error> {
+        Ok(self.ask_any_that(request, Ok).await?.1)
     }
 
     /// The same as [`ask_any`](Self::ask_any), but only an answer that passes `accept` counts, because a node may
     /// lie or be behind. Once an answer was rejected, unresponsive nodes get less time.
-    pub async fn ask_any_that<T, U, F: Call<T>>(
+    pub async fn ask_any_that<R: Request, U>(
         &self,
-        ask: impl Fn(Channel) -> F,
-        accept: impl FnMut(T) -> Result<U, NodeFailure>,
-    ) -> Result<U, Error> {
-        let timeouts = Timeouts {
-            hedge: HEDGE_DELAY,
-            total: CONNECT_TIMEOUT.saturating_add(GRACE_PERIOD),
-        };
-        Ok(self.first_answer(timeouts, ask, accept).await?.1)
-    }
-
-    /// The same as [`ask_any`](Self::ask_any), for a file that a node may have to write first.
-    pub async fn ask_any_file<T, F: Call<T>>(
-        &self,
-        ask: impl Fn(Channel) -> F,
-    ) -> Result<T, Error> {
-        Ok(self.ask_any_file_from(ask).await?.1)
-    }
-
-    /// The same as [`ask_any_file`](Self::ask_any_file), with the node that has answered.
-    pub async fn ask_any_file_from<T, F: Call<T>>(
-        &self,
-        ask: impl Fn(Channel) -> F,
-    ) -> Result<(&NodeAddress, T), Error> {
-        let timeouts = Timeouts {
-            hedge: FILE_HEDGE_DELAY,
-            total: CONNECT_TIMEOUT.saturating_add(FILE_TIMEOUT),
-        };
-        self.first_answer(timeouts, ask, Ok).await
-    }
-
-    async fn first_answer<T, U, F: Call<T>>(
-        &self,
-        timeouts: Timeouts,
-        ask: impl Fn(Channel) -> F,
-        mut accept: impl FnMut(T) -> Result<U, NodeFailure>,
+        request: &R,
+        mut accept: impl FnMut(R::Answer) -> Result<U, NodeFailure>,
     ) -> Result<(&NodeAddress, U), Error> {
         let mut first_failure = None;
         loop {
@@ -321,25 +304,24 @@ impl Connections {
                 had_answer = true;
                 accept(answer)
             };
-            let failures = match self.ask_round(timeouts, &ask, accept).await {
+            let failures = match self.ask_round(request, accept).await {
                 Ok(answer) => return Ok(answer),
                 Err(failures) => failures,
             };
-            let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
-            if had_answer || waited >= LEADER_CHANGE_TIMEOUT || !may_be_choosing_leader(&failures) {
+            let since = *first_failure.get_or_insert_with(Instant::now);
+            if had_answer || !self.should_ask_again(&failures, since) {
                 return Err(Error::AllFailed(failures));
             }
-            tokio::time::sleep(LEADER_CHANGE_PAUSE).await;
+            tokio::time::sleep(ROUND_PAUSE).await;
         }
     }
 
     /// Asks each node at most once.
-    async fn ask_round<T, U, F: Call<T>>(
+    async fn ask_round<R: Request, U>(
         &self,
-        timeouts: Timeouts,
-        ask: &impl Fn(Channel) -> F,
-        mut accept: impl FnMut(T) -> Result<U, NodeFailure>,
-    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, NodeFailure)>> {
+        request: &R,
+        mut accept: impl FnMut(R::Answer) -> Result<U, NodeFailure>,
+    ) -> Result<(&NodeAddress, U), Failures> {
         let mut failures = Vec::new();
         let mut unasked = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
@@ -347,12 +329,13 @@ impl Connections {
         loop {
             let next = unasked.next();
             if let Some((address, channel)) = next {
-                let call = with_timeout(timeouts.total, self.call(channel, ask));
+                let call = with_timeout(self.timeout::<R>(), self.call(channel, request));
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
             let pause = match next {
-                Some(_) => timeouts.hedge,
+                Some(_) if R::SUBJECT == Subject::File => FILE_HEDGE_DELAY,
+                Some(_) => HEDGE_DELAY,
                 None if was_rejected => GRACE_PERIOD,
                 None => Duration::MAX,
             };
@@ -384,46 +367,67 @@ impl Connections {
             leaf: Some(leaf),
             level: level.into(),
         };
-        let ask = |channel| async {
-            v1::receipts_client::ReceiptsClient::new(channel)
-                .get_receipt(self.request(request.clone()))
-                .await
-        };
         let unknown = ReceiptResult::Unknown(v1::Unknown {});
-        let first_result = self.ask_any(ask).await?.result.unwrap_or(unknown);
+        let first_result = self.ask_any(&request).await?.result.unwrap_or(unknown);
         if matches!(first_result, ReceiptResult::Receipt(_)) {
             return Ok(first_result);
         }
-        let answers = self.ask_all(CONNECT_TIMEOUT, ask).await.into_iter();
+        let answers = self.ask_all(CONNECT_TIMEOUT, &request).await.into_iter();
         let mut answers = answers.filter_map(|(_, answer)| answer.ok()?.result);
         let receipt = answers.find(|answer| matches!(answer, ReceiptResult::Receipt(_)));
         Ok(receipt.unwrap_or(first_result))
     }
 
-    pub async fn ask_one<T, F: Call<T>>(
+    /// The state of the night, as the first node that answers has it.
+    pub async fn night_state(&self) -> Result<v1::NightState, Error> {
+        let missing = || NodeFailure::Misbehaved("an answer without the state".to_owned());
+        let request = v1::GetEffectRequest::default();
+        let answer = self.ask_any_that(&request, |effect| effect.before.ok_or_else(missing));
+        Ok(answer.await?.1)
+    }
+
+    /// What the act with this text would change, or has changed.
+    pub async fn effect_of(&self, text: &str) -> Result<v1::ActEffect, Error> {
+        let request = v1::GetEffectRequest {
+            text: text.to_owned(),
+            ..v1::GetEffectRequest::default()
+        };
+        self.ask_any(&request).await
+    }
+
+    pub async fn ask_one<R: Request>(
         &self,
         node: usize,
         timeout: Duration,
-        ask: impl Fn(Channel) -> F,
-    ) -> Result<T, NodeFailure> {
+        request: &R,
+    ) -> Result<R::Answer, NodeFailure> {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(NodeFailure::Unreachable("no such node".to_owned()));
         };
         let timeout = timeout.saturating_add(GRACE_PERIOD);
-        with_timeout(timeout, self.call(channel, &ask)).await
+        with_timeout(timeout, self.call(channel, request)).await
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
-    pub async fn ask_all<T, F: Call<T>>(
+    pub async fn ask_all<R: Request>(
         &self,
         timeout: Duration,
-        ask: impl Fn(Channel) -> F,
-    ) -> Vec<(NodeAddress, Result<T, NodeFailure>)> {
-        let calls = self.nodes.iter().map(|(address, channel)| {
-            let call = with_timeout(timeout, self.call(channel, &ask));
-            async move { (address.clone(), call.await) }
-        });
-        futures::future::join_all(calls).await
+        request: &R,
+    ) -> Vec<(NodeAddress, Result<R::Answer, NodeFailure>)> {
+        futures::future::join_all(self.calls_to_all(timeout, request)).await
+    }
+
+    pub(crate) fn calls_to_all<R: Request>(
+        &self,
+        timeout: Duration,
+        request: &R,
+    ) -> Vec<impl Future<Output = (NodeAddress, Result<R::Answer, NodeFailure>)>> {
+        let mut calls = Vec::new();
+        for (address, channel) in &self.nodes {
+            let call = with_timeout(timeout, self.call(channel, request));
+            calls.push(async move { (address.clone(), call.await) });
+        }
+        calls
     }
 }
 
@@ -436,7 +440,10 @@ pub fn is_of_other_election(headers: &HeaderMap, expected: Option<&Fingerprint>)
         .is_some_and(|(expected, genesis)| !expected.matches(&genesis))
 }
 
-async fn with_timeout<T>(timeout: Duration, call: impl Call<T>) -> Result<T, NodeFailure> {
+async fn with_timeout<T>(
+    timeout: Duration,
+    call: impl Future<Output = CallResult<T>>,
+) -> Result<T, NodeFailure> {
     match tokio::time::timeout(timeout, call).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(classify_status(&status)),
@@ -459,71 +466,16 @@ impl Courier for Connections {
             note: note.to_vec().into(),
             wait_ms: u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX),
         };
-        let answer = self
-            .ask_one(node, timeout, |channel| async {
-                v1::submissions_client::SubmissionsClient::new(channel)
-                    .submit(request.clone())
-                    .await
-            })
-            .await?;
+        let answer = self.ask_one(node, timeout, &request).await?;
         NodeAnswer::read(answer)
             .ok_or_else(|| NodeFailure::Misbehaved("an answer without a result".to_owned()))
     }
 }
 
-/// An election client that accepts and sends large messages.
-pub fn election_client(channel: Channel) -> v1::election_client::ElectionClient<Channel> {
-    v1::election_client::ElectionClient::new(channel)
-        .max_decoding_message_size(MAX_ANSWER_BYTES)
-        .max_encoding_message_size(MAX_ANSWER_BYTES)
-}
-
-pub async fn get_bundle(channel: Channel) -> CallResult<v1::Bundle> {
-    election_client(channel)
-        .get_bundle(v1::GetBundleRequest {})
-        .await
-}
-
-/// Cleans every text in a node's status, so that each is on one line and cannot imitate a line of this
-/// program's output.
-pub fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
-    let fields = [
-        &mut status.election,
-        &mut status.origin,
-        &mut status.node,
-        &mut status.role,
-        &mut status.cosigning_stopped,
-        &mut status.version,
-        &mut status.installed_build,
-        &mut status.incarnation,
-        &mut status.peer_address,
-        &mut status.api_address,
-    ];
-    let members = status.members.iter_mut().flat_map(|member| {
-        [
-            &mut member.name,
-            &mut member.peer_address,
-            &mut member.api_address,
-            &mut member.line,
-            &mut member.connection_error,
-        ]
-    });
-    let checks = status.checks.iter_mut();
-    let checks = checks.flat_map(|it| [&mut it.name, &mut it.node, &mut it.sentence]);
-    let sentences = status.problems.iter_mut().chain(&mut status.warnings);
-    let texts = fields
-        .into_iter()
-        .chain(members)
-        .chain(checks)
-        .chain(sentences);
-    for text in texts.chain(&mut status.allowed_builds) {
-        *text = cause::sanitise(text);
-    }
-    status
-}
-
 #[cfg(test)]
 mod tests {
+    mod frozen_node;
+
     use super::*;
 
     #[test]
@@ -546,6 +498,3 @@ mod tests {
         }
     }
 }
-
-#[cfg(test)]
-mod frozen_node;

@@ -22,9 +22,6 @@ use crate::cli::administrator::repeat::{RunStats, SharedStats, repeat};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, listener, trust, warn};
 
-/// The beginning and end of a backup's name. The time of the backup is between them.
-const NAME_AFFIXES: (&str, &str) = ("tally-", ".tar");
-
 /// Save the log repeatedly, and keep the newest backups.
 #[derive(Debug, Args)]
 #[command(after_help = "\
@@ -104,9 +101,8 @@ impl KeepBackups {
 }
 
 fn backup_name(now: UnixSeconds) -> String {
-    let (prefix, suffix) = NAME_AFFIXES;
     let time = timestamp(now).strftime("%Y%m%dT%H%M%SZ");
-    format!("{prefix}{time}{suffix}")
+    format!("tally-{time}.tar")
 }
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
@@ -144,18 +140,7 @@ fn remove_oldest(
 }
 
 fn is_backup_name(name: &str) -> bool {
-    let (prefix, suffix) = NAME_AFFIXES;
-    let time = name
-        .strip_prefix(prefix)
-        .and_then(|rest| rest.strip_suffix(suffix));
-    time.is_some_and(|time| {
-        time.len() == 16
-            && time.bytes().enumerate().all(|(index, byte)| match index {
-                8 => byte == b'T',
-                15 => byte == b'Z',
-                _ => byte.is_ascii_digit(),
-            })
-    })
+    name.replace(|c: char| c.is_ascii_digit(), "0") == "tally-00000000T000000Z.tar"
 }
 
 fn encode_metrics(stats: &RunStats) -> String {
@@ -164,11 +149,8 @@ fn encode_metrics(stats: &RunStats) -> String {
     let failures = gauge("tally_backup_failed_since_success", help, streak);
     let last_success = stats.last_success.map(|(time, leaves)| {
         let help = "When the newest backup was saved.";
-        let time = gauge(
-            "tally_backup_last_success_timestamp_seconds",
-            help,
-            time.get(),
-        );
+        let name = "tally_backup_last_success_timestamp_seconds";
+        let time = gauge(name, help, time.get());
         let help = "Leaves in the newest backup.";
         time + &gauge("tally_backup_leaves", help, leaves)
     });

@@ -149,10 +149,8 @@ async fn longest_first(sources: Vec<LogLocation>, election: &Election) -> Vec<Lo
         let rank = checkpoint.and_then(|bytes| {
             let signed = SignedCheckpoint::parse(&bytes).ok()?;
             let endorsement = verify_checkpoint(&signed, election).ok()?;
-            Some((
-                signed.checkpoint().size,
-                endorsement.level == receipt::ReceiptLevel::Final,
-            ))
+            let is_final = endorsement.level == receipt::ReceiptLevel::Final;
+            Some((signed.checkpoint().size, is_final))
         });
         ranked.push((rank, source));
     }

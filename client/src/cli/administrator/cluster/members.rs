@@ -47,7 +47,6 @@ pub(crate) struct OrderOptions {
     passphrases: Passphrases,
 }
 
-/// The opened keys and election, and the connections.
 pub(crate) struct OrderSession {
     pub(crate) connections: Connections,
     pub(crate) election: Arc<Election>,
@@ -157,7 +156,6 @@ pub(crate) struct NodeOrder {
     options: OrderOptions,
 }
 
-/// What one node is told to do.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Order {
     Remove,
@@ -168,7 +166,6 @@ pub(super) enum Order {
 }
 
 impl NodeOrder {
-    /// Sends the order, and prints what the node did.
     pub(super) async fn run(self, output: Output, order: Order) -> CliResult {
         let guard = MajorityGuard { force: false };
         self.run_guarded(output, order, guard).await
@@ -280,11 +277,7 @@ impl ReplaceMember {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
-            output.say(&describe_step(
-                step,
-                &replacement.old_node,
-                &replacement.spare,
-            ));
+            output.say(&describe_step(step, &replacement));
         });
         let outcome = replacing.await;
         outcome.map_err(|error| replacement_failure(error, &replacement, version))?;
@@ -325,15 +318,15 @@ fn replacement_failure(error: Error, replacement: &Replacement, version: u64) ->
         ))
 }
 
-fn describe_step(step: ReplaceStep, old_node: &str, spare: &str) -> String {
+fn describe_step(step: ReplaceStep, replacement: &Replacement) -> String {
+    let old_node = &replacement.old_node;
+    let spare = &replacement.spare;
     match step {
         ReplaceStep::Joining => format!("{spare} joins and receives the log"),
         ReplaceStep::CaughtUp => format!("{spare} has caught up"),
-        ReplaceStep::InForce(version) => {
-            format!(
-                "manifest version {version} is in force: receipts count {spare}, not {old_node}"
-            )
-        }
+        ReplaceStep::InForce(version) => format!(
+            "manifest version {version} is in force: receipts count {spare}, not {old_node}"
+        ),
         ReplaceStep::Voting => {
             format!("{spare} is a full member of the cluster, and {old_node} is removed")
         }
@@ -379,7 +372,6 @@ impl RecordVersion {
     }
 }
 
-/// Prints what the nodes did, and the state of the voters.
 async fn print_result(
     output: Output,
     session: &OrderSession,

@@ -78,15 +78,19 @@ impl RestartNodes {
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = session.controls()?;
-        let restarting = controls.restart(&plan, |step| {
-            output.say(&describe_step(step));
-            if let RestartStep::Healthy {
+        let restarting = controls.restart(&plan, |step| match step {
+            RestartStep::Drained(node) => output.say(&format!("{node} is drained")),
+            RestartStep::Restarted(node) => output.say(&format!(
+                "{node}: the command has ended; waiting until the node is healthy"
+            )),
+            RestartStep::Healthy {
                 node,
-                elapsed: after,
+                elapsed,
                 version,
-            } = step
-            {
-                let took_ms = after.as_millis();
+            } => {
+                let took_ms = elapsed.as_millis();
+                let line = format!("{node} is healthy after {took_ms} ms, version {version}");
+                output.say(&line);
                 nodes.push(json!({ "node": node, "version": version, "took_ms": took_ms }));
             }
         });
@@ -97,22 +101,5 @@ impl RestartNodes {
             let names = names.collect::<Vec<_>>().join(", ");
             format!("restarted and healthy: {names}")
         })
-    }
-}
-
-fn describe_step(step: &RestartStep) -> String {
-    match step {
-        RestartStep::Drained(node) => format!("{node} is drained"),
-        RestartStep::Restarted(node) => {
-            format!("{node}: the command has ended; waiting until the node is healthy")
-        }
-        RestartStep::Healthy {
-            node,
-            elapsed: after,
-            version,
-        } => format!(
-            "{node} is healthy after {} ms, version {version}",
-            after.as_millis()
-        ),
     }
 }

@@ -164,8 +164,7 @@ impl ClusterSummary {
         members.sort_by_key(|member| member.status.ordinal);
         let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
         let others = leader.iter().flat_map(|leader| &leader.members);
-        let others = others.filter(|other| !ordinals.contains(&other.ordinal));
-        for other in others {
+        for other in others.filter(|other| !ordinals.contains(&other.ordinal)) {
             let status = unreachable_status(other);
             members.push(MemberRow::new(&other.api_address, status, leader));
         }
@@ -217,7 +216,6 @@ impl ClusterSummary {
         lines.join("\n")
     }
 
-    /// The builds that the nodes run, and those that may take part.
     fn builds_text(&self) -> String {
         let versions = self.members.iter().map(|it| it.status.version.as_str());
         let running: BTreeSet<&str> = versions.filter(|version| !version.is_empty()).collect();
@@ -239,11 +237,9 @@ impl RuleLevel {
             return None;
         }
         Some(match self.way_back_seconds {
-            _ if level >= known => {
-                format!(
-                    "rule level {level}; a release that lacks this level cannot be installed again"
-                )
-            }
+            _ if level >= known => format!(
+                "rule level {level}; a release that lacks this level cannot be installed again"
+            ),
             Some(seconds) => format!(
                 "rule level {level}; level {known} starts in {seconds} s, and the previous release can be installed again until then"
             ),

@@ -42,10 +42,9 @@ pub(super) async fn check_folder(
     let (file, inventory) = match newest_backup(folder, node.status, now) {
         Ok(Some(newest)) => newest,
         Ok(None) => {
-            return missing(format!(
-                "`{}` has no readable backup of this election's log",
-                folder.display()
-            ));
+            let path = folder.display();
+            let message = format!("`{path}` has no readable backup of this election's log");
+            return missing(message);
         }
         Err(error) => {
             let message = format!("cannot read the folder `{}`: {error}", folder.display());

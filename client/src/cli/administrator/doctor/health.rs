@@ -26,11 +26,8 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
     if !faults.is_empty() {
         let remedy = failed.first().and_then(|it| it.remedy);
         let remedy = remedy.unwrap_or("run `tally status`, which names the runbook");
-        return Check::missing(
-            Topic::Nodes,
-            format!("{headline}: {}", faults.join(" ")),
-            remedy,
-        );
+        let message = format!("{headline}: {}", faults.join(" "));
+        return Check::missing(Topic::Nodes, message, remedy);
     }
     let leader = view.leader().into_iter();
     let members = leader.flat_map(|leader| &leader.status.members);
@@ -43,10 +40,8 @@ pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
         let remedy = "name every node in --nodes or TALLY_NODES";
         return Check::not_checked(Topic::Nodes, message, remedy);
     }
-    let message = format!(
-        "{headline}: {} pass every check of `tally doctor`",
-        voters.join(", ")
-    );
+    let names = voters.join(", ");
+    let message = format!("{headline}: {names} pass every check of `tally doctor`");
     let caveat = "that they have separate power and networks";
     Check::proven(Topic::Nodes, message, caveat)
 }

@@ -44,7 +44,6 @@ pub(crate) struct RenewCertificates {
     passphrases: secrets::Passphrases,
 }
 
-/// The parts of node.toml with the paths of certificates.
 struct NodeSettings {
     folder: PathBuf,
     settings: toml::Table,
@@ -77,10 +76,8 @@ impl RenewCertificates {
         let paths = new_files.iter().map(|(path, _)| path.display().to_string());
         let renewed: Vec<String> = paths.collect();
         if renewed.is_empty() {
-            let what = format!(
-                "there is no certificate with a key in `{}`",
-                self.from.display()
-            );
+            let folder = self.from.display();
+            let what = format!("there is no certificate with a key in `{folder}`");
             return Err(CliError::usage(what).advise(
                 "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
             ));

@@ -29,7 +29,6 @@ pub(super) fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Ele
     confirms(lost_act) && is_correction && election.latest().rules().has_safeguards()
 }
 
-/// Whether an act can stop other notes.
 pub(super) const fn can_block(leaf: &Leaf) -> bool {
     matches!(leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(leaf)
 }

@@ -213,23 +213,17 @@ impl MissingNote {
     }
 
     fn text(&self) -> String {
-        let unit = self.unit.as_ref().map(|unit| format!(" of {unit}"));
-        let unit = unit.unwrap_or_default();
+        let unit = self.unit.as_ref().map_or_default(|it| format!(" of {it}"));
         let what = format!("{}{unit}, code {}", self.kind, self.code);
-        match (self.leaf_index, &self.file) {
-            (Some(index), _) => {
-                let shown_by = self.shown_by.unwrap_or_default();
-                format!("missing: leaf {index}, {what} ({shown_by})")
-            }
-            (None, file) => {
-                let file = file.as_deref().unwrap_or_default();
-                format!("without a receipt: {what}, in `{file}`")
-            }
+        if let Some(index) = self.leaf_index {
+            let shown_by = self.shown_by.unwrap_or_default();
+            return format!("missing: leaf {index}, {what} ({shown_by})");
         }
+        let file = self.file.as_deref().unwrap_or_default();
+        format!("without a receipt: {what}, in `{file}`")
     }
 }
 
-/// Checks that two copies of a log begin with the same leaves.
 fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> CliResult<()> {
     let Some(index) = leaves.iter().zip(other).position(|(one, two)| one != two) else {
         return Ok(());
@@ -252,18 +246,17 @@ fn witnessed_tree(
     } else {
         path.to_owned()
     };
-    let skip = |why: &str| output.say(&format!("skipped `{}`: {why}", file.display()));
+    let skip = |why: &str| {
+        output.say(&format!("skipped `{}`: {why}", file.display()));
+        Ok(None)
+    };
     let signed = match SignedCheckpoint::parse(&file_io::read(&file)?) {
         Ok(signed) => signed,
-        Err(error) => {
-            skip(&error.to_string());
-            return Ok(None);
-        }
+        Err(error) => return skip(&error.to_string()),
     };
     let checkpoint = signed.checkpoint();
     let Some(version) = election.version_in_force(&checkpoint.origin, checkpoint.size) else {
-        skip("it does not belong to a log of this election");
-        return Ok(None);
+        return skip("it does not belong to a log of this election");
     };
     let mut signers = version.receipt_policy().evaluate(&signed).cosigners;
     if let Some(policy) = version.final_policy() {
@@ -271,8 +264,7 @@ fn witnessed_tree(
     }
     let names: Vec<String> = signers.into_keys().collect();
     if names.is_empty() {
-        skip("no node or witness of this election has cosigned it");
-        return Ok(None);
+        return skip("no node or witness of this election has cosigned it");
     }
     Ok(Some(ObservedTree {
         by: names.join(", "),
@@ -280,7 +272,6 @@ fn witnessed_tree(
     }))
 }
 
-/// Notes in outboxes that have no receipt and are not in the copy.
 fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> CliResult<Vec<MissingNote>> {
     let mut notes = Vec::new();
     for (file, note) in waiting_notes(paths)? {
@@ -295,7 +286,6 @@ fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> CliResult
     Ok(notes)
 }
 
-/// The files with these extensions in a folder and in its subfolders, sorted by name.
 fn files_below(folder: &Path, extensions: &[&str]) -> CliResult<Vec<PathBuf>> {
     let mut paths = Vec::new();
     for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
@@ -313,10 +303,8 @@ pub(super) fn waiting_notes(paths: &[PathBuf]) -> CliResult<Vec<(PathBuf, Signed
     let mut notes = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
         for file in files_below(path, &["note"])? {
-            let has_answer = ["receipt", "refused"]
-                .iter()
-                .any(|extension| file.with_extension(extension).is_file());
-            if has_answer {
+            let has_file = |extension: &str| file.with_extension(extension).is_file();
+            if has_file("receipt") || has_file("refused") {
                 continue;
             }
             // The outbox has only signed notes, so a file that cannot be parsed was never sent.

@@ -183,7 +183,6 @@ impl<'p> OtherLog<'p> {
     }
 }
 
-/// Whether a leaf is about the canary's test line.
 pub(super) fn is_canary(leaf: &Leaf, election: &Election) -> bool {
     let roster = election.latest().roster();
     let unit = leaf.unit().and_then(|id| roster.unit(id));

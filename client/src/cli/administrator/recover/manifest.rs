@@ -80,17 +80,13 @@ impl WriteManifest {
             let lines = self.lines.iter().map(|file| read_node_line(file));
             lines.collect::<CliResult<Vec<_>>>()?
         } else {
-            new_nodes
-                .iter()
-                .map(|(_, keys)| keys.manifest_line())
-                .collect()
+            let keys = new_nodes.iter().map(|(_, keys)| keys);
+            keys.map(NodeKeys::manifest_line).collect()
         };
         let origin = self.origin.clone();
+        let what = "cannot write a version that continues this log";
         let draft = recovery_version(election, &leaves, origin, nodes, &mut SystemRandom, now)
-            .or_fail(
-                Exit::Usage,
-                "cannot write a version that continues this log",
-            )?;
+            .or_fail(Exit::Usage, what)?;
         plan::warn_of_separate_log_keys(&draft.manifest);
         file_io::expect_empty(&self.out)?;
         file_io::write_folder(&self.out, Access::Everyone, |hidden| {
@@ -102,13 +98,11 @@ impl WriteManifest {
             write_signed(hidden, note, &opened, &draft)?;
             write_nodes(hidden, development, &opened, &new_nodes)
         })?;
-        let config =
-            |(plan, _): &(NodePlan, _)| self.out.join(format!("nodes/{}/node.toml", plan.id));
-        let configs = new_nodes
-            .iter()
-            .map(config)
-            .map(|it| it.display().to_string());
-        let node_configs: Vec<String> = configs.collect();
+        let config = |(plan, _): &(NodePlan, NodeKeys)| {
+            let file = self.out.join(format!("nodes/{}/node.toml", plan.id));
+            file.display().to_string()
+        };
+        let node_configs: Vec<String> = new_nodes.iter().map(config).collect();
         self.print_result(output, &draft, &node_configs)
     }
 
@@ -166,7 +160,6 @@ impl WriteManifest {
     }
 }
 
-/// Writes the signed version, and the bundle with it.
 fn write_signed(
     folder: &Path,
     note: SignedNote,
@@ -218,13 +211,11 @@ fn sign(
     let folder = development.join("keys").join(Role::Authority.to_string());
     let text = draft.manifest.text();
     let threshold = usize::try_from(draft.manifest.authority.threshold).unwrap_or(usize::MAX);
-    let lines = (1..=threshold)
-        .map(|number| {
-            let file = folder.join(format!("A{number}.key"));
-            let key = passphrases.signer(output, &file)?;
-            Ok(key.sign(&text))
-        })
-        .collect::<CliResult<Vec<_>>>()?;
+    let mut lines = Vec::new();
+    for number in 1..=threshold {
+        let file = folder.join(format!("A{number}.key"));
+        lines.push(passphrases.signer(output, &file)?.sign(&text));
+    }
     let invalid = |error: String| CliError::usage("the version is not valid").why(error);
     let note = SignedNote::assemble(&text, lines).map_err(|error| invalid(error.to_string()))?;
     Leaf::parse(&note).map_err(|error| invalid(error.to_string()))?;

@@ -142,10 +142,9 @@ fn longest_tree(
         tree.push(leaf_hash(entry));
     }
     if tree.root_at(checkpoint.size) != Some(checkpoint.root) {
-        return Err(CliError::invalid(
-            "the receipts' leaves do not have the root that the receipts prove",
-        )
-        .advise("two receipts contradict each other: keep all of them as evidence"));
+        let what = "the receipts' leaves do not have the root that the receipts prove";
+        let advice = "two receipts contradict each other: keep all of them as evidence";
+        return Err(CliError::invalid(what).advise(advice));
     }
     Ok(Some((signed.clone(), tree)))
 }

@@ -10,7 +10,7 @@ use caucus::UnitId;
 use clap::Args;
 use cluster_client::Client;
 use cluster_client::answer::Effect;
-use cluster_client::connection::Connections;
+use cluster_client::connection::{self, Connections};
 use cluster_client::retry::Delivery;
 use receipt::{Election, Leaf};
 use serde::Serialize;
@@ -61,6 +61,7 @@ impl ResendLost {
             CliError::usage("no nodes were given").advise("give --nodes and --ca")
         })?;
         let connections = self.reader.add_to(output, connections)?;
+        let connections = connections.with_patience(self.retry.schedule().budget);
         let log = longest_log(&connections).await;
         let recovered_len = recovered_size(&opened.election);
         let current_log = (log.as_deref().unwrap_or_default(), recovered_len);
@@ -105,29 +106,52 @@ pub(super) async fn send(
         is_certified_again: newer.iter().flatten().any(|it| certifies(&it.leaf)),
         late_units: None,
     };
-    let was_certified = triage.certification().await == "certified";
-    let mut refill_summary = RefillSummary::default();
+    let was_certified = triage.is_certified().await;
+    let was_certified = was_certified
+        .map_err(|error| trust::no_answer("check whether the results are certified", &error))?;
+    let in_log: HashSet<&[u8]> = log.into_iter().flatten().map(Vec::as_slice).collect();
+    let mut summary = RefillSummary::default();
     for lost in notes {
-        let list = match triage.decide(lost).await {
-            Decision::Done => continue,
-            Decision::SignAgain => &mut refill_summary.sign_again,
-            Decision::AfterCertification => &mut refill_summary.after_certification,
-            Decision::Send => {
-                match resend(client, &lost.note, folder).await? {
-                    Ok(effect) => refill_summary.add(lost, effect, newer.as_deref(), election),
-                    Err(why) => refill_summary
-                        .not_sent
-                        .push(format!("{}: {why}", describe_note(lost))),
+        let name = describe_note(lost);
+        match triage.decide(lost).await {
+            Ok(Decision::Done) => {}
+            Ok(Decision::SignAgain) => summary.sign_again.push(name),
+            Ok(Decision::AfterCertification) => summary.after_certification.push(name),
+            Ok(Decision::Send) => match resend(client, &lost.note, folder).await? {
+                Ok(effect) => {
+                    let was_missing = log.map(|_| !in_log.contains(lost.note.bytes()));
+                    let effect = first_effect(effect, was_missing);
+                    summary.add(lost, effect, newer.as_deref(), election);
                 }
-                continue;
+                Err(why) => summary.not_sent.push(format!("{name}: {why}")),
+            },
+            // What becomes of the later notes depends on this one.
+            Err(error) => {
+                let line = format!("{name}, and all after it: {error}");
+                summary.not_checked.push(line);
+                break;
             }
-        };
-        // The note may be in the log all the same.
-        let effect = effect::fetch_for_text(connections, lost.note.text()).await;
-        list.extend((!effect.is_some_and(|it| it.recorded)).then(|| describe_note(lost)));
+        }
     }
-    refill_summary.changes_certified = was_certified && triage.certification().await != "certified";
-    Ok(refill_summary)
+    match triage.is_certified().await {
+        Ok(is_certified) => summary.changes_certified = was_certified && !is_certified,
+        Err(error) if was_certified => summary.not_checked.push(format!(
+            "whether the certified results have changed: {error}"
+        )),
+        Err(_) => {}
+    }
+    Ok(summary)
+}
+
+/// `was_missing` says whether the log lacked the note before this command, if the log could be read. If an attempt
+/// without an answer has recorded a report that is not current, people must look at it as at a rival.
+const fn first_effect((effect, attempts): (Effect, u32), was_missing: Option<bool>) -> Effect {
+    match (effect, was_missing) {
+        _ if attempts == 1 => effect,
+        (_, Some(false)) => Effect::AlreadyRecorded,
+        (Effect::AlreadyRecorded, _) => Effect::Rival,
+        _ => effect,
+    }
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
@@ -167,14 +191,16 @@ struct Triage<'c> {
 }
 
 impl Triage<'_> {
-    async fn decide(&mut self, lost: &ParsedNote) -> Decision {
+    async fn decide(&mut self, lost: &ParsedNote) -> Result<Decision, connection::Error> {
         let leaf = &lost.leaf;
-        if lost.old_index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+        let decision = if lost.old_index.is_none()
+            && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_))
+        {
             Decision::SignAgain
         } else if certifies(leaf) {
-            let certification = self.certification().await;
+            let certification = self.connections.night_state().await?.certification;
             if self.is_certified_again && certification == "certified" {
-                return Decision::Done;
+                return Ok(Decision::Done);
             }
             if self.has_safeguards && !["certified", "corrected"].contains(&certification.as_str())
             {
@@ -182,25 +208,26 @@ impl Triage<'_> {
             }
             Decision::SignAgain
         } else if matches!(leaf, Leaf::Publish(_)) {
-            let night_state = effect::fetch_night_state(self.connections).await;
-            let night_state = night_state.unwrap_or_default();
-            let shows_all =
-                night_state.published > 0 && night_state.published == night_state.reported;
-            if shows_all {
-                Decision::Done
-            } else {
-                Decision::SignAgain
+            let night = self.connections.night_state().await?;
+            if night.published > 0 && night.published == night.reported {
+                return Ok(Decision::Done);
             }
+            Decision::SignAgain
         } else if self.is_late(leaf) {
             Decision::AfterCertification
         } else {
-            Decision::Send
+            return Ok(Decision::Send);
+        };
+        // The note may be in the log all the same. An embargo may hide that, and then the note is listed.
+        match self.connections.effect_of(lost.note.text()).await {
+            Ok(effect) if effect.recorded => Ok(Decision::Done),
+            Err(error) if error.embargo_notice().is_none() => Err(error),
+            Ok(_) | Err(_) => Ok(decision),
         }
     }
 
-    async fn certification(&self) -> String {
-        let night_state = effect::fetch_night_state(self.connections).await;
-        night_state.unwrap_or_default().certification
+    async fn is_certified(&self) -> Result<bool, connection::Error> {
+        Ok(self.connections.night_state().await?.certification == "certified")
     }
 
     /// Whether this is a late report, or may refer to one. A new count has its own figures.
@@ -228,6 +255,7 @@ pub(super) struct RefillSummary {
     /// The last recorded leaf of the old log before which some leaves were not handed in.
     gap_before: Option<u64>,
     not_sent: Vec<String>,
+    not_checked: Vec<String>,
     sign_again: Vec<String>,
     after_certification: Vec<String>,
     /// With safeguards, the corrections that have replaced figures, although a confirmation may be missing.
@@ -256,9 +284,8 @@ impl RefillSummary {
         self.sent = self.sent.saturating_add(adds_to_sent.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
-            self.gap_before = self
-                .gap_before
-                .max(lost.old_index.filter(|_| lost.follows_gap));
+            let after_gap = lost.old_index.filter(|_| lost.follows_gap);
+            self.gap_before = self.gap_before.max(after_gap);
         }
         if !is_new || is_canary(&lost.leaf, election) {
             return;
@@ -287,8 +314,12 @@ impl RefillSummary {
         }
     }
 
-    fn sections(&self) -> [(&'static str, &[String]); 6] {
+    fn sections(&self) -> [(&'static str, &[String]); 7] {
         [
+            (
+                "not checked, because no node has answered; run `tally recover refill` again, and look at `tally results`:",
+                &self.not_checked,
+            ),
             (
                 "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
                 &self.not_blocked,
@@ -361,17 +392,17 @@ fn describe_leaf(leaf: &Leaf) -> String {
     format!("{}{subject}", leaf.kind())
 }
 
-/// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
+/// Sends a note again and saves its receipt. Returns what recording it did and the number of attempts, or why there is no receipt.
 async fn resend(
     client: &Client,
     note: &SignedNote,
     out: &Path,
-) -> CliResult<Result<Effect, String>> {
+) -> CliResult<Result<(Effect, u32), String>> {
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             let file = out.join(format!("{}.receipt", receipted.receipt.code()));
             file_io::replace(&file, &receipted.receipt.to_bytes())?;
-            Ok(Ok(receipted.effect))
+            Ok(Ok((receipted.effect, receipted.attempts)))
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),

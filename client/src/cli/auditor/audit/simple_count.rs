@@ -25,11 +25,8 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
     let count = NightCount::of_file(folder_of(file), file, office)
         .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
-    let snapshot = count
-        .snapshots
-        .iter()
-        .find(|snapshot| snapshot.name == name);
-    let snapshot = snapshot.ok_or_else(|| {
+    let mut snapshots = count.snapshots.iter();
+    let snapshot = snapshots.find(|it| it.name == name).ok_or_else(|| {
         CliError::usage(format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
@@ -85,7 +82,6 @@ impl<'c> CountAudit<'c> {
         u64::try_from(units.len()).unwrap_or(u64::MAX)
     }
 
-    /// How many precincts have each finding.
     fn finding_counts(&self) -> Vec<(&'static str, usize)> {
         let codes = self
             .findings

@@ -14,7 +14,7 @@ use std::path::Path;
 
 use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
+use admin::auditor::log::verify::{VerifyError, verify_and_read};
 use assets::pages::{PageFiles, security_policy};
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
@@ -86,7 +86,9 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     };
     let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
     let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
-        let as_of = cosigned_at(&verified);
+        // When the first signer cosigned the checkpoint.
+        let times = verified.signers.iter().map(|(_, time)| time.get());
+        let as_of = times.min().unwrap_or_default();
         write_documents(&documents, &View::new(state), as_of).map(|()| as_of)
     })??;
     let Some(html) = PageFiles::get("board.html") else {
@@ -100,12 +102,6 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     folder.write("check/index.html", CHECK_REDIRECT.as_bytes())?;
     whole::write_inside(&page.path().join("index.html"), html, Access::Everyone)?;
     Ok(page.replace_without_flush()?)
-}
-
-/// When the first signer cosigned the checkpoint, in Unix seconds.
-fn cosigned_at(verified: &ValidLog) -> u64 {
-    let times = verified.signers.iter().map(|(_, time)| time.get());
-    times.min().unwrap_or_default()
 }
 
 fn write_documents<T: Tables>(

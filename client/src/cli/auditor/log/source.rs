@@ -12,7 +12,6 @@ use tempfile::TempDir;
 use crate::cli::shared::args::{BundleFlags, NetworkFlags};
 use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, trust};
 
-/// Whether `--from` names a web server.
 pub(super) fn is_web(from: &str) -> bool {
     from.starts_with("http://") || from.starts_with("https://")
 }

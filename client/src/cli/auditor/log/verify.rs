@@ -83,7 +83,6 @@ impl LogSource {
     }
 }
 
-/// A valid log, and the election with which it was verified.
 pub(in crate::cli) struct VerifiedLog {
     pub(in crate::cli) verified: ValidLog,
     pub(in crate::cli) election: Election,
@@ -219,7 +218,6 @@ pub(in crate::cli) fn election_of(
     opened.map_err(|error| verify_failure(folder.path(), &error))
 }
 
-/// The failure for a log that is not valid or cannot be verified.
 pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> CliError {
     let failure = |exit: Exit, verdict: &str| {
         CliError::new(exit, format!("the log in `{}` {verdict}", path.display())).caused_by(error)

@@ -54,12 +54,10 @@ impl TracedUnit {
 
     /// The contests on the unit's sheet, and which of them are shown.
     fn contests(&self) -> Option<String> {
+        let name = &self.wire.contest_name;
         let title = match self.wire.contest.as_str() {
             "" => "Contests".to_owned(),
-            _ => format!(
-                "Contests; only the figures of {} are shown",
-                self.wire.contest_name
-            ),
+            _ => format!("Contests; only the figures of {name} are shown"),
         };
         section(&title, &self.wire.contests, |contest| {
             format!("{} (--contest {})", contest.name, contest.id)
@@ -169,13 +167,11 @@ impl TracedUnit {
             ]
         };
         let rows = unit.groups.iter().filter(|row| has_figures(row)).map(row);
-        let undecided = if unit.undecided > 0 {
-            format!(
-                "; {} undecided, because no game of chance or decision is recorded",
-                unit.undecided
-            )
-        } else {
-            String::new()
+        let undecided = match unit.undecided {
+            0 => String::new(),
+            count => {
+                format!("; {count} undecided, because no game of chance or decision is recorded")
+            }
         };
         format!(
             "{}: {} people elect {}{undecided}\n{}",

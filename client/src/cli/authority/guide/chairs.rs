@@ -126,7 +126,6 @@ fn spanish(guide: &GuideInputs) -> GuidePage {
     }
 }
 
-/// The secretary's second entry.
 fn secretary_in_english() -> GuideSection {
     steps_section(
         "The secretary",

@@ -67,29 +67,23 @@ impl BallotArgs {
 
     /// Refuses options that this kind of night cannot follow.
     pub(super) fn check(&self, template: NightTemplate) -> CliResult<()> {
-        let (why, advice) = if template.elects_delegates() && (self.blank_ballots || self.write_ins)
-        {
-            (
-                "has no ballots",
-                "leave out --blank-ballots and --write-ins",
-            )
-        } else if self.votes_only
-            && (template.elects_delegates() || template == NightTemplate::Observers)
-        {
-            (
-                "needs more than the votes",
-                "leave out --votes-only, or give --night vote",
-            )
-        } else if template == NightTemplate::Observers && self.no_blank_ballots {
-            (
-                "always counts rejected ballots",
-                "leave out --no-blank-ballots",
-            )
-        } else {
-            return Ok(());
+        let refuse = |why: &str, advice: &str| {
+            let what = format!("a night of the kind `{}` {why}", template.as_str());
+            Err(CliError::usage(what).advise(advice))
         };
-        let what = format!("a night of the kind `{}` {why}", template.as_str());
-        Err(CliError::usage(what).advise(advice))
+        let is_for_observers = template == NightTemplate::Observers;
+        if template.elects_delegates() && (self.blank_ballots || self.write_ins) {
+            let advice = "leave out --blank-ballots and --write-ins";
+            refuse("has no ballots", advice)
+        } else if self.votes_only && (template.elects_delegates() || is_for_observers) {
+            let advice = "leave out --votes-only, or give --night vote";
+            refuse("needs more than the votes", advice)
+        } else if is_for_observers && self.no_blank_ballots {
+            let advice = "leave out --no-blank-ballots";
+            refuse("always counts rejected ballots", advice)
+        } else {
+            Ok(())
+        }
     }
 
     pub(super) fn ask_ballot(

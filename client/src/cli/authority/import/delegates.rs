@@ -200,9 +200,7 @@ pub(super) fn ask(
     let parts = rules.parts().zip(settings);
     for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.allocation.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));
-        let name = part
-            .contest()
-            .map_or_else(String::new, |it| format!("{}: ", it.name));
+        let name = part.contest().map_or_default(|it| format!("{}: ", it.name));
         // `none` would drop the parts of a rule that options gave.
         let allocation = if *settings == DelegateSettings::default() {
             "none"

@@ -56,7 +56,6 @@ impl LineOptions {
     }
 }
 
-/// What the first line with this name means in these rules.
 fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
     rules.parts().find_map(|part| {
         let group = part.groups().iter().find(|it| it.name == name)?;

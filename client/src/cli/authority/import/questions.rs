@@ -42,10 +42,7 @@ pub(super) fn ask_template(dialogue: Dialogue) -> CliResult<NightTemplate> {
 pub(super) fn ask_template_of_contests(dialogue: Dialogue) -> CliResult<NightTemplate> {
     let mut templates = NightTemplate::ALL.to_vec();
     templates.retain(|template| !template.elects_delegates());
-    let items: Vec<&str> = templates
-        .iter()
-        .map(|template| template.description())
-        .collect();
+    let items: Vec<&str> = templates.iter().map(|it| it.description()).collect();
     let index = dialogue.select(NIGHT_QUESTION, &items, 0)?;
     Ok(templates.get(index).copied().unwrap_or(NightTemplate::Vote))
 }
@@ -70,7 +67,6 @@ pub(super) fn parse_title(text: &str) -> Result<String, String> {
     names::card_name_fault(&title).map_or(Ok(title), Err)
 }
 
-/// Shows what chairs will fill in, and how each contest is won.
 pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster) {
     if rules.has_contests() {
         show_contests(output, rules);
@@ -91,7 +87,6 @@ pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster
     names::warn_of_unprintable_rules(rules);
 }
 
-/// Shows the title and the lines that chairs will fill in.
 fn show_sheet(output: Output, rules: &SheetRules) {
     let precinct_lines = rules.form().room().iter().map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());

@@ -52,7 +52,6 @@ impl ImportResult {
         output.say(&format!("map: {status}"));
     }
 
-    /// Shows each sheet with its number of precincts, if there are contests.
     pub(crate) fn say_sheets(&self, output: Output) {
         if self.rules.has_contests() {
             let sheets = describe_sheets(&self.rules, &self.roster).join("\n  ");
@@ -60,7 +59,6 @@ impl ImportResult {
         }
     }
 
-    /// Prints the files that were written, and the commands to run next.
     pub(super) fn print_result(
         &self,
         output: Output,

@@ -61,13 +61,11 @@ impl WinningOptions {
     }
 }
 
-/// Asks for the thresholds that the table of contests lacks.
 pub(super) fn ask_thresholds(contests: &mut [Contest], dialogue: Dialogue) -> CliResult<()> {
     let mut questions = contests.iter_mut().filter(|it| it.is_question());
     questions.try_for_each(|it| ask_threshold(&mut it.winning_rule, &it.name, dialogue))
 }
 
-/// Asks what a question needs to pass, unless that was stated.
 pub(super) fn ask_threshold(
     winning: &mut WinningRule,
     name: &str,

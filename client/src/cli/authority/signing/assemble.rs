@@ -103,11 +103,8 @@ impl Assemble {
         signed: SignedText,
         versions: &mut VersionFiles,
     ) -> CliResult<bool> {
-        let SignedText {
-            folder,
-            manifest,
-            input,
-        } = signed;
+        let manifest = signed.manifest;
+        let input = signed.input;
         let previous = versions.previous_version(&manifest)?;
         let governing_version = previous.as_ref().unwrap_or(&manifest);
         check_signatures(governing_version, &input)?;
@@ -117,7 +114,7 @@ impl Assemble {
         if missing == 0 {
             versions.add(&note)?;
         }
-        let default_out = folder.join("manifest.note");
+        let default_out = signed.folder.join("manifest.note");
         let out = self.out.clone().unwrap_or(default_out);
         // An earlier run may have failed at a later note, or at the bundle.
         if !has_bytes(&out, note.bytes()) {

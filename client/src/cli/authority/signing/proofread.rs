@@ -85,7 +85,6 @@ fn telephone(rules: &ElectionRules) -> &str {
     rules.telephone().map_or("none", Telephone::as_str)
 }
 
-/// Adds how contests are won, the embargo and the safeguards.
 fn with_rule_facts(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
     const NO_EMBARGO: &str =
         "none, and it cannot be added later: anybody can read each report at once";

@@ -156,7 +156,6 @@ fn check_may_sign(
     Ok(())
 }
 
-/// What a manifest says, as shown to the person who signs it.
 fn manifest_lines(manifest: &Manifest, previous: Option<&Manifest>, text: &str) -> Vec<String> {
     let hash = tlog::sha256(text.as_bytes());
     let mut facts = manifest_facts(manifest, previous)

@@ -11,7 +11,6 @@ use tlog::{Hash, SignedNote};
 
 use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, trust};
 
-/// The files that manifests name, and the versions before them.
 pub(super) struct VersionFiles {
     bundle: Bundle,
 }
@@ -34,7 +33,6 @@ impl VersionFiles {
         Ok(VersionFiles { bundle: merged })
     }
 
-    /// The previous version, found by the hash in this one.
     pub(super) fn previous_version(&self, manifest: &Manifest) -> CliResult<Option<Manifest>> {
         let Some(previous) = manifest.previous_hash else {
             return Ok(None);

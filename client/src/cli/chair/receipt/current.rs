@@ -64,12 +64,8 @@ impl Current {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let saved_election = trust::open_bundle(&self.remote.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
-        let receipt = super::require_valid(
-            &self.file,
-            &unverified,
-            &saved_election,
-            trust::VERIFY_ADVICE,
-        )?;
+        let advice = trust::VERIFY_ADVICE;
+        let receipt = super::require_valid(&self.file, &unverified, &saved_election, advice)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
             CliError::usage(format!("the {kind} of this receipt does not belong to a unit"))
@@ -124,14 +120,15 @@ async fn find_leaf_index(
     election: &Election,
     leaf: LeafHash,
 ) -> CliResult<Option<u64>> {
-    let answers = leaf_index::ask_all(connections, leaf).await;
-    let indices = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
+    let poll = leaf_index::ask_all(connections, leaf).await;
+    let indices = || poll.answers.iter().map(|(_, it)| it.answer);
     let majority = current_report::majority(connections, election);
-    let is_common = |index: &&Option<u64>| indices().filter(|it| it == index).count() >= majority;
-    indices().find(is_common).copied().ok_or_else(|| {
-        let errors = answers.iter();
-        let errors =
-            errors.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
+    let is_common = |index: &Option<u64>| indices().filter(|it| it == index).count() >= majority;
+    indices().find(is_common).ok_or_else(|| {
+        let errors = poll
+            .failures
+            .iter()
+            .map(|(node, why)| format!("{node}: {why}"));
         let what = "could not check whether the log still has this report";
         CliError::new(Exit::NoAnswer, what)
             .why("no majority of the nodes gives one answer")
@@ -171,11 +168,8 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        let relation = self
-            .relation_to_current
-            .as_ref()
-            .map(|it| format!(" ({it})"));
-        let relation = relation.unwrap_or_default();
+        let relation = self.relation_to_current.as_ref();
+        let relation = relation.map_or_default(|it| format!(" ({it})"));
         format!("{status}; leaf {index} stays recorded{relation}{loss_remark}")
     }
 }

@@ -25,7 +25,6 @@ pub(super) struct MissingSignatures {
 }
 
 impl MissingSignatures {
-    /// Fetches the newest checkpoint of every node and counts the signatures on those that include the leaf.
     pub(super) async fn fetch(
         connections: &Connections,
         election: &Election,

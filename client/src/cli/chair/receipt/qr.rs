@@ -112,17 +112,12 @@ fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> CliResult<QrCode> 
     if columns_needed(&qr) <= columns {
         return Ok(qr);
     }
-    Err(
-        CliError::new(Exit::Failed, "the code is wider than this terminal")
-            .why(format!(
-                "it takes {} columns of {columns}",
-                columns_needed(&qr)
-            ))
-            .advise("make the window wider, or write a picture with --svg FILE"),
-    )
+    let what = "the code is wider than this terminal";
+    let why = format!("it takes {} columns of {columns}", columns_needed(&qr));
+    let advice = "make the window wider, or write a picture with --svg FILE";
+    Err(CliError::new(Exit::Failed, what).why(why).advise(advice))
 }
 
-/// Draws the code with half blocks.
 fn draw_on_terminal(qr: &QrCode) -> String {
     // Light modules are drawn in the text colour, so the code is dark on light if the terminal's
     // background is dark.

@@ -130,10 +130,8 @@ impl Fetch {
                 return Err(pending_failure(level, &missing));
             }
             FoundReceipt::Unknown => {
-                return Err(
-                    CliError::usage(format!("no node has a leaf `{}`", self.name))
-                        .advise("ask for the code again, group by group"),
-                );
+                let what = format!("no node has a leaf `{}`", self.name);
+                return Err(CliError::usage(what).advise("ask for the code again, group by group"));
             }
         };
         trust::require_known_leaf_kind(&unverified, election)?;
@@ -182,7 +180,6 @@ fn receipt_text(receipt: &Receipt) -> String {
     )
 }
 
-/// The reason why no receipt of this election can be final.
 const NO_WITNESS: &str = "the manifest names no outside witness, so no receipt can be final";
 
 /// Replaces a receipt's file by its final form, unless it is final already. Returns the reason if it is not final yet.

@@ -12,11 +12,10 @@ use results::{Download, Format};
 
 use super::folder::open_drill;
 use super::log::{self, READ_ERROR, VerifiedLog, require_some};
-use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::block_on;
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, table};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, table, trust};
 
 /// Say what the system and headquarters have caught, and write it on one page.
 #[derive(Debug, Args)]
@@ -89,7 +88,8 @@ impl ScoreDrill {
         };
         let LogSource { reader, remote, .. } = &self.source;
         let connections = reader.connect(output, &remote.network)?;
-        match download_all(&connections, request).await {
+        let files = connections.ask_any(&request).await;
+        match files.map_err(|error| trust::no_answer("fetch the export", &error)) {
             Err(failure) if failure.exit == Exit::Refused => Err(failure),
             other => other.advise("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
         }

@@ -55,22 +55,8 @@ impl Setup {
         let imported = imported.map(|(roster, rules)| protect(rules).map(|rules| (roster, rules)));
         let imported = imported.transpose()?;
         if is_signed {
-            let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
-            let is_same = |(roster, rules): (Roster, ElectionRules)| {
-                roster == signed_files.0 && rules == at_newest_level(&signed_files.1)
-            };
-            if !previous
-                .as_ref()
-                .is_some_and(|it| it.has_same_manifest(&answers))
-                || !imported.is_none_or(is_same)
-            {
-                return Err(already_signed_failure(folder));
-            }
-            if roster_and_rules(folder)? != signed_files {
-                warn(&format!(
-                    "changes to roster.txt and rules.txt have no effect after signing; {AMEND_HINT}"
-                ));
-            }
+            let has_same_answers = previous.is_some_and(|it| it.has_same_manifest(&answers));
+            expect_as_signed(folder, imported, has_same_answers)?;
             return Ok(answers);
         }
         if let Some(previous) = &previous
@@ -198,6 +184,27 @@ impl Setup {
             folder.write(LIST_HASH_FILE, file_io::hash(&self.source)?)
         }
     }
+}
+
+/// Refuses answers and lists that would change a signed election.
+fn expect_as_signed(
+    folder: &Folder,
+    imported: Option<(Roster, ElectionRules)>,
+    has_same_answers: bool,
+) -> CliResult<()> {
+    let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
+    let is_same = |(roster, rules): (Roster, ElectionRules)| {
+        roster == signed_files.0 && rules == at_newest_level(&signed_files.1)
+    };
+    if !has_same_answers || !imported.is_none_or(is_same) {
+        return Err(already_signed_failure(folder));
+    }
+    if roster_and_rules(folder)? != signed_files {
+        warn(&format!(
+            "changes to roster.txt and rules.txt have no effect after signing; {AMEND_HINT}"
+        ));
+    }
+    Ok(())
 }
 
 /// A list that is read again brings none of the earlier answers, such as the title.

@@ -42,7 +42,6 @@ pub(crate) struct AddedUnitCards {
 }
 
 impl AddedUnitCards {
-    /// Shows the acts, asks, writes the PDF, and signs and sends the acts.
     pub(crate) async fn issue(
         &self,
         session: &SigningSession,
@@ -130,10 +129,8 @@ impl AddedUnitCards {
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
             });
-            secrets.push((
-                leaf,
-                card_text::voucher_card(election, unit, codes.iter(), telephone),
-            ));
+            let card = card_text::voucher_card(election, unit, codes.iter(), telephone);
+            secrets.push((leaf, card));
         }
         Ok(secrets)
     }
@@ -199,7 +196,6 @@ async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> CliResult<()> {
     Ok(())
 }
 
-/// Sends the notes until one gets no receipt, and reports the state.
 async fn send(
     session: &SigningSession,
     unit: &Unit,

@@ -121,7 +121,6 @@ fn add_key_id(card: &mut Card, key: &SignerKey) {
     card.small_print = format!("{} · key id: {}", card.small_print, key.verifier().id());
 }
 
-/// The election's title, or its id if the font lacks a letter of the title.
 fn election_fact(election: &Election) -> (String, String) {
     let title =
         Some(election.latest().rules().title()).filter(|it| pdf::unprintable_chars(it).is_empty());
@@ -131,7 +130,6 @@ fn election_fact(election: &Election) -> (String, String) {
     )
 }
 
-/// A sheet whose groups encode a secret key.
 fn key_card(
     election: &Election,
     title: &str,

@@ -65,7 +65,6 @@ pub(super) struct CardLayout {
 }
 
 impl CardLayout {
-    /// The addresses for the cards. It warns if they would lead to no page.
     pub(super) fn addresses(&self, election: &Election) -> CliResult<Option<CardAddresses>> {
         let Some(url) = &self.pages else {
             warn(
@@ -168,21 +167,12 @@ impl KeyCards {
             let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;
             check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
-            cards.push(card_text::unit_card(
-                election,
-                unit,
-                slot,
-                &key,
-                (urls, telephone),
-            ));
+            let contacts = (urls, telephone);
+            cards.push(card_text::unit_card(election, unit, slot, &key, contacts));
         }
         let codes = file_io::read_text(&file("vouchers"))?;
-        cards.push(card_text::voucher_card(
-            election,
-            unit,
-            codes.lines(),
-            telephone,
-        ));
+        let vouchers = card_text::voucher_card(election, unit, codes.lines(), telephone);
+        cards.push(vouchers);
         Ok(cards)
     }
 }

@@ -85,6 +85,6 @@ pub(crate) async fn fetch_leaves(output: Output, connections: Option<&Connection
     {
         return leaves;
     }
-    output.say("no node sent the log; using the keys in the bundle");
+    output.say("not checked against the log, which no node has sent; using the keys in the bundle");
     Vec::new()
 }

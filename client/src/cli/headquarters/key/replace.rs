@@ -153,15 +153,7 @@ impl ReplaceKey {
         if self.stolen {
             leaves.push(revocation(&session, old_key.as_ref(), self.why.reason)?);
         }
-        for leaf in &leaves {
-            session.check_signers(leaf, &[])?;
-            session.print_leaf(leaf);
-            session.print_effect(leaf).await;
-        }
-        if let Some(enrolment) = leaves.first() {
-            let question = "Make the new key and sign these acts?";
-            session.confirm_act(question, enrolment).await?;
-        }
+        confirm(&session, &leaves).await?;
         if session.options.dry_run {
             for leaf in &leaves {
                 session.sign_and_send(leaf).await?;
@@ -191,8 +183,21 @@ impl ReplaceKey {
     }
 }
 
+/// Shows the acts with their effects, and asks about the first, which is the enrolment.
+async fn confirm(session: &SigningSession, leaves: &[Leaf]) -> CliResult<()> {
+    for leaf in leaves {
+        session.check_signers(leaf, &[])?;
+        session.print_leaf(leaf);
+        session.print_effect(leaf).await;
+    }
+    if let Some(enrolment) = leaves.first() {
+        let question = "Make the new key and sign these acts?";
+        session.confirm_act(question, enrolment).await?;
+    }
+    Ok(())
+}
+
 impl NewKeyFiles {
-    /// The PDF of the new key's card, if --print-card asks for it.
     async fn card(
         &self,
         session: &SigningSession,
@@ -352,7 +357,6 @@ fn revocation(
     }))
 }
 
-/// Finds the key to replace: the current key of this name in this place.
 async fn current_key(
     session: &SigningSession,
     owner: &KeyPurpose,
@@ -411,9 +415,8 @@ fn key_name(election: &ElectionId, owner: &KeyPurpose, person: Option<&str>) -> 
         }
         (KeyPurpose::Role(_), Some(person)) => format!("{election}/hq/{person}"),
         (KeyPurpose::Role(_), None) => {
-            return Err(
-                CliError::usage("the owner of the key was not given").advise("give --person")
-            );
+            let what = "the owner of the key was not given";
+            return Err(CliError::usage(what).advise("give --person"));
         }
     };
     super::key_name(&name)
@@ -425,8 +428,6 @@ fn check_name(key: VerifierKey, name: &KeyName) -> CliResult<VerifierKey> {
     if key.name() == name {
         return Ok(key);
     }
-    Err(
-        CliError::usage(format!("the new key is named {}, not {name}", key.name()))
-            .advise("make it again with the same --unit and --slot, or --person"),
-    )
+    let what = format!("the new key is named {}, not {name}", key.name());
+    Err(CliError::usage(what).advise("make it again with the same --unit and --slot, or --person"))
 }

@@ -15,14 +15,12 @@ use crate::cli::shared::warn;
 /// deliver a message.
 const MAX_ATTEMPTS: u32 = 30;
 
-/// How much the program has brought.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct MailCounts {
     pub(super) messages: u64,
     pub(super) photographs: u64,
 }
 
-/// Why a check of the mailbox stopped: an error of the mail server, or a refusal by headquarters.
 #[derive(derive_more::From)]
 pub(super) enum PollError {
     Mail(MailboxError),
@@ -137,7 +135,6 @@ impl Poller {
         Ok(())
     }
 
-    /// Counts failed attempts for a message, and tells headquarters after too many.
     async fn record_failure(
         &mut self,
         key: MessageKey,
@@ -159,7 +156,6 @@ impl Poller {
     }
 }
 
-/// The item for a message that the mail server does not deliver.
 fn undelivered_item(name: &str, error: &MailboxError) -> Mail {
     Mail {
         subject: name.to_owned(),

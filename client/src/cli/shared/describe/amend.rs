@@ -13,10 +13,8 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         let result = edit.apply(&mut rules, &mut roster, &[]);
         let before = result.ok().and_then(|result| result.before);
         let edit = edit.clone();
-        lines.push(format!(
-            "  {}",
-            AppliedEdit { edit, before }.in_words(&rules)
-        ));
+        let applied = AppliedEdit { edit, before };
+        lines.push(format!("  {}", applied.in_words(&rules)));
     }
     for edit in &amend.edits {
         if let EditSubject::District(id) = edit.subject()

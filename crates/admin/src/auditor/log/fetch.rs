@@ -50,13 +50,7 @@ pub(super) async fn fetch_entries(
     limit: u64,
 ) -> Result<v1::GetEntriesResponse, NodeFailure> {
     let request = v1::GetEntriesRequest { from, limit };
-    connections
-        .ask_one(node, PAGE_TIMEOUT, |channel| async move {
-            v1::transparency_client::TransparencyClient::new(channel)
-                .get_entries(connections.request(request))
-                .await
-        })
-        .await
+    connections.ask_one(node, PAGE_TIMEOUT, &request).await
 }
 
 /// The node's newest published checkpoint (if any), and the size and root it computes itself.
@@ -65,11 +59,7 @@ pub async fn fetch_checkpoint(
     node: usize,
 ) -> Result<(Vec<u8>, TreeSize, Option<Hash>), NodeFailure> {
     let answer = connections
-        .ask_one(node, PAGE_TIMEOUT, |channel| async move {
-            v1::transparency_client::TransparencyClient::new(channel)
-                .get_checkpoint(v1::GetCheckpointRequest {})
-                .await
-        })
+        .ask_one(node, PAGE_TIMEOUT, &v1::GetCheckpointRequest {})
         .await?;
     let root = Hash::from_slice(&answer.root);
     let size = TreeSize::new(answer.tree_size);

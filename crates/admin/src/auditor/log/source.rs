@@ -7,7 +7,7 @@ use std::time::Duration;
 use cluster_client::answer::NodeFailure;
 use cluster_client::bundle::{self, LARGEST_FILE};
 use cluster_client::cause;
-use cluster_client::connection::{self, Connections};
+use cluster_client::connection::Connections;
 use cluster_client::text_repair::repair_text;
 use proto::embargo::EmbargoNotice;
 use proto::v1;
@@ -114,14 +114,11 @@ impl LogLocation {
     ) -> Result<ConsistencyProof, NodeFailure> {
         let proof = match self {
             Self::Node { connections, node } => {
-                let from = from.get();
-                let to = to.get();
-                let answer = connections.ask_one(*node, PAGE_TIMEOUT, |channel| async move {
-                    let mut client = v1::transparency_client::TransparencyClient::new(channel);
-                    client
-                        .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
-                        .await
-                });
+                let request = v1::GetConsistencyProofRequest {
+                    from: from.get(),
+                    to: to.get(),
+                };
+                let answer = connections.ask_one(*node, PAGE_TIMEOUT, &request);
                 let hashes = answer.await?.hashes;
                 let hashes: Option<_> = hashes.iter().map(|hash| Hash::from_slice(hash)).collect();
                 hashes.map(|hashes| ConsistencyProof { hashes })
@@ -140,7 +137,7 @@ impl LogLocation {
         match self {
             Self::Node { connections, node } => {
                 let wire = connections
-                    .ask_one(*node, PAGE_TIMEOUT, connection::get_bundle)
+                    .ask_one(*node, PAGE_TIMEOUT, &v1::GetBundleRequest {})
                     .await?;
                 bundle::from_wire(wire).ok_or_else(|| {
                     NodeFailure::Misbehaved("a manifest that is not a signed note".to_owned())

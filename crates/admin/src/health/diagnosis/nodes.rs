@@ -64,8 +64,7 @@ pub(super) fn diagnose(
     }
     let mismatches = health::state_mismatches(view);
     for disagreement in health::disagreements(view) {
-        let is_mismatch = mismatches.contains(&disagreement);
-        let runbook = if is_mismatch {
+        let runbook = if mismatches.contains(&disagreement) {
             "TallyRootMismatch"
         } else {
             "TallyNoLeader"
@@ -241,9 +240,11 @@ fn unreachable_panel(
             "the cause is not known yet".to_owned()
         }
         NodeFailure::TimedOut => "the node is frozen, or its machine is off or cut off".to_owned(),
-        NodeFailure::Unreachable(_) | NodeFailure::Unavailable(_) | NodeFailure::Busy(_) => {
-            plain_cause(&error)
-        }
+        NodeFailure::Unreachable(_)
+        | NodeFailure::Unavailable(_)
+        | NodeFailure::Busy(_)
+        | NodeFailure::UnknownName(_)
+        | NodeFailure::SameNode(_) => plain_cause(&error),
     };
     let message = format!("{name} does not respond: {cause}");
     diagnosis.add_for_node(Some(name), "TallyNodeDown", &message);

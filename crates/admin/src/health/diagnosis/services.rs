@@ -13,7 +13,6 @@ use crate::health::wording::{counted, duration_text};
 /// A canary is overdue after this many seconds more than its usual pause.
 const CANARY_LATE_SECONDS: u64 = 120;
 
-/// The rows for the log, the scripts and the totals.
 pub(super) fn comparison_rows(comparisons: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
     let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
     let scripts = (
@@ -101,8 +100,7 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
         return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
-    let has_failed = diagnosis.impact >= Impact::NoReceipts;
-    if has_failed {
+    if diagnosis.impact >= Impact::NoReceipts {
         return Badge::NOT_CHECKED.row(NAME, format!("last {message}"));
     }
     Badge::GOOD.row(NAME, message)

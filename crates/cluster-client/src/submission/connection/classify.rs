@@ -27,12 +27,12 @@ pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
         Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
             NodeFailure::Unavailable(cause::sanitise(status.message()))
         }
+        Code::NotFound => NodeFailure::UnknownName(cause::sanitise(status.message())),
         Code::ResourceExhausted => NodeFailure::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => NodeFailure::TimedOut,
         Code::Ok
         | Code::Unknown
         | Code::InvalidArgument
-        | Code::NotFound
         | Code::AlreadyExists
         | Code::PermissionDenied
         | Code::FailedPrecondition
@@ -79,21 +79,10 @@ impl From<v1::Refusal> for NodeRefusal {
     }
 }
 
-/// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
-pub(super) fn may_be_choosing_leader(failures: &[(NodeAddress, NodeFailure)]) -> bool {
-    let mut unreachable = 0_usize;
-    let mut unavailable = 0_usize;
-    for (_, failure) in failures {
-        match failure {
-            NodeFailure::Unreachable(_) | NodeFailure::TimedOut => unreachable += 1,
-            _ if failure.embargo_notice().is_some() || failure.is_without_election() => {
-                return false;
-            }
-            NodeFailure::Unavailable(_) => unavailable += 1,
-            NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => {}
-        }
-    }
-    unreachable > 0 && unavailable > failures.len() / 2
+/// Whether most nodes run but cannot answer yet. That is so just after the leader has died, and on a busy machine.
+pub(super) fn may_answer_soon(failures: &[(NodeAddress, NodeFailure)]) -> bool {
+    let passing = failures.iter().filter(|(_, failure)| failure.may_pass());
+    passing.count() > failures.len() / 2
 }
 
 #[cfg(test)]

@@ -5,15 +5,14 @@ use std::time::Duration;
 use admin::certificate::{CertificateAuthority, NodeName};
 use caucus::ElectionId;
 use proto::v1;
-use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submissions_server::{Submissions, SubmissionsServer};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::{Identity, Server, ServerTlsConfig};
 use tonic::{Request, Response, Status};
 
-use super::{Connections, NodeAddress};
 use crate::clock::{Clock, SystemClock};
+use crate::connection::{Connections, NodeAddress};
 
 struct StubNode;
 
@@ -47,12 +46,8 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let ca = authority.pair().certificate.as_bytes();
     let connections =
         Connections::with_connect_timeout(&nodes, ca, Duration::from_millis(500)).unwrap();
-    let ask = || {
-        connections.ask_one(0, Duration::ZERO, |channel| async move {
-            let request = v1::SubmitRequest::default();
-            SubmissionsClient::new(channel).submit(request).await
-        })
-    };
+    let request = v1::SubmitRequest::default();
+    let ask = || connections.ask_one(0, Duration::ZERO, &request);
     let (reply, accepted) = tokio::join!(ask(), frozen.accept());
     assert!(reply.is_err(), "a frozen node cannot answer");
     let (never_reset, _) = accepted.unwrap();
