@@ -1,5 +1,5 @@
 //! "No answer" is never "no". Each command runs against nodes that fail its first request, then its second, and so on. It
-//! must fail, say "not checked", or print what it prints with sound nodes.
+//! must fail, say "not checked", name the fault, or print what it prints with sound nodes.
 
 mod relays;
 
@@ -9,7 +9,7 @@ use testkit::{Night, NightSize, ProgramOutput};
 use tests::help::flags_by_command;
 use tests::stage::Stage;
 
-use self::relays::Relays;
+use self::relays::{FAULT, Relays};
 use crate::laptop::{Laptop, key_files, write_sheet};
 use crate::safeguards::sign_as;
 
@@ -50,7 +50,7 @@ const COMMANDS: &[(&str, &str)] = &[
         "review",
         "UNIT --hold --of RECEIPT --reason check REVIEWERS",
     ),
-    ("revoke", "--unit UNIT --reason lost REGISTRARS"),
+    ("revoke", "--verifier VERIFIER --reason lost REGISTRARS"),
     ("roster close", "UNIT --reason flooded REGISTRARS"),
     ("sheet", "UNIT"),
     ("statement", "--out statement.pdf"),
@@ -151,8 +151,9 @@ async fn failed_request_is_never_read_as_an_answer() {
             let Some(path) = scene.relays.failed_path() else {
                 break;
             };
-            let admits = output.printed().to_lowercase().contains("not checked");
-            let [expected, printed] = [&sound, &output].map(sentences);
+            let text = output.printed().to_lowercase();
+            let admits = text.contains("not checked") || text.contains(FAULT);
+            let [expected, printed] = [&sound, &output].map(|it| sentences(name, it));
             if output.code == 0 && !admits && expected != printed {
                 let lines: Vec<_> = expected.symmetric_difference(&printed).collect();
                 faults.push(format!("{name}, request {number}, {path}: {lines:#?}"));
@@ -163,9 +164,13 @@ async fn failed_request_is_never_read_as_an_answer() {
 }
 
 /// The printed lines, without the words that differ between two runs: times, ids, hashes and paths.
-fn sentences(output: &ProgramOutput) -> BTreeSet<String> {
-    let is_steady =
-        |word: &&str| word.len() < 3 || !word.contains(|it: char| it.is_ascii_digit() || it == '/');
+fn sentences(command: &str, output: &ProgramOutput) -> BTreeSet<String> {
+    // A status has the positions of Raft's log, which its own test moves.
+    let keeps_counts = !command.ends_with("status");
+    let is_steady = |word: &&str| {
+        (keeps_counts && word.len() < 3)
+            || !word.contains(|it: char| it.is_ascii_digit() || it == '/')
+    };
     let printed = output.printed();
     let lines = printed.lines().map(|line| {
         let words = line.split_whitespace().filter(is_steady);
@@ -234,6 +239,12 @@ impl Scene {
             "UNIT" => vec![stage.unit(0).unwrap().0.to_string()],
             "SHEET" => vec![sheet.display().to_string()],
             "RECEIPT" => vec![stage.folder().join("first.receipt").display().to_string()],
+            "VERIFIER" => {
+                let key = stage.chair_key(&stage.unit(0).unwrap().0).unwrap();
+                let file = stage.folder().join("chair.pub");
+                std::fs::write(&file, key.verifier().to_string()).unwrap();
+                vec![file.display().to_string()]
+            }
             "CELL" => vec![format!("--cell={group} final 999")],
             "CHAIR" => signed_by(&[chair_key.display().to_string()]),
             "OBSERVER" => signed_by(&key_files(stage, "observer")[..1]),

@@ -94,7 +94,7 @@ async fn verify_refuses_changed_content_in_such_a_copy() {
     add_files(folder.path());
     let server = serve(folder.path()).await;
     for (name, old, new) in [
-        ("checkpoint", "\n300\r", "\n299\r"),
+        ("checkpoint", "\n300\r", "\n3x0\r"),
         ("bundle/roster.txt", "unit ", "unit x"),
         ("tile/entries/001.p/44", "\nvotes ", "\nvoted "),
     ] {

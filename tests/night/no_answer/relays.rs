@@ -12,6 +12,9 @@ use tonic::codegen::Service as _;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Identity, Server, ServerTlsConfig};
 
+/// What a node says when it fails.
+pub(super) const FAULT: &str = "a planted fault";
+
 pub(super) struct Relays {
     /// For `TALLY_NODES`.
     pub(super) addresses: String,
@@ -90,7 +93,7 @@ async fn relay(
     let is_grpc = path.starts_with("/tally.v1.");
     if fault.lock().unwrap().strikes(node, (path, body.clone())) {
         return if is_grpc {
-            tonic::Status::internal("a fault").into_http::<Body>()
+            tonic::Status::internal(FAULT).into_http::<Body>()
         } else {
             StatusCode::INTERNAL_SERVER_ERROR.into_response()
         };

@@ -49,7 +49,10 @@ impl Watch {
         loop {
             match self.follow(output, &connections, &mut state).await {
                 Ok(()) if self.is_complete(&state) => return Ok(Exit::Done),
-                Ok(()) => tries = 0,
+                Ok(()) => {
+                    output.say("the stream ended; looking for another node");
+                    tries = 0;
+                }
                 Err(failure)
                     if tries >= MAX_TRIES
                         || matches!(failure.exit, Exit::Refused | Exit::Usage) =>
@@ -58,7 +61,6 @@ impl Watch {
                 }
                 Err(_) => tries = tries.saturating_add(1),
             }
-            output.say("the stream ended; looking for another node");
             tokio::time::sleep(RETRY_PAUSE).await;
         }
     }

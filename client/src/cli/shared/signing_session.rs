@@ -332,6 +332,7 @@ impl SigningSession {
         output: Output,
         note: &SignedNote,
     ) -> CliResult<SendResult> {
+        let is_new = matches!(self.outbox.note(&send::entry_name(note)?), Ok(None));
         let name = send::save(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
             let mut result = SendResult::unsent(&self.outbox, &name, note).with_attempts(0);
@@ -340,6 +341,7 @@ impl SigningSession {
         };
         output.say(&format!("saved as {name}; sending"));
         let client = Client::new(connections.clone(), Arc::clone(&self.election));
+        let client = client.sending_new_notes(is_new);
         let mut result =
             send::deliver(&self.outbox, &client, &name, note, self.options.retry).await?;
         let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());

@@ -131,7 +131,7 @@ fn explain_fallback(output: Output, error: &FetchError) {
             warn(&format!("{NOT_STARTED}; {START_ADVICE}"));
         }
         FetchError::NoAnswer(error) if !error.is_other_election() => {
-            output.say("no node sent the bundle; using the saved one");
+            output.say("not checked against the nodes' bundle, which no node has sent; using the saved one");
         }
         FetchError::NoAnswer(_) | FetchError::Malformed | FetchError::Untrusted(_) => {
             output.say("no node has the bundle of this election; using the saved one");

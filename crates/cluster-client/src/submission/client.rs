@@ -28,6 +28,7 @@ pub struct Client {
     /// The same election with the newest versions that were fetched.
     newest: Arc<RwLock<Arc<Election>>>,
     schedule: RetrySchedule,
+    sends_new_notes: bool,
     clock: SystemClock,
     slow_nodes: Arc<SlowNodes>,
 }
@@ -43,6 +44,7 @@ impl Client {
             newest: Arc::new(RwLock::new(Arc::clone(&election))),
             election,
             schedule: RetrySchedule::default(),
+            sends_new_notes: false,
             clock: SystemClock::start(),
             slow_nodes: Arc::default(),
         }
@@ -51,6 +53,13 @@ impl Client {
     #[must_use]
     pub fn with_schedule(mut self, schedule: RetrySchedule) -> Client {
         self.schedule = schedule;
+        self
+    }
+
+    /// For notes that were never sent before: "already recorded" can then only mean this client's own earlier attempt.
+    #[must_use]
+    pub fn sending_new_notes(mut self, are_new: bool) -> Client {
+        self.sends_new_notes = are_new;
         self
     }
 
@@ -81,7 +90,9 @@ impl Client {
             delivery = delivering => delivery,
             never = self.refresh_bundle(&bad_receipt) => match never {},
         };
-        if let Delivery::Receipted(receipted) = &mut delivery {
+        if self.sends_new_notes
+            && let Delivery::Receipted(receipted) = &mut delivery
+        {
             receipted.effect = effect_after_retries(receipted);
         }
         delivery

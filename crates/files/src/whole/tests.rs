@@ -1,3 +1,5 @@
+//! Files and folders appear whole or not at all.
+
 use super::*;
 
 fn names_in(folder: &Path) -> Vec<String> {

@@ -117,12 +117,8 @@ pub(super) async fn send(
             Ok(Decision::Done) => {}
             Ok(Decision::SignAgain) => summary.sign_again.push(name),
             Ok(Decision::AfterCertification) => summary.after_certification.push(name),
-            Ok(Decision::Send) => match resend(client, &lost.note, folder).await? {
-                Ok(effect) => {
-                    let was_missing = log.map(|_| !in_log.contains(lost.note.bytes()));
-                    let effect = first_effect(effect, was_missing);
-                    summary.add(lost, effect, newer.as_deref(), election);
-                }
+            Ok(Decision::Send) => match resend(client, &lost.note, &in_log, folder).await? {
+                Ok(effect) => summary.add(lost, effect, newer.as_deref(), election),
                 Err(why) => summary.not_sent.push(format!("{name}: {why}")),
             },
             // What becomes of the later notes depends on this one.
@@ -141,17 +137,6 @@ pub(super) async fn send(
         Err(_) => {}
     }
     Ok(summary)
-}
-
-/// `was_missing` says whether the log lacked the note before this command, if the log could be read. If an attempt
-/// without an answer has recorded a report that is not current, people must look at it as at a rival.
-const fn first_effect((effect, attempts): (Effect, u32), was_missing: Option<bool>) -> Effect {
-    match (effect, was_missing) {
-        _ if attempts == 1 => effect,
-        (_, Some(false)) => Effect::AlreadyRecorded,
-        (Effect::AlreadyRecorded, _) => Effect::Rival,
-        _ => effect,
-    }
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
@@ -392,17 +377,32 @@ fn describe_leaf(leaf: &Leaf) -> String {
     format!("{}{subject}", leaf.kind())
 }
 
-/// Sends a note again and saves its receipt. Returns what recording it did and the number of attempts, or why there is no receipt.
+/// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
 async fn resend(
     client: &Client,
     note: &SignedNote,
+    in_log: &HashSet<&[u8]>,
     out: &Path,
-) -> CliResult<Result<(Effect, u32), String>> {
-    match client.submit_signed(note).await {
+) -> CliResult<Result<Effect, String>> {
+    let is_new = !in_log.contains(note.bytes());
+    match client
+        .clone()
+        .sending_new_notes(is_new)
+        .submit_signed(note)
+        .await
+    {
         Delivery::Receipted(receipted) => {
             let file = out.join(format!("{}.receipt", receipted.receipt.code()));
             file_io::replace(&file, &receipted.receipt.to_bytes())?;
-            Ok(Ok((receipted.effect, receipted.attempts)))
+            // If an attempt without an answer has recorded a report that is not current, people must look at it.
+            let is_own_retry = is_new && receipted.attempts > 1;
+            Ok(Ok(
+                if is_own_retry && receipted.effect == Effect::AlreadyRecorded {
+                    Effect::Rival
+                } else {
+                    receipted.effect
+                },
+            ))
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
