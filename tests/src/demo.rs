@@ -117,6 +117,10 @@ fn prepare_cluster(
         binary: programs::path("tally-node")?,
     };
     let cluster = Cluster::prepare(spec)?;
+    // The nodes share a laptop that may be busy, so a slow leader gets as much time as in a rehearsal.
+    cluster.configure(
+        "\n[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n",
+    )?;
     cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
     Ok(cluster)
 }

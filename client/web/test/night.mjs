@@ -2,7 +2,6 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
-  appendFileSync,
   closeSync,
   cpSync,
   existsSync,
@@ -67,7 +66,6 @@ export class Night {
     this.reserved = [];
     for (const folder of nodeFolders(this.kept)) {
       renameSync(join(folder, "data"), join(folder, "saved"));
-      appendFileSync(join(folder, "node.toml"), SLOWER_RAFT);
       const addresses = readFileSync(join(folder, "node.toml"), "utf8").matchAll(/^listen = "[\d.]+:(\d+)"/gm);
       for (const [, port] of addresses) this.reserved.push(await reservePort(Number(port)));
     }
