@@ -326,10 +326,7 @@ impl Config {
     }
 
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        let text = std::fs::read(file).and_then(|bytes| {
-            text::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
-        });
-        let text = text.map_err(|source| ConfigError::Unreadable {
+        let text = read_text(file).map_err(|source| ConfigError::Unreadable {
             file: file.to_owned(),
             source,
         })?;
@@ -471,6 +468,14 @@ impl Default for Raft {
 fn line_of(text: &str, span: Option<std::ops::Range<usize>>) -> usize {
     let before = span.and_then(|span| text.get(..span.start)).unwrap_or("");
     before.matches('\n').count().saturating_add(1)
+}
+
+/// A wrong path may name a file of gigabytes, and a configuration has a few kilobytes.
+fn read_text(file: &Path) -> io::Result<String> {
+    if file.metadata()?.len() > 1 << 20 {
+        return Err(io::Error::other("it is larger than 1 MiB"));
+    }
+    text::decode(&std::fs::read(file)?).map_err(io::Error::other)
 }
 
 #[cfg(test)]

@@ -99,3 +99,19 @@ async fn an_evening() {
     assert_eq!(sent["effect"], "recorded", "{sent}");
     laptop.run_json(&["status"], 5);
 }
+
+/// `tally export` writes files above the limit of other inputs.
+#[test]
+fn check_export_reads_a_file_of_65_mib_and_a_node_refuses_it_as_its_configuration() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    file.as_file().set_len(65 << 20).unwrap();
+    let program = |name| testkit::Program::new(tests::programs::path(name).unwrap());
+    let checked = program("tally").arg("check-export").arg(file.path()).run();
+    assert!(checked.exits(10).stdout.contains("problem"));
+    let started = program("tally-node").arg("--config").arg(file.path()).run();
+    assert!(
+        started.printed().contains("larger than 1 MiB"),
+        "{}",
+        started.printed()
+    );
+}

@@ -112,12 +112,16 @@ pub const LARGEST_INPUT: u64 = 64 * 1024 * 1024;
 
 /// Reads a file that a person names; `-` is standard input. Returns `None` if it is too large.
 pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
+    read_up_to(path, LARGEST_INPUT)
+}
+
+pub fn read_up_to(path: &Path, max_bytes: u64) -> io::Result<Option<Vec<u8>>> {
     let input: Box<dyn io::Read> = if path == Path::new("-") {
         Box::new(io::stdin().lock())
     } else {
         Box::new(File::open(path)?)
     };
-    let mut input = input.take(LARGEST_INPUT + 1);
+    let mut input = input.take(max_bytes.saturating_add(1));
     let mut bytes = Vec::new();
     input.read_to_end(&mut bytes)?;
     Ok((input.limit() > 0).then_some(bytes))

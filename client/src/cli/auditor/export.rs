@@ -265,9 +265,12 @@ async fn download(
     Ok((files, agreement, provenance))
 }
 
+/// Twenty contests in 1,765 precincts make a NIST file of 38 MB, and an election can have twenty times the precincts.
+const LARGEST_EXPORT: u64 = 2 << 30;
+
 impl CheckExport {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let bytes = file_io::read(&self.file)?;
+        let bytes = file_io::read_up_to(&self.file, LARGEST_EXPORT)?;
         let problems = results::check_nist(&bytes);
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
         let file = self.file.display().to_string();

@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use caucus::LineError;
-use cluster_client::disk::{LARGEST_INPUT, read_input};
+use cluster_client::disk::{self, LARGEST_INPUT};
 use files::text;
 use files::whole::{self, Access, Unfinished};
 use tlog::VerifierKey;
@@ -15,12 +15,18 @@ use super::{Advise, CliError, CliResult, Exit, OrFail, Output};
 
 /// Reads all bytes of a file; `-` is standard input.
 pub(crate) fn read(path: &Path) -> CliResult<Vec<u8>> {
-    read_input(path).or_unreadable(path)?.ok_or_else(|| {
-        let path = path.display();
-        let max_mib = LARGEST_INPUT >> 20;
-        CliError::usage(format!("`{path}` is larger than {max_mib} MiB"))
-            .advise("check that it is the right file; no file of an election is so large")
-    })
+    read_up_to(path, LARGEST_INPUT)
+}
+
+pub(crate) fn read_up_to(path: &Path, max_bytes: u64) -> CliResult<Vec<u8>> {
+    disk::read_up_to(path, max_bytes)
+        .or_unreadable(path)?
+        .ok_or_else(|| {
+            let path = path.display();
+            let max_mib = max_bytes >> 20;
+            CliError::usage(format!("`{path}` is larger than {max_mib} MiB"))
+                .advise("check that it is the right file; `docs/commands.md` lists the limits")
+        })
 }
 
 /// Reads a file that a person wrote as text; see [`files::text::decode`] for the encodings. Read signed or hashed files with
