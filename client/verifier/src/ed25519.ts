@@ -84,7 +84,8 @@ export function useEquation(faster: Equation): boolean {
   const ofOrderTwo = Point.fromAffine({ x: 0n, y: 2n ** 255n - 20n });
   const small = ED25519_TORSION_SUBGROUP.map((point) => yOf(hexToBytes(point)));
   const isSound = (point: Uint8Array): boolean => yOf(point) < P && !small.includes(yOf(point));
-  const strict: Equation = (signer, text, signature) => isSound(signer) && isSound(signature.subarray(0, 32)) && faster(signer, text, signature);
+  const strict: Equation = (signer, text, signature) =>
+    isSound(signer) && isSound(signature.subarray(0, 32)) && faster(signer, text, signature);
   platform = accepts(Point.BASE) && !accepts(Point.BASE.add(ofOrderTwo)) ? strict : null;
   return platform !== null;
 }
