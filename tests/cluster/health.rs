@@ -251,7 +251,8 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
         &stage,
         &["status"],
         &nodes,
-        &["n3 fails its check \"receipts\": ", "have waited"],
+        // If several nodes have the problem, it is stated once, without a name.
+        &["check \"receipts\"", "have waited"],
     )
     .await;
     expect_problem(

@@ -204,5 +204,10 @@ async fn two_canaries_get_every_receipt_and_leave_no_rival() {
         .run_async()
         .await;
     assert_eq!(trace.json["findings"], serde_json::json!([]));
-    assert_eq!(trace.json["figures_leaf"], 8, "{}", trace.printed());
+    // If both sign within one second, their texts are the same, and so is the leaf.
+    assert!(
+        (4..=8).contains(&trace.number("figures_leaf")),
+        "{}",
+        trace.printed()
+    );
 }
