@@ -1,5 +1,7 @@
 //! Finds the log's sources, which are nodes or web servers with its files, and the bundle to verify it with.
 
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use admin::auditor::log::archive::{ArchiveError, write_fork_evidence};
@@ -147,12 +149,30 @@ pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveErro
         }
         ArchiveError::Recovered { .. } => CliError::usage(what).caused_by(error),
         ArchiveError::Disk(_) | ArchiveError::Bundle(_) => {
-            CliError::new(Exit::Failed, what).caused_by(error)
+            let what = format!("cannot copy the log into `{}`", folder.path().display());
+            CliError::new(Exit::Failed, what)
+                .caused_by(error)
+                .advise("make room or allow writing there, and run the command again")
         }
     }
 }
 
-/// A new folder for temporary files, deleted when it is dropped.
+/// A new folder for temporary files, deleted when it is dropped. It may get a log under embargo, and a killed command
+/// leaves it behind, so only its owner can open it.
 pub(in crate::cli) fn temporary_folder() -> CliResult<TempDir> {
-    tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")
+    let private = Permissions::from_mode(0o700);
+    let folder = tempfile::Builder::new().permissions(private).tempdir();
+    folder.or_fail(Exit::Failed, "cannot create a temporary folder")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn temporary_folder_is_closed_to_other_users() {
+        let folder = temporary_folder().unwrap();
+        let mode = folder.path().metadata().unwrap().permissions().mode();
+        assert_eq!(mode & 0o777, 0o700);
+    }
 }
