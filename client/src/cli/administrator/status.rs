@@ -36,7 +36,7 @@ pub(super) struct StatusReport {
     view: View,
     verdict: Verdict,
     /// Nodes that were asked and have no vote.
-    non_voter_lines: Vec<String>,
+    member_lines: Vec<String>,
 }
 
 impl ShowStatus {
@@ -58,17 +58,25 @@ impl StatusReport {
         let voters = health::voters(&view);
         let is_non_voter = |it: &&NodeStatus| !voters.is_empty() && !voters.contains(&it.ordinal);
         let non_voters = view.statuses().filter(is_non_voter);
+        let non_voters = non_voters.map(|it| format!("{} is {} and has no vote", it.node, it.role));
+        let unasked = health::unasked_voters(&view).into_iter();
+        let down = unasked.filter(|(_, is_down)| *is_down).map(|(node, _)| {
+            format!("{node} does not respond to the leader, and none of the given addresses is that of {node}")
+        });
         Self {
-            non_voter_lines: non_voters
-                .map(|it| format!("{} is {} and has no vote", it.node, it.role))
-                .collect(),
+            member_lines: non_voters.chain(down).collect(),
             verdict,
             view,
         }
     }
 
     fn problems(&self) -> Vec<String> {
-        [self.verdict.faults(), self.non_voter_lines.clone()].concat()
+        [self.verdict.faults(), self.member_lines.clone()].concat()
+    }
+
+    fn unasked_nodes(&self) -> Vec<&str> {
+        let unasked = health::unasked_voters(&self.view).into_iter();
+        unasked.map(|(node, _)| node).collect()
     }
 
     pub(super) fn json(&self) -> Value {
@@ -86,7 +94,7 @@ impl StatusReport {
             "healthy": self.problems().is_empty(),
             "health": self.verdict,
             "outage": outage,
-            "not_checked": health::untested_nodes(&self.view),
+            "not_checked": ([health::untested_nodes(&self.view), self.unasked_nodes()].concat()),
             "problems": self.problems(),
             "restartable": checkup::restartable(&self.view),
             "nodes": nodes.collect::<Vec<_>>(),
@@ -131,9 +139,14 @@ impl StatusReport {
         };
         let not_checked = not_checked_line(&health::untested_nodes(&self.view));
         let health_word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
-        let healthy = format!("{health_word}: every node answers, one leads, all agree and cosign");
+        let healthy = match self.unasked_nodes().join(", ").as_str() {
+            "" => format!("{health_word}: every node answers, one leads, all agree and cosign"),
+            nodes => {
+                format!("no fault found, but not checked: {nodes}; give the addresses of all nodes")
+            }
+        };
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
-        lines.extend(self.non_voter_lines.iter().map(|it| format!("! {it}")));
+        lines.extend(self.member_lines.iter().map(|it| format!("! {it}")));
         lines.push(verdict::text(&self.verdict));
         lines.extend(self.problems().is_empty().then_some(healthy));
         lines.extend(not_checked);
@@ -239,6 +252,44 @@ mod tests {
     fn three_nodes_that_agree_are_healthy() {
         let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(status(3, 1))]);
         assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
+    }
+
+    /// The addresses lead to n1 twice, and to n2.
+    #[test]
+    fn a_voter_without_an_address_is_not_called_healthy() {
+        let with_n3_answering = |answered_ms_ago| {
+            let member = |ordinal| proto::v1::node_status::Member {
+                ordinal,
+                name: format!("n{ordinal}"),
+                voter: true,
+                answered_ms_ago: if ordinal == 3 {
+                    answered_ms_ago
+                } else {
+                    Some(0)
+                },
+                ..Default::default()
+            };
+            cluster([1, 1, 2].map(|ordinal| {
+                Ok(NodeStatus {
+                    members: [1, 2, 3].map(member).into(),
+                    has_leader: Some(true),
+                    ..status(ordinal, 1)
+                })
+            }))
+        };
+        let problems = with_n3_answering(None).problems().join("\n");
+        assert!(
+            problems.contains("n3 does not respond to the leader"),
+            "{problems}"
+        );
+        let running = with_n3_answering(Some(0));
+        assert!(!running.text().contains("healthy"), "{}", running.text());
+        assert!(
+            running.json()["not_checked"]
+                .as_array()
+                .unwrap()
+                .contains(&json!("n3"))
+        );
     }
 
     #[test]

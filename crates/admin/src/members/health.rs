@@ -37,6 +37,22 @@ pub fn voters(view: &View) -> BTreeSet<u64> {
     newest.map_or_default(view::voters)
 }
 
+/// The voters to which no given address leads, each with whether the leader says that it does not respond. While an
+/// address does not answer, it may be that of any of them.
+pub fn unasked_voters(view: &View) -> Vec<(&str, bool)> {
+    let newest = view.statuses().max_by_key(|it| it.membership_index);
+    let leader = view.leader().ok().map(|leader| leader.status);
+    let source = leader.or(newest).filter(|_| view.silent().next().is_none());
+    let members = source.into_iter().flat_map(|status| &status.members);
+    members
+        .filter(|member| member.voter && view.statuses().all(|it| it.ordinal != member.ordinal))
+        .map(|member| {
+            let is_down = leader.is_some_and(|leader| !view::is_responding(leader, member));
+            (member.name.as_str(), is_down)
+        })
+        .collect()
+}
+
 /// Whether a leader with a majority has answered this node recently.
 pub fn has_leader(status: &NodeStatus) -> bool {
     status.has_leader == Some(true)
