@@ -32,6 +32,24 @@ fn verify(from: &str, fixture: &Fixture, exit: i32) -> String {
         .printed()
 }
 
+#[test]
+fn verify_names_what_a_valid_log_does_not_prove() {
+    let (fixture, folder) = archive();
+    let path = folder.path().to_str().unwrap();
+    fs::create_dir_all(folder.path().join("results")).unwrap();
+    fs::create_dir(folder.path().join(".unfinished")).unwrap();
+    let text = verify(path, &fixture, 0);
+    assert!(text.contains("not checked: the pages and files"), "{text}");
+    assert!(text.contains("the archive is unfinished"), "{text}");
+
+    let elsewhere = tempfile::tempdir().unwrap();
+    let bundle = elsewhere.path().join("bundle");
+    fs::rename(folder.path().join("bundle"), &bundle).unwrap();
+    let command = tally().arg_line("log verify --from").arg(path);
+    let text = command.arg("--bundle").arg(bundle).run().printed();
+    assert!(text.contains("the archive has no bundle"), "{text}");
+}
+
 fn add_files(archive: &Path) {
     let bundle = archive.join("bundle");
     for folder in [archive, &bundle, &archive.join("tile/entries")] {

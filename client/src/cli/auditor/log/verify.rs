@@ -15,7 +15,9 @@ use super::archive;
 use super::source::{self, ActivationProof};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
-use crate::cli::shared::{CliError, CliResult, Exit, Output, ReadKeyFlag, trust, without_nulls};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Output, ReadKeyFlag, trust, warn, without_nulls,
+};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]
@@ -57,7 +59,30 @@ impl VerifyLog {
         output.result("tally.log-verified/v1", &log.verdict_json(trust), || {
             log.describe(trust)
         })?;
+        if let Some(archive) = self
+            .source
+            .from
+            .as_deref()
+            .filter(|from| !source::is_web(from))
+        {
+            say_what_else_is_there(output, Path::new(archive));
+        }
         Ok(trust.exit_after_check())
+    }
+}
+
+/// A valid log does not make its archive whole, or the archive's results true.
+fn say_what_else_is_there(output: Output, archive: &Path) {
+    if !Folder::at(archive).bundle_path().is_dir() {
+        warn(
+            "the archive has no bundle, so that of --bundle was used; others cannot verify it until `tally log archive` completes it",
+        );
+    } else if archive.join(files::whole::UNFINISHED).exists() {
+        warn("the archive is unfinished; `tally log archive` completes it");
+    }
+    if archive.join("results").is_dir() {
+        output
+            .say("not checked: the pages and files in `results`; compare their totals with these");
     }
 }
 

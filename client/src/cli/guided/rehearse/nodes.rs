@@ -108,7 +108,7 @@ impl Nodes {
                 let log = node.folder.read("log").unwrap_or_default();
                 let cause = log.lines().last().unwrap_or_default();
                 warn(&format!(
-                    "{cause}\nIf its data are lost or damaged, add --reset"
+                    "{cause}\nFix the cause, and run this again. If its data are lost or damaged, add --reset, which deletes all reports"
                 ));
             }
         }
