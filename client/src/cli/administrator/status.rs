@@ -35,7 +35,7 @@ pub(crate) struct ShowStatus {
 pub(super) struct StatusReport {
     view: View,
     verdict: Verdict,
-    /// Nodes that were asked and have no vote.
+    /// Nodes that were asked and have no vote, and voters that were not asked and are down.
     member_lines: Vec<String>,
 }
 

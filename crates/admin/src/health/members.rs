@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::members::view::{STATUS_TIMEOUT, View};
 use cluster_client::connection::{Connections, Error, NodeAddress};
-use proto::v1::{GetActivityRequest, NodeStatus};
+use proto::v1::GetActivityRequest;
 
 use crate::health::observation::Observation;
 
@@ -68,8 +68,7 @@ impl Members {
             let name = node.status.node.clone();
             self.names.insert(node.address.to_string(), name);
         }
-        let started = view.statuses().filter(|it| it.tree_size > 0);
-        let newest = started.max_by_key(|status: &&NodeStatus| status.membership_index);
+        let newest = view.with_newest_members();
         let voters = newest.iter().flat_map(|status| &status.members);
         let voters: Vec<_> = voters.filter(|member| member.voter).collect();
         let is_complete = self.configured.len() >= voters.len();

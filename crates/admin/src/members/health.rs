@@ -32,15 +32,13 @@ pub fn untested_nodes(view: &View) -> Vec<&str> {
 
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
 pub fn voters(view: &View) -> BTreeSet<u64> {
-    let started = view.statuses().filter(|it| it.tree_size > 0);
-    let newest = started.max_by_key(|it| it.membership_index);
-    newest.map_or_default(view::voters)
+    view.with_newest_members().map_or_default(view::voters)
 }
 
 /// The voters to which no given address leads, each with whether the leader says that it does not respond. While an
 /// address does not answer, it may be that of any of them.
 pub fn unasked_voters(view: &View) -> Vec<(&str, bool)> {
-    let newest = view.statuses().max_by_key(|it| it.membership_index);
+    let newest = view.with_newest_members();
     let leader = view.leader().ok().map(|leader| leader.status);
     let source = leader.or(newest).filter(|_| view.silent().next().is_none());
     let members = source.into_iter().flat_map(|status| &status.members);

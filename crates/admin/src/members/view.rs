@@ -45,6 +45,12 @@ impl View {
         fetch_view(connections, None).await
     }
 
+    /// The status with the newest member list, among the nodes that have a log.
+    pub(crate) fn with_newest_members(&self) -> Option<&NodeStatus> {
+        let started = self.statuses().filter(|it| it.tree_size > 0);
+        started.max_by_key(|it| it.membership_index)
+    }
+
     /// Asks every node to test the path of a report first, unless it has passed that test within the last second. Use
     /// this before you call the cluster healthy or stop a node.
     pub async fn fetch_with_self_test(connections: &Connections) -> View {

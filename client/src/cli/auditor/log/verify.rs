@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use admin::auditor::log::folder::{FileError, Folder};
+use admin::auditor::log::folder::{FileError, Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use caucus::{ContestRules, ResultRow};
@@ -59,13 +59,8 @@ impl VerifyLog {
         output.result("tally.log-verified/v1", &log.verdict_json(trust), || {
             log.describe(trust)
         })?;
-        if let Some(archive) = self
-            .source
-            .from
-            .as_deref()
-            .filter(|from| !source::is_web(from))
-        {
-            say_what_else_is_there(output, Path::new(archive));
+        if let Some(archive) = self.source.local_folder() {
+            say_what_else_is_there(output, archive);
         }
         Ok(trust.exit_after_check())
     }
@@ -80,13 +75,18 @@ fn say_what_else_is_there(output: Output, archive: &Path) {
     } else if archive.join(files::whole::UNFINISHED).exists() {
         warn("the archive is unfinished; `tally log archive` completes it");
     }
-    if archive.join("results").is_dir() {
+    if archive.join(RESULTS).is_dir() {
         output
             .say("not checked: the pages and files in `results`; compare their totals with these");
     }
 }
 
 impl LogSource {
+    fn local_folder(&self) -> Option<&Path> {
+        let from = self.from.as_deref();
+        from.filter(|from| !source::is_web(from)).map(Path::new)
+    }
+
     /// Calls `read` with a folder that has the log. A log from the network is deleted afterwards.
     pub(in crate::cli) async fn read<R>(
         &self,
@@ -95,8 +95,8 @@ impl LogSource {
     ) -> CliResult<R> {
         let trust = &self.remote.trust;
         trust.warn_if_short_fingerprint(output);
-        if let Some(folder) = self.from.as_deref().filter(|from| !source::is_web(from)) {
-            return read(Path::new(folder), trust);
+        if let Some(folder) = self.local_folder() {
+            return read(folder, trust);
         }
         let temporary = source::temporary_folder()?;
         let path = temporary.path();
