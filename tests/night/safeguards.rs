@@ -217,3 +217,51 @@ fn declined_at_a_terminal(laptop: &Laptop<'_>, words: &str) -> (String, Option<i
     let shown = String::from_utf8(shown).unwrap() + &std::io::read_to_string(screen).unwrap();
     (shown, terminal.wait().unwrap().code())
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn copies_of_figures_under_embargo_are_closed_to_other_users() {
+    let stage = Stage::prepare_embargoed(night(), Vec::new()).unwrap();
+    let stage = stage.start().await.unwrap();
+    let laptop = laptop(&stage);
+    let (sheet, key) = write_sheet(&stage, 0, stage.folder());
+    let reader = &key_files(&stage, "reader")[0];
+    std::fs::create_dir(stage.folder().join("mounted")).unwrap();
+    for line in [
+        format!("submit {} --key {} --yes", sheet.display(), key.display()),
+        "outbox export exported".to_owned(),
+        format!("receipt fetch 1 --out fetched.receipt --read-key {reader}"),
+        "receipt page fetched.receipt --out receipt.html".to_owned(),
+        format!("backup save --out backup.tar --read-key {reader}"),
+        "backup restore backup.tar --out restored".to_owned(),
+        "backup restore backup.tar --out mounted".to_owned(),
+    ] {
+        laptop
+            .program(&[])
+            .folder(stage.folder())
+            .arg_line(&line)
+            .run()
+            .exits(0);
+    }
+    let exported = std::fs::read_dir(stage.folder().join("exported")).unwrap();
+    let exported: Vec<_> = exported.map(|it| it.unwrap().path()).collect();
+    assert_eq!(exported.len(), 2);
+    let names = [
+        "laptop",
+        "fetched.receipt",
+        "receipt.html",
+        "restored",
+        "mounted",
+    ];
+    for path in names
+        .map(|it| stage.folder().join(it))
+        .into_iter()
+        .chain(exported)
+    {
+        assert_eq!(
+            path.metadata().unwrap().mode() & 0o077,
+            0,
+            "{}",
+            path.display()
+        );
+    }
+}

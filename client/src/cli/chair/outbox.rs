@@ -7,6 +7,7 @@ use clap::{Args, Subcommand};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{Entry, EntryName, Outbox, State};
 use cluster_client::{Client, shell};
+use files::whole::{self, Access};
 use receipt::Leaf;
 use serde::Serialize;
 use tlog::SignedNote;
@@ -316,7 +317,7 @@ impl ExportOutbox {
                 let target = self.folder.join(&name);
                 let bytes = file_io::read(&outbox.disk().path().join(name))?;
                 // An earlier copy has the same or an older answer, so it may be overwritten.
-                file_io::replace(&target, &bytes)?;
+                whole::replace(&target, &bytes, Access::Owner).or_unwritable(&target)?;
                 copied.push(target.display().to_string());
             }
         }

@@ -160,6 +160,10 @@ impl OutboxFolder {
 
     pub(crate) fn open(&self) -> CliResult<Outbox<Directory>> {
         let folder = self.folder()?;
+        if !folder.exists() {
+            // Reports may be under an embargo. A disk without permissions must not stop one.
+            let _ = file_io::make_private_folder(&folder);
+        }
         let what = format!("cannot open the outbox `{}`", folder.display());
         Directory::open(&folder)
             .map(Outbox::new)

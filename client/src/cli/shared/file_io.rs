@@ -9,6 +9,7 @@ use caucus::LineError;
 use cluster_client::disk::{self, LARGEST_INPUT};
 use files::text;
 use files::whole::{self, Access, Unfinished};
+use receipt::Election;
 use tlog::VerifierKey;
 
 use super::{Advise, CliError, CliResult, Exit, OrFail, Output};
@@ -170,6 +171,14 @@ pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
 /// Writes a new file that only its owner can read; fails if it exists.
 pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
     whole::write_new(path, bytes, Access::Owner).map_err(unwritten(path))
+}
+
+/// Writes a new file with a report's figures. If the election has an embargo, only its owner can read it.
+pub(crate) fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> CliResult<()> {
+    if election.latest().rules().has_embargo() {
+        return write_private(path, bytes);
+    }
+    write_new(path, bytes)
 }
 
 /// Writes or replaces a file, and creates its folder.

@@ -49,8 +49,12 @@ impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         file_io::expect_empty(&self.out)?;
+        // The log may have figures under an embargo.
+        if self.out.exists() {
+            file_io::make_private_folder(&self.out)?;
+        }
         let restore = |hidden: &Path| self.restore(output, hidden);
-        let (inventory, summary) = file_io::write_folder(&self.out, Access::Everyone, restore)?;
+        let (inventory, summary) = file_io::write_folder(&self.out, Access::Owner, restore)?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: inventory_json(&self.file, &inventory),

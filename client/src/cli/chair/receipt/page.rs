@@ -41,7 +41,7 @@ impl Page {
         let (_, qr_code) = qr::encode(&unverified, election)?;
         let checks = unverified.verify(election).checks;
         let html = html(election, &receipt, &checks, &qr::to_svg(&qr_code));
-        file_io::write_new(&self.out, html.as_bytes())?;
+        file_io::write_figures(&self.out, html.as_bytes(), election)?;
         if election.latest().rules().has_embargo() {
             output.say("this election has an embargo; show the page only after its end");
         }

@@ -52,7 +52,7 @@ impl Qr {
         let receipt = super::read_whole_receipt(&self.file)?;
         let (text, qr) = encode(&receipt, &opened.election)?;
         if let Some(file) = &self.svg {
-            file_io::write_new(file, to_svg(&qr).as_bytes())?;
+            file_io::write_figures(file, to_svg(&qr).as_bytes(), &opened.election)?;
         }
         let will_draw = self.svg.is_none() && !self.text && !output.json;
         let qr = match terminal_columns().filter(|_| will_draw) {

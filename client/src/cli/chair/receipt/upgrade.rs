@@ -143,7 +143,7 @@ impl Fetch {
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
             return Err(CliError::invalid("a node sent a receipt that is not final"));
         }
-        file_io::write_new(&self.out, &receipt.to_bytes())?;
+        file_io::write_figures(&self.out, &receipt.to_bytes(), election)?;
         let file = self.out.display().to_string();
         let value = json!({
             "receipt": file,
