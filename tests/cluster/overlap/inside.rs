@@ -91,7 +91,7 @@ impl ProcessInspector {
 
     /// Changes one bit of `value` wherever the process has it. Returns the number of places.
     ///
-    /// The process runs meanwhile, and may copy the value to memory that a pass has left behind. So passes are repeated.
+    /// A thread that has not stopped yet may copy the value to memory that a pass has left behind. So passes are repeated.
     pub(super) fn flip_bit(&self, value: &[u8; 32]) -> anyhow::Result<usize> {
         const MAX_PASSES: usize = 10;
         let mut flips = 0;

@@ -242,12 +242,14 @@ impl Machine {
         Ok(kill_process(thread, Signal::USR2)?)
     }
 
-    /// Flips a bit of `hash` in the node's memory. A development build compares its cached rows with their bytes, and
-    /// ends if only one of them has changed.
+    /// Flips a bit of `hash` in the node's memory. A development build compares its cached rows with their bytes. If
+    /// only one of them has changed, it restarts with the right tree. So the node is suspended meanwhile.
     pub(super) fn flip_bit(&self, hash: &[u8; 32]) -> anyhow::Result<()> {
         self.has_flipped_bit.set(true);
-        let flips = self.inspector()?.flip_bit(hash)?;
-        ensure!(flips > 0, "the node's memory lacks the hash");
+        self.suspend()?;
+        let flips = self.inspector()?.flip_bit(hash);
+        self.signal(Signal::CONT)?;
+        ensure!(flips? > 0, "the node's memory lacks the hash");
         Ok(())
     }
 
