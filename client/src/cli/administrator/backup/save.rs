@@ -50,7 +50,6 @@ pub(crate) struct SaveBackup {
 
 impl SaveBackup {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let started_at = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
         let (inventory, _) = save(output, &self.out, &self.remote, &self.reader).await?;
@@ -59,7 +58,6 @@ impl SaveBackup {
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
         }
-        output.say(&format!("in {} ms", started_at.elapsed().as_millis()));
         let missing = recorded.saturating_sub(inventory.size.get());
         if missing > 0 {
             warn(&format!(
