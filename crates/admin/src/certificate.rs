@@ -13,6 +13,7 @@
 mod server_chain;
 
 use caucus::ElectionId;
+use cluster_client::{CliError, Exit};
 use jiff::ToSpan as _;
 use jiff::tz::TimeZone;
 use rcgen::{
@@ -251,6 +252,12 @@ fn general_name(name: &GeneralName<'_>) -> String {
 fn timestamp(time: UnixSeconds) -> jiff::Timestamp {
     let seconds = i64::try_from(time.get()).unwrap_or(i64::MAX);
     jiff::Timestamp::from_second(seconds).unwrap_or(jiff::Timestamp::MAX)
+}
+
+impl From<Error> for CliError {
+    fn from(error: Error) -> CliError {
+        CliError::new(Exit::Failed, "cannot make the certificate").caused_by(&error)
+    }
 }
 
 #[cfg(test)]

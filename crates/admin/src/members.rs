@@ -23,6 +23,7 @@
 
 pub mod builds;
 pub mod checkup;
+mod failure;
 pub mod faults;
 pub mod health;
 pub mod links;

@@ -9,6 +9,8 @@
 //! leaf_index   where the current log has a leaf, or whether it has lost it
 //! text_repair  undo what mail programs and git do to text files
 //! cause        why a connection failed, in words for people
+//! failure      the error that a command ends with; `exit` has its codes
+//! file_io      the files that a user names
 //! shell        quoting for commands that people copy from the screen
 //! ```
 //!
@@ -22,13 +24,20 @@ pub mod bundle;
 pub mod cause;
 pub mod clock;
 pub mod disk;
+mod exit;
+mod failure;
+pub mod file_io;
 pub mod form;
 pub mod leaf_index;
+mod narrator;
 pub mod random;
 pub mod request;
 pub mod shell;
 pub mod submission;
 pub mod text_repair;
 
+pub use exit::Exit;
+pub use failure::{Advise, CliError, CliResult, OrFail};
+pub use narrator::Narrator;
 pub use submission::client::{Client, verify_receipt, verify_receipt_for};
 pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};

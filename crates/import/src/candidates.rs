@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{ElectionRules, LineKind};
-use cluster_client::cause::causes;
+use cluster_client::{CliError, CliResult};
 use files::text::{self, NotText};
 use spreadsheet::{HeaderMatch, Table};
 
@@ -13,14 +13,13 @@ use crate::election::{
     NightTemplate, WinningRule, candidate_heading_rank, doubtful_line_warnings, guess_line_kind,
     is_blank_or_sum, is_question,
 };
-use crate::error::{ListError, Result};
 use crate::{Warn, names};
 
 /// How many lines are searched for a table's column names; titles may come before them.
 const MAX_HEADER_LINES: usize = 30;
 
 /// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
-pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
+pub fn clean_names(names: &[String]) -> CliResult<Vec<String>> {
     let names = names.iter().flat_map(|name| {
         let answers: Vec<String> = name.split('/').map(text::normalize_name).collect();
         if is_question(&answers) {
@@ -31,7 +30,7 @@ pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
     });
     let names: Vec<String> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
-        return Err(ListError::new("no candidate was given")
+        return Err(CliError::usage("no candidate was given")
             .advise("give --candidate NAME, once for each, or --candidates FILE"));
     }
     Ok(names)
@@ -43,13 +42,13 @@ pub fn rules_of_contests(
     sheets: &ContestsBySheet,
     (ballot, kinds): (&BallotOptions, &LineKinds),
     warn: Warn,
-) -> Result<ElectionRules> {
+) -> CliResult<ElectionRules> {
     let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
     warn_of_non_candidates(&name_lists, kinds, warn);
     let rules = template.rules_of_contests(contests, sheets, ballot);
     rules.map(|it| with_kinds(it, kinds)).map_err(|why| {
         let mentions_threshold = why.contains("threshold");
-        let failure = ListError::new("cannot make a rule file").why([why]);
+        let failure = CliError::usage("cannot make a rule file").why(why);
         if mentions_threshold {
             return failure;
         }
@@ -66,9 +65,9 @@ pub fn rules_of_one_contest(
     (ballot, kinds): (&BallotOptions, &LineKinds),
     winning: WinningRule,
     warn: Warn,
-) -> Result<ElectionRules> {
+) -> CliResult<ElectionRules> {
     warn_of_non_candidates(&[names], kinds, warn);
-    let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
+    let rules_error = |why| CliError::usage("cannot make a rule file").why(why);
     let rules = template.rules(names, ballot, winning);
     let rules = rules.map_err(rules_error)?;
     names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
@@ -127,7 +126,7 @@ impl CandidateList {
 }
 
 /// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
-pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
+pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> CliResult<CandidateList> {
     let cell_likeness = |cell: &str| match candidate_heading_rank(cell.trim_matches('"')) {
         Some(_) => Some(HeaderMatch::Exact),
         None => CandidateColumns::is_heading(cell).then_some(HeaderMatch::Partial),
@@ -142,7 +141,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let text = text::decode(bytes);
     if text != Err(NotText::Workbook) {
         let text = text.map_err(|error| {
-            ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
+            CliError::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
         })?;
         let mut first_lines = text.lines().take(MAX_HEADER_LINES);
         if !first_lines.any(is_header) {
@@ -150,16 +149,16 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
             return Ok(CandidateList::from_names(names));
         }
     }
-    let read_error = ListError::new("the list of candidates cannot be read");
+    let read_error = CliError::usage("the list of candidates cannot be read");
     let table = Table::read_any(file, None, cell_likeness)
-        .map_err(|error| read_error.clone().why(causes(&error)))?;
+        .map_err(|error| read_error.clone().caused_by(&error))?;
     if !table.has_header() && table.header().len() > 1 {
         return Err(no_names_error());
     }
     if let Some(contest_column) = ContestColumns::find_dividing_column(&table) {
         let what =
             format!("the column `{contest_column}` puts the candidates into several contests");
-        return Err(ListError::new(what).advise(
+        return Err(CliError::usage(what).advise(
             "give this file with --contests instead of --candidates; if all run against each other, delete the column",
         ));
     }
@@ -175,7 +174,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let names = table.rows().map(|row| name_columns.name(row)).collect();
     let settings =
         ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
-    let (winning, delegates, doubts) = settings.map_err(|why| read_error.why([why]))?;
+    let (winning, delegates, doubts) = settings.map_err(|why| read_error.why(why))?;
     for warning in doubts.warnings {
         warn(&warning);
     }
@@ -187,8 +186,8 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     })
 }
 
-fn no_names_error() -> ListError {
-    ListError::new("no column looks like the names of the candidates")
+fn no_names_error() -> CliError {
+    CliError::usage("no column looks like the names of the candidates")
         .advise("write `Candidate` above them")
 }
 

@@ -2,7 +2,8 @@
 
 use headquarters::{CardHolder, CardHolders};
 
-use crate::error::{ListError, Result};
+use cluster_client::{CliError, CliResult};
+
 use crate::people::{ListedPerson, MAX_CARD_NUMBER, line_error, role_name};
 
 #[derive(Debug)]
@@ -37,7 +38,7 @@ pub fn assign(
     people: Vec<ListedPerson>,
     first_number: Option<u32>,
     cards: &CardHolders,
-) -> Result<Vec<NumberedPerson>> {
+) -> CliResult<Vec<NumberedPerson>> {
     let listed_numbers: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
     let mut free_numbers =
         (cards.last_number.saturating_add(1)..).filter(|it| !listed_numbers.contains(it));
@@ -74,7 +75,7 @@ pub fn assign(
     Ok(new_cards)
 }
 
-pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> Result<()> {
+pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> CliResult<()> {
     let takeovers = new_cards.iter().filter(|card| card.is_taken_over());
     let takeovers = takeovers.filter_map(NumberedPerson::describe_replaced);
     let takeovers: Vec<String> = takeovers.collect();
@@ -82,7 +83,7 @@ pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> Result<()> {
         return Ok(());
     }
     let what = "this list would end other people's cards; no card was made";
-    Err(ListError::new(what).why(takeovers).advise(
+    Err(CliError::usage(what).why_each(takeovers).advise(
         "leave out the numbers and --first, so that new names get new numbers; \
          or give --replace to end these cards",
     ))
@@ -103,7 +104,7 @@ mod tests {
     fn assign_numbers(
         list: &[(&str, Option<u32>)],
         first_number: Option<u32>,
-    ) -> Result<Vec<NumberedPerson>> {
+    ) -> CliResult<Vec<NumberedPerson>> {
         let holder = |number, name: &str| CardHolder {
             number: PersonNumber(number),
             name: name.to_owned(),

@@ -3,13 +3,13 @@
 use std::path::Path;
 
 use caucus::Roster;
+use cluster_client::{CliError, CliResult};
 use headquarters::ListedChair;
 use jiff::Timestamp;
 use spreadsheet::Table;
 
 use crate::Warn;
 use crate::election::{self, ColumnChoice, ColumnKind, Columns, EndTimeReader, ParsedChairs};
-use crate::error::{ListError, Result};
 use crate::table::{
     GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_tabs_as_counties,
 };
@@ -29,12 +29,12 @@ impl<'f> ChairFile<'f> {
         tab: Option<&str>,
         overrides: &[ColumnChoice],
         warn: Warn,
-    ) -> Result<Self> {
+    ) -> CliResult<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
         let table = read_list(file, tab, ("chairs", kinds), overrides, warn)?;
         let column_error = |what: &str| {
-            ListError::new(what)
-                .why([describe_columns(&table)])
+            CliError::usage(what)
+                .why(describe_columns(&table))
                 .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
         let choices = with_tabs_as_counties(&table, tab, overrides);
@@ -67,7 +67,7 @@ impl<'f> ChairFile<'f> {
         time_reader: &EndTimeReader,
         may_remove: bool,
         warn: Warn,
-    ) -> Result<Vec<ListedChair>> {
+    ) -> CliResult<Vec<ListedChair>> {
         let parsed = election::read_chairs(&self.table, &self.columns, roster, time_reader)
             .map_err(|problems| {
                 problems_error(self.file, &problems, "nothing was loaded")
@@ -78,7 +78,7 @@ impl<'f> ChairFile<'f> {
         if chairs.is_empty() || !may_remove && chairs.iter().all(|chair| chair.people.is_empty()) {
             let file = self.file.display();
             let what = format!("`{file}` has no people; nothing was loaded");
-            return Err(ListError::new(what).advise(
+            return Err(CliError::usage(what).advise(
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
         }

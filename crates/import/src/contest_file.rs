@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use cluster_client::{CliError, CliResult};
 use spreadsheet::Table;
 
 use crate::Warn;
@@ -9,7 +10,6 @@ use crate::election::{
     self, ColumnChoice, ColumnKind, Columns, Contest, ContestAssignment, ContestColumns,
     ContestsBySheet, Precinct, Problem, SheetProblems,
 };
-use crate::error::{ListError, Result};
 use crate::table::{check_table, has_several_tabs, problems_error};
 
 pub type ContestsAndSheets = (Vec<Contest>, ContestsBySheet);
@@ -23,7 +23,7 @@ pub struct ContestFile<'f> {
 
 impl<'f> ContestFile<'f> {
     /// Reads a table with a row for each candidate.
-    pub fn read(file: &'f Path, tab: Option<&str>, warn: Warn) -> Result<Self> {
+    pub fn read(file: &'f Path, tab: Option<&str>, warn: Warn) -> CliResult<Self> {
         let opened = Table::read_any(file, tab, ContestColumns::likeness);
         let is_ambiguous = opened.as_ref().is_err_and(has_several_tabs);
         let table = check_table(opened, file, "contests", warn).map_err(|failure| {
@@ -35,7 +35,7 @@ impl<'f> ContestFile<'f> {
             }
         })?;
         let columns = ContestColumns::find(&table).map_err(|what| {
-            ListError::new(format!("in `{}`, {what}", file.display())).advise(
+            CliError::usage(format!("in `{}`, {what}", file.display())).advise(
                 "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
             )
         })?;
@@ -49,8 +49,8 @@ impl<'f> ContestFile<'f> {
         }
         let doubts = columns.doubts(&table, &contests);
         if let Some(doubt) = doubts.seats {
-            return Err(ListError::new("the number of seats is not clear; nothing was written")
-                .why([doubt])
+            return Err(CliError::usage("the number of seats is not clear; nothing was written")
+                .why(doubt)
                 .advise("write how many people each contest elects into a column `seats`, also if it is 1"));
         }
         for warning in doubts.warnings {
@@ -65,7 +65,7 @@ impl<'f> ContestFile<'f> {
         table: &Table,
         columns: &mut Columns,
         overrides: &[ColumnChoice],
-    ) -> Result<ContestAssignment> {
+    ) -> CliResult<ContestAssignment> {
         let is_chosen = overrides.iter().any(|it| it.kind == ColumnKind::Contests);
         if is_chosen && columns.index_of(ColumnKind::Contests).is_none() {
             return Ok(ContestAssignment::default());
@@ -78,7 +78,7 @@ impl<'f> ContestFile<'f> {
         let what = format!(
             "the column `{column}` seems to say which contests a precinct has; nothing was written"
         );
-        Err(ListError::new(what).advise(format!(
+        Err(CliError::usage(what).advise(format!(
             "if its cells name contests, give --column 'contests={column}'; join several columns with `+`\n\
              if it is one contest's column, write only `x` or `yes` where a precinct has that contest\n\
              otherwise list each precinct's contests in one column `contests`, and give --column contests=contests\n\
@@ -92,7 +92,7 @@ impl<'f> ContestFile<'f> {
         precincts: &mut [Precinct],
         columns: &Columns,
         assignment: &ContestAssignment,
-    ) -> Result<ContestsAndSheets> {
+    ) -> CliResult<ContestsAndSheets> {
         let mut contests = self.contests.clone();
         match election::assign_sheets(precincts, columns, assignment, &mut contests) {
             Ok(sheets) => Ok((contests, sheets)),
@@ -123,7 +123,7 @@ pub fn warn_of_unassigned_districts(contests: &[Contest], sheets: &ContestsByShe
     }
 }
 
-fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+fn lines_error(file: &Path, problems: &[Problem]) -> CliError {
     problems_error(file, problems, "nothing was written")
         .advise("correct the file and run the command again")
 }

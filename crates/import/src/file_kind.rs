@@ -2,10 +2,9 @@
 
 use std::path::Path;
 
+use cluster_client::{CliError, CliResult};
 use cluster_client::{disk, shell};
 use files::text::{self, NotText};
-
-use crate::error::{ListError, Result};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExpectedFileKind {
@@ -30,19 +29,19 @@ enum FoundFileKind {
 }
 
 impl ExpectedFileKind {
-    pub fn check(self, path: &Path) -> Result<()> {
+    pub fn check(self, path: &Path) -> CliResult<()> {
         let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());
         };
         let actual = found.description();
         let expected = self.description();
         let what = format!("`{}` is {actual}, not {expected}", path.display());
-        Err(ListError::new(what).advise(self.remedy(found, path)))
+        Err(CliError::usage(what).advise(self.remedy(found, path)))
     }
 
     /// Returns an error that names the wrong kind of file, if it is one; else the given error.
-    pub fn wrong_kind_or<E: From<ListError>>(self, path: &Path, error: E) -> E {
-        self.check(path).err().map_or(error, E::from)
+    pub fn wrong_kind_or(self, path: &Path, error: CliError) -> CliError {
+        self.check(path).err().unwrap_or(error)
     }
 
     const fn accepts(self, found: FoundFileKind) -> bool {

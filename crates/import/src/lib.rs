@@ -8,14 +8,11 @@ pub mod comparison;
 pub mod contest_file;
 mod duplicate_advice;
 pub mod election;
-mod error;
 pub mod file_kind;
 pub mod names;
 pub mod people;
 pub mod precinct_file;
 pub mod table;
-
-pub use error::ListError;
 
 /// Takes a warning as soon as it is found, because it may explain an error that follows.
 pub type Warn = fn(&str);

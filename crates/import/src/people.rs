@@ -2,12 +2,11 @@
 
 use std::path::Path;
 
-use cluster_client::cause::causes;
+use cluster_client::{CliError, CliResult};
 use files::text::words;
 use headquarters::Role;
 use spreadsheet::{Row, Table, TableError};
 
-use crate::error::{ListError, Result};
 use crate::file_kind::ExpectedFileKind;
 use crate::{Warn, names};
 
@@ -30,9 +29,9 @@ pub fn role_name(role: Role) -> String {
     format!("{role:?}").to_lowercase()
 }
 
-pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
+pub fn read_people(path: &Path, warn: Warn) -> CliResult<Vec<ListedPerson>> {
     let table = read_table(path).map_err(|error| {
-        let error = ListError::new("the list of people cannot be read").why(causes(&error))
+        let error = CliError::usage("the list of people cannot be read").caused_by(&error)
             .advise("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in");
         ExpectedFileKind::People.wrong_kind_or(path, error)
     })?;
@@ -69,13 +68,13 @@ pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
         });
     }
     if people.is_empty() {
-        return Err(ListError::new("the list is empty"));
+        return Err(CliError::usage("the list is empty"));
     }
     Ok(people)
 }
 
 /// Reads the table with the roles and some column of names. The error is that for the usual column.
-fn read_table(path: &Path) -> std::result::Result<Table, TableError> {
+fn read_table(path: &Path) -> Result<Table, TableError> {
     let read = |name: &str| Table::read(path, &[name, "role"]);
     read("name").or_else(|error| {
         let mut other_names = FULL_NAMES.into_iter().skip(1).chain(FIRST_NAMES);
@@ -104,9 +103,9 @@ fn whole_name(row: Row<'_>) -> String {
 }
 
 /// The error for a person who cannot get a card.
-pub(crate) fn line_error(line: u64, why: &str) -> ListError {
+pub(crate) fn line_error(line: u64, why: &str) -> CliError {
     let what = format!("line {line} of the list cannot be used");
-    ListError::new(what).why([why])
+    CliError::usage(what).why(why)
 }
 
 fn parse_role(text: &str) -> Option<Role> {
@@ -124,7 +123,7 @@ fn parse_role(text: &str) -> Option<Role> {
 mod tests {
     use super::*;
 
-    fn read_text(text: &str) -> Result<Vec<ListedPerson>> {
+    fn read_text(text: &str) -> CliResult<Vec<ListedPerson>> {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("people.csv");
         std::fs::write(&file, text).unwrap();

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use caucus::Roster;
-use cluster_client::cause::causes;
+use cluster_client::{CliError, CliResult};
 use files::text;
 use spreadsheet::Table;
 
@@ -12,7 +12,6 @@ use crate::election::{
     self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestAssignment, JoinRows,
     NightTemplate, ParsedPrecincts, Precinct, Problem,
 };
-use crate::error::{ListError, Result};
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
 };
@@ -39,13 +38,13 @@ impl<'a> PrecinctFile<'a> {
         night_kind: NightTemplate,
         contests: Option<&'a ContestFile<'a>>,
         warn: Warn,
-    ) -> Result<Self> {
+    ) -> CliResult<Self> {
         let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
         let table = read_list(file, tab, kinds, overrides, warn)?;
         let choices = with_tabs_as_counties(&table, tab, overrides);
         let mut columns = guess_columns(&table, night_kind, &choices)?;
-        let contests =
-            contests.map(|it| Ok((it, it.find_assignment(&table, &mut columns, overrides)?)));
+        let contests = contests
+            .map(|it| CliResult::Ok((it, it.find_assignment(&table, &mut columns, overrides)?)));
         let contests = contests.transpose()?;
         if contests.is_none()
             && let Some(index) = columns.remove(ColumnKind::Contests).first()
@@ -109,7 +108,7 @@ impl<'a> PrecinctFile<'a> {
         &self,
         join: Option<JoinRows>,
         previous: Option<&Roster>,
-    ) -> Result<(ParsedPrecincts, Roster, ContestsAndSheets)> {
+    ) -> CliResult<(ParsedPrecincts, Roster, ContestsAndSheets)> {
         let file = self.file;
         let columns = &self.columns;
         let night_kind = self.night_kind;
@@ -128,7 +127,7 @@ impl<'a> PrecinctFile<'a> {
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::parse_roster(&roster.to_string()).map_err(|error| {
-            ListError::new("cannot make a roster from this list").why(causes(&error))
+            CliError::usage("cannot make a roster from this list").caused_by(&error)
         })?;
         Ok((parsed, roster, sheets))
     }
@@ -139,7 +138,7 @@ impl<'a> PrecinctFile<'a> {
         join: Option<JoinRows>,
         precincts: &[Precinct],
         problems: &[Problem],
-    ) -> ListError {
+    ) -> CliError {
         let table = &self.table;
         let columns = &self.columns;
         let failure = if problems.len() > MAX_LISTED && columns.repeats_too_often(table) {
@@ -164,11 +163,11 @@ fn guess_columns(
     table: &Table,
     night_kind: NightTemplate,
     choices: &[ColumnChoice],
-) -> Result<Columns> {
+) -> CliResult<Columns> {
     let column_error = |what: &str, remedy: &str| {
         let advice = format!("{remedy}; `tally election import --help` lists every WHAT");
-        ListError::new(what)
-            .why([describe_columns(table)])
+        CliError::usage(what)
+            .why(describe_columns(table))
             .advise(advice)
     };
     let columns = Columns::guess(table, night_kind, choices)
@@ -215,17 +214,17 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
     }
 }
 
-fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+fn lines_error(file: &Path, problems: &[Problem]) -> CliError {
     problems_error(file, problems, "nothing was written").advise(
         "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
     )
 }
 
-fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
+fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> CliError {
     let key = columns.key_kind();
     let repeats = columns.repeat_count(table);
-    ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
-        .why(problems.first())
-        .why([describe_columns(table)])
+    CliError::usage(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
+        .why_each(problems.first())
+        .why(describe_columns(table))
         .advise("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
 }

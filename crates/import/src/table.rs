@@ -3,12 +3,11 @@
 use std::path::Path;
 
 use caucus::counted;
-use cluster_client::cause::causes;
+use cluster_client::{CliError, CliResult};
 use spreadsheet::{Table, TableError, WorkbookError};
 
 use crate::Warn;
 use crate::election::{ColumnChoice, ColumnKind, Columns, NamedLine, Problem};
-use crate::error::{ListError, Result};
 
 /// Reads a list of `what` with columns of these kinds, and warns of what was left out.
 pub fn read_list(
@@ -17,21 +16,21 @@ pub fn read_list(
     (contents, kinds): (&str, &[ColumnKind]),
     overrides: &[ColumnChoice],
     warn: Warn,
-) -> Result<Table> {
+) -> CliResult<Table> {
     let opened = Table::read_any(file, tab, |cell| Columns::likeness(kinds, cell, overrides));
     check_table(opened, file, contents, warn)
 }
 
 /// Explains why a list of `contents` could not be read, or warns of what was left out.
 pub fn check_table(
-    opened: std::result::Result<Table, TableError>,
+    opened: Result<Table, TableError>,
     file: &Path,
     contents: &str,
     warn: Warn,
-) -> Result<Table> {
+) -> CliResult<Table> {
     let table = opened.map_err(|error| {
         let failure =
-            ListError::new(format!("the list of {contents} cannot be read")).why(causes(&error));
+            CliError::usage(format!("the list of {contents} cannot be read")).caused_by(&error);
         if has_several_tabs(&error) {
             return failure.advise(
                 "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
@@ -41,7 +40,7 @@ pub fn check_table(
     })?;
     table.warnings().for_each(|warning| warn(&warning));
     if table.header().is_empty() {
-        let failure = ListError::new(format!("`{}` is empty", file.display()));
+        let failure = CliError::usage(format!("`{}` is empty", file.display()));
         return Err(failure.advise(format!("save the spreadsheet with the {contents} again")));
     }
     Ok(table)
@@ -137,14 +136,14 @@ pub fn named_lines(lines: &[NamedLine]) -> String {
 }
 
 /// The error for a list with lines that cannot be used; `consequence` says what was not done.
-pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &str) -> ListError {
+pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &str) -> CliError {
     let count = problems.len();
     let list = list.display();
     let lines = counted(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
     let more =
         (count > MAX_LISTED).then(|| format!("and {} more", count.saturating_sub(MAX_LISTED)));
-    ListError::new(what)
-        .why(problems.iter().take(MAX_LISTED))
-        .why(more)
+    CliError::usage(what)
+        .why_each(problems.iter().take(MAX_LISTED))
+        .why_each(more)
 }

@@ -1,10 +1,12 @@
 //! Why a drill cannot go on.
 
+use std::error::Error as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
-use cluster_client::outbox;
+use cluster_client::cause::causes;
+use cluster_client::{CliError, Exit, outbox};
 use print::pdf;
 
 /// An error that ends a run. A refusal by the nodes is an answer, not an error.
@@ -48,4 +50,20 @@ pub(crate) fn unreadable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> Folde
 
 pub(crate) fn unwritable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {
     |error| FolderError::Unwritable(path.to_owned(), error.into())
+}
+
+impl From<FolderError> for CliError {
+    fn from(error: FolderError) -> CliError {
+        let why = error.source().map_or_default(causes);
+        let failure = |exit| CliError::new(exit, error.to_string()).why_each(why);
+        match error {
+            FolderError::Unreadable(..) => failure(Exit::Usage),
+            FolderError::NoPhotograph(..) => {
+                failure(Exit::Usage).advise("copy the drill's whole folder, or make a new plan")
+            }
+            FolderError::Unwritable(..)
+            | FolderError::Document(..)
+            | FolderError::Photograph(_) => failure(Exit::Failed),
+        }
+    }
 }

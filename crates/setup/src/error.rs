@@ -1,6 +1,7 @@
 //! Why an election, or a further version of one, cannot be made.
 
 use caucus::UnitId;
+use cluster_client::CliError;
 use tlog::{Limits, NoteError};
 
 #[derive(Debug, thiserror::Error)]
@@ -54,4 +55,11 @@ pub enum Error {
     /// The manifest does not fit into a note.
     #[error("sign the manifest")]
     Sign(#[from] NoteError),
+}
+
+/// The failure when a plan, a roster or a version's files do not make a valid manifest.
+impl From<Error> for CliError {
+    fn from(error: Error) -> CliError {
+        CliError::usage("cannot write a manifest from these files").caused_by(&error)
+    }
 }

@@ -19,7 +19,7 @@ use std::path::{Path, PathBuf};
 use admin::certificate;
 use admin::certificate::{CertificateAuthority, NodeName};
 use caucus::{ElectionId, UnitId};
-use cluster_client::bundle;
+use cluster_client::{CliError, bundle, file_io};
 use files::whole::{self, Access, Unfinished};
 use receipt::Fingerprint;
 use tlog::{Hash, SignerKey, UnixSeconds, b64};
@@ -279,4 +279,15 @@ fn write_key(path: &Path, key: &SignerKey) -> io::Result<()> {
 
 fn write_secret_file(path: &Path, text: &str) -> io::Result<()> {
     whole::write_inside(path, text, Access::Owner)
+}
+
+impl From<WriteError> for CliError {
+    fn from(error: WriteError) -> CliError {
+        match error {
+            WriteError::Disk(error) => {
+                file_io::write_failure("the election was not written", &error)
+            }
+            WriteError::Certificate(error) => error.into(),
+        }
+    }
 }

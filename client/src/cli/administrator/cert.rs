@@ -12,7 +12,7 @@ use files::whole::Access;
 use serde_json::json;
 
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, Passphrases, container, file_io, secrets,
+    CliResult, Exit, OrFail, Output, Passphrases, container, file_io, secrets,
 };
 
 /// Make and show certificates for the nodes.
@@ -194,10 +194,4 @@ fn write_pairs(
     let written = paths.map(|path| path.display().to_string()).collect();
     file_io::add_files(folder, files)?;
     Ok(written)
-}
-
-impl From<certificate::Error> for CliError {
-    fn from(error: certificate::Error) -> CliError {
-        CliError::new(Exit::Failed, "cannot make the certificate").caused_by(&error)
-    }
 }

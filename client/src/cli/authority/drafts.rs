@@ -10,7 +10,7 @@ use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use files::whole::{self, Access, Unfinished};
 use receipt::Fingerprint;
-use setup::{Draft, WriteError};
+use setup::Draft;
 use tlog::b64;
 
 use super::manifest::{read_version, write_unsigned};
@@ -217,15 +217,4 @@ fn save_and_print(
         shell::path(folder.join("manifest.txt")),
     ));
     Ok(Exit::Done)
-}
-
-impl From<WriteError> for CliError {
-    fn from(error: WriteError) -> CliError {
-        match error {
-            WriteError::Disk(error) => {
-                file_io::write_failure("the election was not written", &error)
-            }
-            WriteError::Certificate(error) => error.into(),
-        }
-    }
 }

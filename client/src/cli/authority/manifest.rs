@@ -69,10 +69,3 @@ pub(crate) fn write_unsigned(
     file_io::write_inside(&folder.join("policy.final.txt"), final_policy)?;
     file_io::write_inside(&folder.join("manifest.txt"), manifest.text())
 }
-
-/// The failure when a plan, a roster or a version's files do not make a valid manifest.
-impl From<setup::Error> for CliError {
-    fn from(error: setup::Error) -> CliError {
-        CliError::usage("cannot write a manifest from these files").caused_by(&error)
-    }
-}

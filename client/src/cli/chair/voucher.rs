@@ -7,7 +7,7 @@ use clap::Args;
 use receipt::VoucherCode;
 use receipt::leaf::Channel;
 
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, secrets};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, secrets, unanswered};
 
 /// The flags for a voucher.
 #[derive(Debug, Args)]
@@ -68,6 +68,7 @@ fn ask_code() -> CliResult<VoucherCode> {
     let input = dialoguer::Input::<String>::new()
         .with_prompt("the voucher that the chair reads out")
         .validate_with(|input: &String| VoucherCode::parse(input.trim()).map(drop))
-        .interact_text()?;
+        .interact_text()
+        .map_err(unanswered)?;
     VoucherCode::parse(input.trim()).or_fail(Exit::Interrupted, "no answer to the question")
 }

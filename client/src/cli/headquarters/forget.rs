@@ -14,7 +14,7 @@ use tlog::b64;
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, warn,
+    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, unanswered, warn,
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -157,7 +157,7 @@ async fn offer_to_save(
         None if output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
             let prompt = prompt.default(DEFAULT_PHOTO_FOLDER.to_owned());
-            PathBuf::from(prompt.interact_text()?)
+            PathBuf::from(prompt.interact_text().map_err(unanswered)?)
         }
         None => return Ok(()),
     };

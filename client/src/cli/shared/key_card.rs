@@ -9,7 +9,9 @@ use files::keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
 use receipt::Election;
 use tlog::{KeyId, KeyName, SignerKey};
 
-use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, secrets, signers};
+use super::{
+    Advise, CliError, CliResult, Exit, OrFail, Output, file_io, secrets, signers, unanswered,
+};
 
 pub(crate) enum CardContent {
     /// The code was scanned; it includes the key's name.
@@ -144,7 +146,8 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
                 .with_prompt(prompt)
                 .validate_with(validate)
                 .interact()
-        }?;
+        };
+        let input = input.map_err(unanswered)?;
         if is_whole_card(&input) {
             return Ok(input);
         }
@@ -162,6 +165,7 @@ fn ask_id() -> CliResult<KeyId> {
     let text = dialoguer::Input::<String>::new()
         .with_prompt("this key is not in the bundle; the key id on the card")
         .validate_with(|text: &String| parse_id(text.trim()).map(drop))
-        .interact_text()?;
+        .interact_text()
+        .map_err(unanswered)?;
     KeyId::parse(text.trim()).ok_or_else(|| CliError::usage("this is not a key id"))
 }

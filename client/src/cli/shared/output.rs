@@ -116,9 +116,24 @@ impl Output {
             .default(default)
             // Otherwise the Enter after `y` would answer the next question.
             .wait_for_newline(true)
-            .interact_opt()?;
+            .interact_opt()
+            .map_err(unanswered)?;
         Ok(answer.unwrap_or(false))
     }
+}
+
+impl cluster_client::Narrator for Output {
+    fn say(self, text: &str) {
+        Output::say(self, text);
+    }
+
+    fn warn(self, text: &str) {
+        warn(text);
+    }
+}
+
+pub(crate) fn unanswered(error: dialoguer::Error) -> CliError {
+    CliError::new(Exit::Interrupted, "no answer to the question").caused_by(&io::Error::from(error))
 }
 
 /// A hash from a node in hexadecimal; empty if the bytes are no hash.

@@ -10,7 +10,9 @@ use files::keyfile;
 use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 use tlog::SignerKey;
 
-use super::{Advise, CliError, CliResult, Exit, OrFail, Output, container, file_io, warn};
+use super::{
+    Advise, CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered, warn,
+};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -110,7 +112,7 @@ impl Passphrases {
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         let prompt = dialoguer::Password::new().with_prompt("passphrase of the machines' keys");
-        Ok(format!("{}\n", prompt.interact()?))
+        Ok(format!("{}\n", prompt.interact().map_err(unanswered)?))
     }
 
     /// Opens the plain or encrypted key of a certificate.
@@ -142,9 +144,10 @@ impl Passphrases {
                 let input = dialoguer::Password::new()
                     .with_prompt("passphrase")
                     .validate_with(|input: &String| Passphrase::parse(input).map(drop))
-                    .interact()?;
+                    .interact()
+                    .map_err(unanswered)?;
                 let repetition = dialoguer::Password::new().with_prompt("once more");
-                if repetition.interact()? == input {
+                if repetition.interact().map_err(unanswered)? == input {
                     return Passphrase::parse(&input)
                         .or_fail(Exit::Usage, "this passphrase cannot be used");
                 }
@@ -250,7 +253,8 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> CliResult<Secret
     let attempt = || -> CliResult<Result<SecretKey, keyfile::Error>> {
         let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
-            .interact()?;
+            .interact()
+            .map_err(unanswered)?;
         let file = read_without_warning(path)?;
         Ok(Passphrase::parse(&input).and_then(|passphrase| file.open(Some(&passphrase))))
     };

@@ -309,14 +309,3 @@ fn node_name(connections: &Connections, node: usize) -> &str {
     let address = connections.address(node);
     address.map_or("a node", NodeAddress::as_str)
 }
-
-/// The failure if the outbox could not save the answer after sending. The note itself is saved.
-impl From<OutboxError> for CliError {
-    fn from(error: OutboxError) -> CliError {
-        CliError::new(Exit::Failed, "the answer could not be saved in the outbox")
-            .caused_by(&error)
-            .advise(
-                "the report itself is in the outbox; `tally outbox send` fetches the answer again",
-            )
-    }
-}

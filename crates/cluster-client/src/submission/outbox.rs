@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::answer::{Effect, NodeRefusal};
 use crate::disk::{Disk, read_if_any, write_durably};
+use crate::{CliError, Exit};
 
 /// The name of an entry: its unit (or its act, for notes without a unit), a dot, and its id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
@@ -239,6 +240,17 @@ fn disk_error(doing: &'static str) -> impl Fn(io::Error) -> Error {
 /// The values contain only strings and numbers, so encoding cannot fail.
 fn to_json<T: Serialize>(value: &T) -> Vec<u8> {
     serde_json::to_vec(value).unwrap_or_default()
+}
+
+/// The failure if the outbox could not save the answer after sending. The note itself is saved.
+impl From<Error> for CliError {
+    fn from(error: Error) -> CliError {
+        CliError::new(Exit::Failed, "the answer could not be saved in the outbox")
+            .caused_by(&error)
+            .advise(
+                "the report itself is in the outbox; `tally outbox send` fetches the answer again",
+            )
+    }
 }
 
 #[cfg(test)]

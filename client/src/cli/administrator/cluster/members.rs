@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
 use admin::members::replace::{ReplaceStep, Replacement, Successor, send_successor};
-use admin::members::{Controls, EMPTY_MEMBER_ADVICE, Error, View, poll_until};
+use admin::members::{Controls, Error, View, poll_until};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
@@ -310,12 +310,14 @@ fn replacement_failure(error: Error, replacement: &Replacement, version: u64) ->
     let spare = &replacement.spare;
     let what =
         format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
-    CliError::new(exit_and_advice(&error).0, what)
-        .caused_by(&error)
-        .advise(format!(
-            "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
+    let failure = CliError {
+        what,
+        ..error.into()
+    };
+    failure.advise(format!(
+        "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
          read `tally doctor`, and run this command again"
-        ))
+    ))
 }
 
 fn describe_step(step: ReplaceStep, replacement: &Replacement) -> String {
@@ -395,66 +397,5 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
     match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
         Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(output)),
         Err(None) => "no node leads".to_owned(),
-    }
-}
-
-impl From<Error> for CliError {
-    fn from(error: Error) -> Self {
-        let (exit, remedy) = exit_and_advice(&error);
-        let failure = CliError::new(exit, "the cluster did not do this").caused_by(&error);
-        if remedy.is_empty() {
-            return failure;
-        }
-        failure.advise(remedy)
-    }
-}
-
-fn exit_and_advice(error: &Error) -> (Exit, &str) {
-    match error {
-        Error::Refused(refused) => (Exit::Refused, &refused.advice),
-        Error::NoLeader(_) | Error::NoAnswer { .. } | Error::NoNodeAnswers(_) => (
-            Exit::NoAnswer,
-            "start every node or open its port, as `tally status` says; you can run this command again",
-        ),
-        Error::NoSuchNode(_) => (
-            Exit::Usage,
-            "start the node if it is down, or open its port; its address must be in --at or TALLY_NODES",
-        ),
-        Error::NotInManifest(_) => (
-            Exit::Usage,
-            "give an id of the manifest, such as `n1`; `tally cluster status` shows them",
-        ),
-        Error::NodesDiffer(_) => (
-            Exit::Usage,
-            "give the addresses of exactly the nodes of the manifest",
-        ),
-        Error::EmptyDataDirectory(_) => (Exit::Refused, EMPTY_MEMBER_ADVICE),
-        Error::WrongNode(_) => (
-            Exit::Unhealthy,
-            "give each node's address once; then check its machine before you send any order",
-        ),
-        Error::TimedOut { .. } | Error::NotActivated { .. } => (
-            Exit::Unhealthy,
-            "check `tally cluster status`, fix the problems, and run this command again",
-        ),
-        Error::NoSuccessor { .. } => (
-            Exit::Usage,
-            "give the folder with the signed versions; without one the authority must sign \
-             (`tally election successors`, `sign`)",
-        ),
-        Error::EmptyAnswer => (Exit::Failed, "run the same version of `tally` as the nodes"),
-        Error::Sign(_) => (Exit::Usage, "give another --key, or shorten the addresses"),
-        Error::SeveralBuilds(_) => (
-            Exit::Unhealthy,
-            "restart the others on the new build first; see `tally cluster status`",
-        ),
-        Error::InvalidBuildName(_) => (
-            Exit::Failed,
-            "build the nodes with a TALLY_BUILD of letters, digits and . _ - + ~",
-        ),
-        Error::Command { .. } => (
-            Exit::Failed,
-            "fix the command and run this again; no other node was changed, and this one takes part again",
-        ),
     }
 }

@@ -1,12 +1,11 @@
-//! Opens the folder of a drill, and explains its errors.
+//! Opens the folder of a drill.
 
-use std::error::Error as _;
 use std::path::Path;
 
 use receipt::Fingerprint;
-use rehearsal::{Drill, FolderError, PLAN_FILE, SavedPlan};
+use rehearsal::{Drill, PLAN_FILE, SavedPlan};
 
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, causes, file_io};
+use crate::cli::shared::{Advise, CliError, CliResult, OrFail, file_io};
 
 /// Fails if the plan is for another election.
 pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> CliResult<Drill> {
@@ -27,20 +26,4 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
     }
     let folder = folder.to_owned();
     Ok(Drill { folder, saved })
-}
-
-impl From<FolderError> for CliError {
-    fn from(error: FolderError) -> CliError {
-        let why = error.source().map_or_default(causes);
-        let failure = |exit| CliError::new(exit, error.to_string()).why_each(why);
-        match error {
-            FolderError::Unreadable(..) => failure(Exit::Usage),
-            FolderError::NoPhotograph(..) => {
-                failure(Exit::Usage).advise("copy the drill's whole folder, or make a new plan")
-            }
-            FolderError::Unwritable(..)
-            | FolderError::Document(..)
-            | FolderError::Photograph(_) => failure(Exit::Failed),
-        }
-    }
 }

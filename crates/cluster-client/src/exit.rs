@@ -7,7 +7,7 @@ use serde::Serialize;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(into = "u8")]
 #[repr(u8)]
-pub(crate) enum Exit {
+pub enum Exit {
     #[default]
     Done = 0,
     Failed = 1,
@@ -30,11 +30,12 @@ pub(crate) enum Exit {
 }
 
 impl Exit {
-    pub(crate) const fn or_done_if(self, is_ok: bool) -> Exit {
+    #[must_use]
+    pub const fn or_done_if(self, is_ok: bool) -> Exit {
         if is_ok { Exit::Done } else { self }
     }
 
-    pub(crate) fn first_failure(exits: impl IntoIterator<Item = Exit>) -> Exit {
+    pub fn first_failure(exits: impl IntoIterator<Item = Exit>) -> Exit {
         let failure = exits.into_iter().find(|exit| *exit != Exit::Done);
         failure.unwrap_or(Exit::Done)
     }

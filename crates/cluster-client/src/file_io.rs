@@ -6,20 +6,20 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 
 use caucus::LineError;
-use cluster_client::disk::{self, LARGEST_INPUT};
 use files::text;
 use files::whole::{self, Access, Unfinished};
 use receipt::Election;
 use tlog::VerifierKey;
 
-use super::{Advise, CliError, CliResult, Exit, OrFail, Output};
+use crate::disk::{self, LARGEST_INPUT};
+use crate::{Advise, CliError, CliResult, Exit, Narrator, OrFail};
 
 /// Reads all bytes of a file; `-` is standard input.
-pub(crate) fn read(path: &Path) -> CliResult<Vec<u8>> {
+pub fn read(path: &Path) -> CliResult<Vec<u8>> {
     read_up_to(path, LARGEST_INPUT)
 }
 
-pub(crate) fn read_up_to(path: &Path, max_bytes: u64) -> CliResult<Vec<u8>> {
+pub fn read_up_to(path: &Path, max_bytes: u64) -> CliResult<Vec<u8>> {
     disk::read_up_to(path, max_bytes)
         .or_unreadable(path)?
         .ok_or_else(|| {
@@ -32,12 +32,12 @@ pub(crate) fn read_up_to(path: &Path, max_bytes: u64) -> CliResult<Vec<u8>> {
 
 /// Reads a file that a person wrote as text; see [`files::text::decode`] for the encodings. Read signed or hashed files with
 /// [`read`] instead, because their bytes must not change.
-pub(crate) fn read_text(path: &Path) -> CliResult<String> {
+pub fn read_text(path: &Path) -> CliResult<String> {
     text::decode(&read(path)?).or_unreadable(path)
 }
 
 /// Reads a file whose grammar has lines, such as a roster. An error has the line number that an editor shows.
-pub(crate) fn parse_lines<T>(
+pub fn parse_lines<T>(
     path: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
 ) -> CliResult<Result<T, LineError>> {
@@ -49,11 +49,11 @@ pub(crate) fn parse_lines<T>(
 }
 
 /// The SHA-256 of a file in hexadecimal digits.
-pub(crate) fn hash(path: &Path) -> CliResult<String> {
+pub fn hash(path: &Path) -> CliResult<String> {
     Ok(tlog::sha256(&read(path)?).to_hex())
 }
 
-pub(crate) fn read_verifier(file: &Path) -> CliResult<VerifierKey> {
+pub fn read_verifier(file: &Path) -> CliResult<VerifierKey> {
     let what = format!("`{}` is not a public key", file.display());
     VerifierKey::parse(read_text(file)?.trim())
         .or_fail(Exit::Usage, what)
@@ -62,9 +62,9 @@ pub(crate) fn read_verifier(file: &Path) -> CliResult<VerifierKey> {
 
 /// Tells the user if the election's copy of a file differs from the file in line ends, spaces or accents. The copy is
 /// signed, and anyone who compares the two would find a difference.
-pub(crate) fn say_if_normalised(output: Output, path: &Path, stored_text: &str) -> CliResult<()> {
+pub fn say_if_normalised(narrator: impl Narrator, path: &Path, stored_text: &str) -> CliResult<()> {
     if path != Path::new("-") && read(path)? != stored_text.as_bytes() {
-        output.say(&format!(
+        narrator.say(&format!(
             "`{}` has other line ends, spaces or accents than the election's copy of it; both say the same, \
              and the copy is what is signed",
             path.display()
@@ -74,7 +74,7 @@ pub(crate) fn say_if_normalised(output: Output, path: &Path, stored_text: &str) 
 }
 
 /// Refuses a folder that contains files, before the work begins. It may exist, for example as a mount point.
-pub(crate) fn expect_empty(path: &Path) -> CliResult<()> {
+pub fn expect_empty(path: &Path) -> CliResult<()> {
     let failure = |error: io::Error| CliError::usage(error.to_string());
     whole::expect_empty(path)
         .map_err(failure)
@@ -82,7 +82,7 @@ pub(crate) fn expect_empty(path: &Path) -> CliResult<()> {
 }
 
 /// Fills a new or empty folder. `fill` gets a hidden folder, whose contents appear only if it succeeds.
-pub(crate) fn write_folder<T>(
+pub fn write_folder<T>(
     path: &Path,
     access: Access,
     fill: impl FnOnce(&Path) -> CliResult<T>,
@@ -94,12 +94,12 @@ pub(crate) fn write_folder<T>(
 }
 
 /// Writes a file into the hidden folder of [`write_folder`].
-pub(crate) fn write_inside(path: &Path, bytes: impl AsRef<[u8]>) -> CliResult<()> {
+pub fn write_inside(path: &Path, bytes: impl AsRef<[u8]>) -> CliResult<()> {
     whole::write_inside(path, bytes, Access::Everyone).map_err(unwritten(path))
 }
 
 /// Adds all these files to a folder, or none. Creates the folder; fails if a file exists.
-pub(crate) fn add_files(
+pub fn add_files(
     folder: &Path,
     files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>, Access)>,
 ) -> CliResult<()> {
@@ -114,19 +114,19 @@ pub(crate) fn add_files(
 }
 
 /// Keeps a second command out of a folder until the result is dropped.
-pub(crate) fn lock_folder(path: &Path) -> CliResult<File> {
+pub fn lock_folder(path: &Path) -> CliResult<File> {
     let what = format!("`tally` is running in `{}` already", path.display());
     let failure = CliError::usage(what).advise("stop it with Ctrl-C in its terminal first");
     whole::lock(File::open(path).or_unreadable(path)?).or(Err(failure))
 }
 
 /// Creates a folder and its parents, unless they exist.
-pub(crate) fn make_folder(path: &Path) -> CliResult<()> {
+pub fn make_folder(path: &Path) -> CliResult<()> {
     whole::create_folder(path).or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
 }
 
 /// Creates a folder unless it exists, and lets only its owner open it.
-pub(crate) fn make_private_folder(path: &Path) -> CliResult<()> {
+pub fn make_private_folder(path: &Path) -> CliResult<()> {
     make_folder(path)?;
     std::fs::set_permissions(path, Permissions::from_mode(0o700)).or_unwritable(path)
 }
@@ -135,7 +135,7 @@ pub(crate) fn make_private_folder(path: &Path) -> CliResult<()> {
 const SAVED_MODE_FILE: &str = ".mode-before-embargo";
 
 /// Lets only its owner open a folder that gets figures under an embargo.
-pub(crate) fn restrict_folder(path: &Path) -> CliResult<()> {
+pub fn restrict_folder(path: &Path) -> CliResult<()> {
     make_folder(path)?;
     let mode_file = path.join(SAVED_MODE_FILE);
     if !mode_file.exists() {
@@ -146,7 +146,7 @@ pub(crate) fn restrict_folder(path: &Path) -> CliResult<()> {
 }
 
 /// Undoes [`restrict_folder`], so that a web server can read the folder after the release.
-pub(crate) fn unrestrict_folder(path: &Path) -> CliResult<()> {
+pub fn unrestrict_folder(path: &Path) -> CliResult<()> {
     let mode_file = path.join(SAVED_MODE_FILE);
     let Ok(mode) = std::fs::read_to_string(&mode_file) else {
         return Ok(());
@@ -156,7 +156,7 @@ pub(crate) fn unrestrict_folder(path: &Path) -> CliResult<()> {
     std::fs::remove_file(&mode_file).or_unwritable(&mode_file)
 }
 
-pub(crate) fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
+pub fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
     if path.exists() {
         return Err(CliError::usage(format!("`{}` exists", path.display())).advise(advice));
     }
@@ -164,17 +164,17 @@ pub(crate) fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
 }
 
 /// Writes a new file; fails if it exists.
-pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
+pub fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
     whole::write_new(path, bytes, Access::Everyone).map_err(unwritten(path))
 }
 
 /// Writes a new file that only its owner can read; fails if it exists.
-pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
+pub fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
     whole::write_new(path, bytes, Access::Owner).map_err(unwritten(path))
 }
 
 /// Writes a new file with a report's figures. If the election has an embargo, only its owner can read it.
-pub(crate) fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> CliResult<()> {
+pub fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> CliResult<()> {
     if election.latest().rules().has_embargo() {
         return write_private(path, bytes);
     }
@@ -182,29 +182,29 @@ pub(crate) fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> C
 }
 
 /// Writes or replaces a file, and creates its folder.
-pub(crate) fn replace(path: &Path, bytes: &[u8]) -> CliResult<()> {
+pub fn replace(path: &Path, bytes: &[u8]) -> CliResult<()> {
     whole::replace(path, bytes, Access::Everyone).map_err(unwritten(path))
 }
 
 /// Writes a new file under a hidden name, until [`finish`] names it together with others.
-pub(crate) fn begin(path: &Path, bytes: &[u8], access: Access) -> CliResult<Unfinished> {
+pub fn begin(path: &Path, bytes: &[u8], access: Access) -> CliResult<Unfinished> {
     whole::expect_absent(path).map_err(unwritten(path))?;
     Unfinished::file(path, bytes, access).map_err(unwritten(path))
 }
 
 /// Gives all files their names, or none.
-pub(crate) fn finish(files: &[Unfinished]) -> CliResult<()> {
+pub fn finish(files: &[Unfinished]) -> CliResult<()> {
     Unfinished::finish_all(files)
         .map_err(|error| write_failure("the files were not written", &error))
 }
 
 /// The failure for a file or folder that was not written.
-pub(crate) fn unwritten(path: &Path) -> impl Fn(io::Error) -> CliError {
+pub fn unwritten(path: &Path) -> impl Fn(io::Error) -> CliError {
     move |error| write_failure(format!("cannot write `{}`", path.display()), &error)
 }
 
 /// The failure of a write, with the advice for its cause.
-pub(crate) fn write_failure(what: impl Into<String>, error: &io::Error) -> CliError {
+pub fn write_failure(what: impl Into<String>, error: &io::Error) -> CliError {
     const MAKE_ROOM: &str = "make room on the disk, and run the command again";
     const ADVICE: [(ErrorKind, &str); 6] = [
         (

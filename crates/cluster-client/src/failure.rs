@@ -1,31 +1,31 @@
-//! The error of a command: what failed, why, and what to do next.
+//! The error of a command, and of the procedures behind it: what failed, why, and what to do next.
 
 use std::error::Error;
 use std::fmt;
 use std::path::Path;
 
-use import::ListError;
 use serde::Serialize;
 
-use super::{Exit, causes};
+use crate::Exit;
+use crate::cause::causes;
 
 /// The error of a command. With `--json` it is printed with these fields, in this order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct CliError {
+pub struct CliError {
     /// What failed, in one line.
     #[serde(rename = "error")]
-    pub(crate) what: String,
+    pub what: String,
     /// The causes, one in each line.
-    pub(crate) why: Vec<String>,
+    pub why: Vec<String>,
     #[serde(rename = "now", skip_serializing_if = "Option::is_none")]
-    pub(crate) advice: Option<String>,
-    pub(crate) exit: Exit,
+    pub advice: Option<String>,
+    pub exit: Exit,
 }
 
-pub(crate) type CliResult<T = Exit> = Result<T, CliError>;
+pub type CliResult<T = Exit> = Result<T, CliError>;
 
 impl CliError {
-    pub(crate) fn new(exit: Exit, what: impl Into<String>) -> CliError {
+    pub fn new(exit: Exit, what: impl Into<String>) -> CliError {
         CliError {
             exit,
             what: what.into(),
@@ -34,15 +34,15 @@ impl CliError {
         }
     }
 
-    pub(crate) fn usage(what: impl Into<String>) -> CliError {
+    pub fn usage(what: impl Into<String>) -> CliError {
         CliError::new(Exit::Usage, what)
     }
 
-    pub(crate) fn invalid(what: impl Into<String>) -> CliError {
+    pub fn invalid(what: impl Into<String>) -> CliError {
         CliError::new(Exit::Invalid, what)
     }
 
-    pub(crate) fn unknown_name<'n, N: fmt::Display + 'n>(
+    pub fn unknown_name<'n, N: fmt::Display + 'n>(
         what: &str,
         name: &N,
         choices: impl Iterator<Item = &'n N>,
@@ -53,13 +53,13 @@ impl CliError {
     }
 
     #[must_use]
-    pub(crate) fn why(mut self, why: impl Into<String>) -> CliError {
+    pub fn why(mut self, why: impl Into<String>) -> CliError {
         self.why.push(why.into());
         self
     }
 
     #[must_use]
-    pub(crate) fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> CliError {
+    pub fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> CliError {
         self.why
             .extend(causes.into_iter().map(|cause| cause.to_string()));
         self
@@ -67,21 +67,21 @@ impl CliError {
 
     /// Adds an error and all its sources, each once.
     #[must_use]
-    pub(crate) fn caused_by(mut self, error: &dyn Error) -> CliError {
+    pub fn caused_by(mut self, error: &dyn Error) -> CliError {
         self.why.extend(causes(error));
         self.why.dedup();
         self
     }
 
     #[must_use]
-    pub(crate) fn advise(mut self, advice: impl Into<String>) -> CliError {
+    pub fn advise(mut self, advice: impl Into<String>) -> CliError {
         self.advice = Some(advice.into());
         self
     }
 }
 
 /// Turns an error into a [`CliError`] that says what the command could not do.
-pub(crate) trait OrFail<T>: Sized {
+pub trait OrFail<T>: Sized {
     /// The value, or a failure with the error as its cause.
     fn or_fail(self, exit: Exit, what: impl Into<String>) -> CliResult<T>;
 
@@ -100,7 +100,7 @@ impl<T, E: Error> OrFail<T> for Result<T, E> {
     }
 }
 
-pub(crate) trait Advise {
+pub trait Advise {
     #[must_use]
     fn advise(self, advice: impl Into<String>) -> Self;
 }
@@ -108,22 +108,6 @@ pub(crate) trait Advise {
 impl<T> Advise for CliResult<T> {
     fn advise(self, advice: impl Into<String>) -> Self {
         self.map_err(|failure| failure.advise(advice))
-    }
-}
-
-impl From<ListError> for CliError {
-    fn from(ListError { what, why, advice }: ListError) -> CliError {
-        CliError {
-            why,
-            advice,
-            ..CliError::usage(what)
-        }
-    }
-}
-
-impl From<dialoguer::Error> for CliError {
-    fn from(error: dialoguer::Error) -> CliError {
-        CliError::new(Exit::Interrupted, "no answer to the question").caused_by(&error)
     }
 }
 
