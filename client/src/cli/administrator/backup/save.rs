@@ -1,7 +1,7 @@
 //! `tally backup save`: saves a backup over the public API. The nodes run on as usual.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use admin::auditor;
 use admin::auditor::backup::{BackupFacts, Inventory, WriteError, write};
