@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::hotline::CallId;
+use crate::hotline::{CallId, Lane};
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 use tlog::{KeyId, KeyName, SignedNote, VerifierKey};
@@ -263,8 +263,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The names of the precincts that have a dispute without an answer, by their ids.
     pub fn disputed_unit_names(&self) -> Result<BTreeMap<String, String>, Fault> {
-        let units = self.rows.disputed_units()?.into_iter();
-        let names = units.map(|open| (open.unit.id.to_string(), open.unit.name));
+        let units = self.rows.ledger().disputed_units()?.into_iter();
+        let names = units.map(|unit| (unit.id.to_string(), unit.name));
         Ok(names.collect())
     }
 
@@ -334,15 +334,15 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Everybody with a card, and what they work on.
     pub fn staff(&self) -> Result<Vec<PersonView>, Fault> {
-        let sessions = self.rows.all(SESSIONS)?;
         let now = self.rows.now;
+        let mut sessions = self.rows.all(SESSIONS)?;
+        sessions.retain(|session| session.is_present(now));
+        sessions.sort_by_key(|session| session.last_seen);
+        let mut newest_sessions: BTreeMap<PersonNumber, Session> = BTreeMap::new();
+        newest_sessions.extend(sessions.into_iter().map(|it| (it.person, it)));
         let people = self.rows.all(PEOPLE)?.into_iter();
         let staff = people.map(|person| {
-            let own_sessions = sessions.iter().filter(|it| it.person == person.number);
-            let live_sessions = own_sessions.filter(|session| session.is_present(now));
-            let session = live_sessions
-                .max_by_key(|session| session.last_seen)
-                .cloned();
+            let session = newest_sessions.remove(&person.number);
             let item = self.rows.current_item(person.number)?;
             let idle_since = session.as_ref().map(|it| it.since.max(person.free_since));
             let holder = item.as_ref().and_then(|item| item.holder);
@@ -392,7 +392,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The state of the chairs' calls, by unit.
     pub fn call_progress_by_unit(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
-        let mut items = self.rows.open_items_in(Queue::Calls)?;
+        let mut items = self.rows.open_items()?;
         for call in &mut items {
             if self.rows.is_answered_by_report(call)? {
                 call.remarks.clear();
@@ -401,15 +401,16 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let queue = call_order::queue(&items, &self.rows.item_counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
+        let wait_behind = queue.chair_wait(now, call_order::PLANNED_CALL_LENGTH);
+        let places: BTreeMap<CallId, usize> = queue.waiting_calls(Lane::Chair).zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {
-            let id = CallId(call.id.0);
-            let wait = queue.expected_wait(id, now, call_order::PLANNED_CALL_LENGTH);
+            let ahead = places.get(&CallId(call.id.0)).copied();
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
-                ahead: queue.calls_ahead(id),
-                wait_seconds: wait.map(|wait| wait.as_secs()),
+                ahead,
+                wait_seconds: ahead.and_then(&wait_behind).map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
                 asked: call.chair_questions.clone(),

@@ -385,6 +385,12 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
+    /// Whether [`View::keys_of`] has this key. It reads only the keys of the same name.
+    pub fn is_key_of(&self, role: Role, vkey: &str) -> Result<bool, Fault> {
+        let (name, _) = vkey.split_once('+').unwrap_or_default();
+        Ok(self.keys_named(role, name)?.iter().any(|key| key == vkey))
+    }
+
     /// The chair's keys whose reports count only if reviewers take them, because the unit's spare key has been used.
     pub fn suspended_keys(&self, unit: &UnitId) -> Result<Vec<KeyReference>, Fault> {
         let name = keys::slot_name(self.tables, unit, Slot::A)?;
@@ -413,12 +419,9 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The keys that may sign for a unit now, as text: its chair's, the spare's, the secretary's.
     pub fn keys_of_unit(&self, unit: &UnitId) -> Result<Vec<String>, Fault> {
-        let Some(election) = rows::ELECTION.get(self.tables)? else {
-            return Ok(Vec::new());
-        };
         let mut keys = Vec::new();
         for slot in [Slot::A, Slot::B, Slot::S] {
-            let name = alloc::format!("{election}/{unit}/{slot}");
+            let name = keys::slot_name(self.tables, unit, slot)?;
             let named_keys = rows::keys_named(self.tables, &name)?.into_iter();
             let in_force = named_keys.filter(|(_, row)| row.is_in_force());
             keys.extend(in_force.map(|(_, row)| row.vkey.text));
@@ -451,11 +454,6 @@ impl<'a, T: Tables> View<'a, T> {
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
         });
         Ok(unit_keys.next().map(|(key, _)| key))
-    }
-
-    /// Whether the roll has this voucher for a unit, used or not.
-    pub fn knows_voucher(&self, unit: &UnitId, code: &VoucherCode) -> Result<bool, Fault> {
-        rows::VOUCHERS.has(self.tables, &(unit.clone(), code.hash(unit)))
     }
 
     /// Whether a key was revoked, or had this role and no longer has it. If it was not revoked and never had the role,

@@ -61,6 +61,24 @@ fn keys_of_and_key_on_card_read_no_more_in_a_larger_election() {
     assert_eq!(small, large);
 }
 
+#[test]
+fn disputed_units_and_is_key_of_read_only_their_own_rows() {
+    for size in SIZES {
+        let mut night = Night::new(size);
+        night.play(LeafKind::Submission);
+        night.dispute();
+        let counter = ReadCounter::new(&night.state);
+        let view = View::new(&counter);
+        let unit = View::new(&night.state).listed_unit(&"A".parse().unwrap());
+        assert_eq!(view.disputed_units().unwrap(), [unit.unwrap().unwrap()]);
+        assert_eq!(counter.rows.take(), 2);
+        let key = night.election.key("operator1").verifier().to_string();
+        assert!(view.is_key_of(Role::Operator, &key).unwrap());
+        assert_eq!(counter.rows.take(), 1);
+        assert!(!view.is_key_of(Role::Reviewer, &key).unwrap());
+    }
+}
+
 /// A manifest lists all keys. The names of an amendment must differ from all others. The nodes derive totals.
 const fn is_about_everything(kind: LeafKind) -> bool {
     matches!(

@@ -60,9 +60,9 @@ pub(super) async fn list(
         let mut matches: Vec<_> = matches.collect();
         matches.sort_by_key(|(rank, _)| *rank);
         let mut rows = Vec::new();
-        for (_, unit) in matches {
+        for (_, unit) in matches.into_iter().take(limit) {
             let unit_standing = view.standing(&unit.id)?;
-            if rows.len() < limit && standing.is_none_or(|it| it == unit_standing) {
+            if standing.is_none_or(|it| it == unit_standing) {
                 rows.push(UnitRow::new(&roster, unit, unit_standing));
             }
         }

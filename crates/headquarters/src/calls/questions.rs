@@ -113,7 +113,7 @@ impl<T: Tables> Rows<'_, T> {
     /// call.
     fn new_question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
         let ended_items = if is_only_questions {
-            self.all(ENDED_ITEMS)?
+            self.mentioning(ENDED_ITEMS, &unit)?
         } else {
             Vec::new()
         };

@@ -123,10 +123,8 @@ pub struct MessageView {
 impl<T: Tables> Headquarters<'_, T> {
     /// Every message to chairs, with how far each chair has read them.
     pub fn messages(&self) -> Result<Messages, Fault> {
-        let mut last_read = BTreeMap::new();
-        self.rows.visit(CHAIRS, "", |unit, chair| {
-            last_read.insert(unit.to_owned(), chair.read);
-        })?;
+        let chairs = self.rows.entries(CHAIRS)?.into_iter();
+        let last_read = chairs.map(|(unit, chair)| (unit, chair.read)).collect();
         let sent = self.rows.all(MESSAGES)?;
         Ok(Messages { sent, last_read })
     }
@@ -207,10 +205,11 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Parses a message and finds the actor's key that has signed it.
     fn verify_message(&self, note: &str) -> Result<(ChairMessage, String), CommandError> {
         let ledger = self.rows.ledger();
-        let in_force = ledger.keys_of(self.person.role.signs_as())?;
-        let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
-        for key in own_keys {
+        for key in &self.person.keys {
+            if !ledger.is_key_of(self.person.role.signs_as(), key)? {
+                continue;
+            }
             match CommandError::split_refusal(
                 self.rows.verify_signers(note, 1, |_| Ok(vec![key.clone()])),
             )? {
@@ -245,7 +244,8 @@ impl<T: Tables> Rows<'_, T> {
         question: String,
     ) -> Result<Item, CommandError> {
         check_message(&question)?;
-        let mut item = self.find_or_new_call(unit)?;
+        let open_call = self.open_call_of(&unit)?;
+        let mut item = open_call.map_or_else(|| self.new_call(unit), Ok)?;
         if item.chair_questions.len() >= MAX_QUESTIONS {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";
@@ -268,26 +268,19 @@ impl<T: Tables> Rows<'_, T> {
         {
             return Ok(BTreeSet::from([unit.to_string()]));
         }
-        let mut units = BTreeSet::new();
-        let roster = ledger.shared_roster()?;
+        let no_chair = || Refusal::malformed("no chair would get this message");
+        let roster = ledger.shared_roster()?.ok_or_else(no_chair)?;
         let is_by_county = self.has_rule_level(RuleLevel::WHOLE_COUNTIES)?;
-        for unit in ledger.units()? {
+        let mut units = BTreeSet::new();
+        for unit in roster.units() {
             let is_addressed = match to {
                 Addressees::All => true,
-                Addressees::County(county) => roster.as_ref().is_some_and(|roster| {
+                Addressees::County(county) => match unit.section() {
                     // Before level 5 a message went to one section of a county.
-                    if is_by_county {
-                        roster.area_of(&unit) == county
-                    } else {
-                        unit.section()
-                            .map_or_else(|| roster.area_of(&unit), caucus::CountyId::as_str)
-                            == county
-                    }
-                }),
-                Addressees::NotReported => {
-                    let current_report = ledger.head(&unit.id)?;
-                    current_report.is_none()
-                }
+                    Some(section) if !is_by_county => section.as_str() == county,
+                    Some(_) | None => roster.area_of(unit) == county,
+                },
+                Addressees::NotReported => ledger.head(&unit.id)?.is_none(),
                 Addressees::Unit(_) => false,
             };
             if is_addressed {
@@ -295,7 +288,7 @@ impl<T: Tables> Rows<'_, T> {
             }
         }
         if units.is_empty() {
-            return Err(Refusal::malformed("no chair would get this message").into());
+            return Err(no_chair().into());
         }
         Ok(units)
     }

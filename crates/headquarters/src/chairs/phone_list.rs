@@ -7,6 +7,8 @@
 //! A registrar's list names the people whom headquarters can call. A chair's page reports that her card was opened,
 //! that she has practised, and which message she has read last. Each precinct has one row for all of this.
 
+use std::collections::BTreeMap;
+
 use caucus::UnitId;
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
@@ -136,19 +138,29 @@ impl<T: Tables> Actor<'_, '_, T> {
         if !self.person.role.may_call_chairs() {
             return Err(Refusal::NotYours.into());
         }
+        let mut calls = BTreeMap::new();
+        let open_items = self.rows.open_items()?.into_iter();
+        for call in open_items.filter(Item::is_chair_call) {
+            calls.entry(call.unit).or_insert(call.id);
+        }
         let mut call = None;
         for unit in units {
-            let unit = self.rows.known_unit(unit)?;
-            let is_reminder = self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
-                && self.rows.ledger().head(&unit)?.is_none()
-                && self.rows.open_call_of(unit.as_str())?.is_none();
-            let mut item = self.rows.find_or_new_call(unit.to_string())?;
-            if is_reminder {
+            let id = self.rows.known_unit(unit)?;
+            let unit = Some(id.to_string());
+            call = calls.get(&unit).copied();
+            if call.is_some() {
+                continue;
+            }
+            let mut item = self.rows.new_call(id.to_string())?;
+            if self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
+                && self.rows.ledger().head(&id)?.is_none()
+            {
                 // It only asks for her report, so the report ends it.
                 item.is_only_questions = true;
                 item.questioned_report = Some(0);
                 self.rows.put_item(&item);
             }
+            calls.insert(unit, item.id);
             call = Some(item.id);
         }
         Ok(DeskReply::Done { item: call })
@@ -221,8 +233,7 @@ impl<T: Tables> Rows<'_, T> {
     /// would take longer than everything else here.
     pub(crate) fn chair_view(&self, unit: &UnitId) -> Result<ChairView, Fault> {
         let chair = self.chair(unit.as_str())?;
-        let current_report = self.ledger().head(unit)?;
-        let reported = current_report.is_some();
+        let reported = self.ledger().head(unit)?.is_some();
         let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_AFTER_MS);
         Ok(ChairView {
             unit: unit.to_string(),
@@ -237,12 +248,8 @@ impl<T: Tables> Rows<'_, T> {
         })
     }
 
-    /// The open call of a unit's chair, or a new one. A new call needs no number, because the chairs' phone list has
-    /// hers.
-    pub(crate) fn find_or_new_call(&mut self, unit: String) -> Result<Item, Fault> {
-        if let Some(call) = self.open_call_of(&unit)? {
-            return Ok(call);
-        }
+    /// A new call to a unit's chair. It needs no number, because the chairs' phone list has hers.
+    pub(crate) fn new_call(&mut self, unit: String) -> Result<Item, Fault> {
         let content = ItemContent::call(String::new(), String::new(), Caller::Chair);
         self.new_item(content, Some(unit))
     }

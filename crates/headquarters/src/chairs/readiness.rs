@@ -6,7 +6,6 @@ use ledger::{Fault, Tables};
 
 use crate::chairs::phone_list::{CallOfChair, ChairView};
 use crate::queries::Headquarters;
-use crate::queue::Queue;
 use crate::state::item::Item;
 
 impl<T: Tables> Headquarters<'_, T> {
@@ -21,9 +20,9 @@ impl<T: Tables> Headquarters<'_, T> {
             .collect();
         let rules = self.rows.ledger().shared_rules()?;
         let present = self.rows.present_people()?;
-        let calls = self.rows.open_items_in(Queue::Calls)?;
-        let chair_calls = calls.into_iter().filter(Item::is_chair_call);
-        let mut calls: BTreeMap<String, Item> = chair_calls
+        let items = self.rows.open_items()?.into_iter();
+        let mut calls: BTreeMap<String, Item> = items
+            .filter(Item::is_chair_call)
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::time::Duration;
-use std::vec::Vec;
 
 /// One of this many turns is for callers without a code, even while chairs wait. A chair who has lost her code
 /// therefore gets through.
@@ -126,42 +125,38 @@ impl CallQueue {
         Some(position.0)
     }
 
-    /// How many calls of the same lane come before this one.
-    pub fn calls_ahead(&self, call: CallId) -> Option<usize> {
-        let (lane, position) = *self.waiting.get(&call)?;
-        Some(self.lane(lane).calls.range(..position).count())
+    /// The waiting calls of a lane, in their order.
+    pub fn waiting_calls(&self, lane: Lane) -> impl Iterator<Item = CallId> {
+        self.lane(lane).calls.keys().map(|(_, call)| *call)
     }
 
-    /// The expected wait of a call, if the number of busy stations stays the same. `planned` is the planned length of
-    /// a call.
-    pub fn expected_wait(&self, call: CallId, at: Duration, planned: Duration) -> Option<Duration> {
-        let (lane, _) = *self.waiting.get(&call)?;
-        let (own_lane, opposite_lane) = match lane {
-            Lane::Chair => (&self.chairs, &self.others),
-            Lane::Other => (&self.others, &self.chairs),
-        };
-        let calls_ahead = u32::try_from(self.calls_ahead(call)?).unwrap_or(u32::MAX);
-        // Of ten turns, nine go to chairs and one to another caller.
-        let opposite_calls = match lane {
-            Lane::Chair => calls_ahead / (TURN_CYCLE - 1),
-            Lane::Other => calls_ahead.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
-        };
-        let opposite_calls =
-            opposite_calls.min(u32::try_from(opposite_lane.calls.len()).unwrap_or(u32::MAX));
-        let own_time = own_lane.average_length(planned).saturating_mul(calls_ahead);
-        let opposite_length = opposite_lane.average_length(planned);
-        let total_time = own_time.saturating_add(opposite_length.saturating_mul(opposite_calls));
-        let turns = calls_ahead.saturating_add(opposite_calls);
-        let length = total_time.checked_div(turns).unwrap_or_default();
-
+    /// The expected wait of a chair, by the number of chairs ahead of her, if the number of busy stations stays the
+    /// same. `planned` is the planned length of a call.
+    pub fn chair_wait(
+        &self,
+        at: Duration,
+        planned: Duration,
+    ) -> impl Fn(usize) -> Option<Duration> {
+        let chair_length = self.chairs.average_length(planned);
+        let other_length = self.others.average_length(planned);
+        let waiting_others = u32::try_from(self.others.calls.len()).unwrap_or(u32::MAX);
         // The stations become free one after the other, and again after each call that they take meanwhile.
         let time_left = |taken| self.time_left(taken, at, planned);
         let mut free_in: Vec<Duration> = self.taken.values().map(time_left).collect();
         free_in.sort_unstable();
         let stations = u32::try_from(free_in.len()).unwrap_or(u32::MAX);
-        let rounds = turns.checked_div(stations)?;
-        let first_free = free_in.get(usize::try_from(turns.checked_rem(stations)?).ok()?)?;
-        Some(first_free.saturating_add(length.saturating_mul(rounds)))
+        move |ahead: usize| {
+            let chairs = u32::try_from(ahead).unwrap_or(u32::MAX);
+            // Of ten turns, nine go to chairs and one to another caller.
+            let others = waiting_others.min(chairs / (TURN_CYCLE - 1));
+            let chair_time = chair_length.saturating_mul(chairs);
+            let total_time = chair_time.saturating_add(other_length.saturating_mul(others));
+            let turns = chairs.saturating_add(others);
+            let length = total_time.checked_div(turns).unwrap_or_default();
+            let rounds = turns.checked_div(stations)?;
+            let first_free = free_in.get(usize::try_from(turns.checked_rem(stations)?).ok()?)?;
+            Some(first_free.saturating_add(length.saturating_mul(rounds)))
+        }
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
@@ -218,6 +213,10 @@ mod tests {
         queue
     }
 
+    fn calls_ahead(queue: &CallQueue, lane: Lane, call: CallId) -> Option<usize> {
+        queue.waiting_calls(lane).position(|it| it == call)
+    }
+
     #[test]
     fn a_call_is_given_to_one_station() {
         let mut queue = queue((0..5).map(|number| (number, Lane::Chair)));
@@ -233,7 +232,7 @@ mod tests {
         queue.add_waiting(first, Lane::Chair, at(0), at(60));
         queue.add_waiting(CallId(1), Lane::Chair, at(1), at(1));
         assert_eq!(queue.take(at(20)), Some(CallId(1)));
-        assert_eq!(queue.calls_ahead(first), Some(0));
+        assert_eq!(calls_ahead(&queue, Lane::Chair, first), Some(0));
         assert_eq!(queue.take(at(60)), Some(first));
     }
 
@@ -249,10 +248,16 @@ mod tests {
         assert_eq!(others, [CallId(100), CallId(101)]);
 
         let chair_without_code = CallId(130);
-        assert_eq!(queue.calls_ahead(chair_without_code), Some(28));
+        assert_eq!(
+            calls_ahead(&queue, Lane::Other, chair_without_code),
+            Some(28)
+        );
         queue.request(chair_without_code, Lane::Chair, at(210));
         // Eighteen of the forty chairs were taken.
-        assert_eq!(queue.calls_ahead(chair_without_code), Some(22));
+        assert_eq!(
+            calls_ahead(&queue, Lane::Chair, chair_without_code),
+            Some(22)
+        );
     }
 
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
@@ -274,13 +279,12 @@ mod tests {
                 after.add_waiting(CallId(number), lane, at(number), at(number));
             }
         }
-        let last = CallId(29);
-        let planned = Duration::from_mins(8);
-        assert!(original.expected_wait(last, at(60), planned).is_some());
-        assert_eq!(
-            original.expected_wait(last, at(60), planned),
-            after.expected_wait(last, at(60), planned)
-        );
+        let wait_of_last = |queue: &CallQueue| {
+            let ahead = calls_ahead(queue, Lane::Chair, CallId(29));
+            ahead.and_then(queue.chair_wait(at(60), Duration::from_mins(8)))
+        };
+        assert!(wait_of_last(&original).is_some());
+        assert_eq!(wait_of_last(&original), wait_of_last(&after));
         for _ in 0..18 {
             assert_eq!(original.take(at(60)), after.take(at(60)));
         }

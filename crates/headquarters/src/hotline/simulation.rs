@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 use std::time::Duration;
-use std::vec::Vec;
 
 use crate::hotline::queue::{CallId, CallQueue, Lane};
 
@@ -111,7 +110,9 @@ mod tests {
         for number in [24, 50, 90] {
             let mut told_wait = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                told_wait.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
+                let ahead = queue.waiting_calls(Lane::Chair).position(|it| it == id);
+                let wait = ahead.and_then(queue.chair_wait(at, minutes(8)));
+                told_wait.insert(id, wait.unwrap());
             });
             assert_eq!(served.len(), 1_765);
             let mut max_error_percent = 0;

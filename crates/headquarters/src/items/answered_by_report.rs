@@ -12,19 +12,17 @@ use crate::state::rows::{OPEN_ITEMS, Rows};
 impl<T: Tables> Rows<'_, T> {
     /// The open items, without those that a new report has ended.
     pub(crate) fn open_items(&self) -> Result<Vec<Item>, Fault> {
+        self.open_items_mentioning("")
+    }
+
+    pub(crate) fn open_items_mentioning(&self, text: &str) -> Result<Vec<Item>, Fault> {
         let mut open_items = Vec::new();
-        for item in self.all(OPEN_ITEMS)? {
+        for item in self.mentioning(OPEN_ITEMS, text)? {
             if !self.is_ended_by_report(&item)? {
                 open_items.push(item);
             }
         }
         Ok(open_items)
-    }
-
-    pub(crate) fn open_items_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
-        let mut items = self.open_items()?;
-        items.retain(|item| item.queue() == queue);
-        Ok(items)
     }
 
     /// Moves the items that a new report has ended to the ended ones, and returns the others.

@@ -10,7 +10,6 @@ use crate::failure::CommandError;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::{Actor, check_short_text};
 use crate::photos::limits;
-use crate::queue::Queue;
 use crate::signed_requests::{ChairRequest, ChairRequestKind};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
@@ -30,7 +29,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 let code = VoucherCode::parse(code).map_err(|_| {
                     Refusal::malformed("this is not a code from a sealed card; ask for it again")
                 })?;
-                if !self.rows.ledger().knows_voucher(&unit, &code)? {
+                if self.rows.ledger().voucher(&unit, &code)?.is_none() {
                     return Err(Refusal::malformed("the code belongs to another precinct").into());
                 }
                 self.rows
@@ -214,7 +213,7 @@ impl<T: Tables> Rows<'_, T> {
         }
         known_image.stored = true;
         self.put_image(&known_image);
-        for mut item in self.open_items_in(Queue::Photos)? {
+        for mut item in self.open_items_mentioning(hash)? {
             let ItemContent::Photo { images, .. } = &mut item.content else {
                 continue;
             };

@@ -78,10 +78,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     pub fn comment_counts(&self) -> Result<BTreeMap<String, usize>, Fault> {
-        let mut counts = BTreeMap::new();
-        self.rows.visit(COMMENTS, "", |unit, comments| {
-            counts.insert(unit.to_owned(), comments.len());
-        })?;
-        Ok(counts)
+        let entries = self.rows.entries(COMMENTS)?.into_iter();
+        Ok(entries.map(|(unit, it)| (unit, it.len())).collect())
     }
 }

@@ -7,7 +7,6 @@ use crate::answer::Refusal;
 use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::staff::Actor;
-use crate::queue::Queue;
 use crate::state::item::{EndRecord, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
@@ -55,7 +54,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// The open call of a unit's chair. A caller who only claims to call about the unit does not count as its chair.
     pub(crate) fn open_call_of(&self, unit: &str) -> Result<Option<Item>, Fault> {
-        let mut items = self.open_items_in(Queue::Calls)?.into_iter();
+        let mut items = self.open_items_mentioning(unit)?.into_iter();
         Ok(items.find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
     }
 

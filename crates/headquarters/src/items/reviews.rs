@@ -109,12 +109,11 @@ impl<T: Tables> Rows<'_, T> {
         let ledger = self.ledger();
         let units_with_item = units_with_review_item(items);
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
+        let mut contested_units = self.units_with_open_recounts()?;
         if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
-            let disputed = self.disputed_units()?.into_iter();
-            let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::UnderReview);
-            other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
+            contested_units.extend(ledger.disputed_units()?.into_iter().map(|unit| unit.id));
         }
-        for unit in self.units_with_open_recounts()? {
+        for unit in contested_units {
             if ledger.standing(&unit)? != Standing::UnderReview {
                 other_units.insert(unit);
             }
@@ -129,17 +128,6 @@ impl<T: Tables> Rows<'_, T> {
                 waiting_count.saturating_sub(u64::from(standing == Standing::UnderReview));
         }
         Ok(waiting_count)
-    }
-
-    /// The units that have a dispute without an answer.
-    pub(crate) fn disputed_units(&self) -> Result<Vec<OpenUnit>, Fault> {
-        // The list takes a pass over all units, and most nights have no dispute.
-        if self.ledger().unit_counts()?.disputed == 0 {
-            return Ok(Vec::new());
-        }
-        let mut units = self.ledger().open_units()?;
-        units.retain(|open_unit| open_unit.disputes > 0);
-        Ok(units)
     }
 
     /// The photographs that a unit's reports and second entries refer to.

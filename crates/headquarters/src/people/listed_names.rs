@@ -1,14 +1,17 @@
 //! Finds the people of headquarters' private lists, chairs and staff, in the reason of an act. The answer tells who is
 //! on a list, so nodes give it only to callers whom they know.
 
+use std::sync::Arc;
+
 use files::text;
-use ledger::{Fault, Tables};
+use ledger::{CachedValue, Fault, Tables};
 use receipt::Leaf;
 use receipt::leaf::{Role, Scope};
+use tlog::sha256;
 
 use crate::chairs::phone_list::CHAIRS;
 use crate::queries::Headquarters;
-use crate::state::rows::PEOPLE;
+use crate::state::rows::{CHANGE_COUNT, PEOPLE};
 
 /// Parts of names that identify no person, and are common in other texts. A list may say "Chair of Ward 3" for a name.
 const TITLES_AND_PARTICLES: &str = "and chair county da de del der dr el jr la las los mr mrs ms of precinct secretary sr \
@@ -20,6 +23,9 @@ const TITLES: &str = "dr miss mr mrs ms sr sra srta";
 /// A number is recognised by its last digits, so that its area code may be missing.
 const LOCAL_DIGITS: usize = 7;
 
+/// Cached for a reason that has nothing from the lists. Registrars enrol all volunteers with one reason.
+struct Unlisted;
+
 impl<T: Tables> Headquarters<'_, T> {
     /// Whether the reason of a leaf has the telephone number of a listed person, two parts of her name side by side,
     /// or one after a title such as "Mr". In an act about a precinct, one capitalised part of its chair's name is enough.
@@ -28,28 +34,34 @@ impl<T: Tables> Headquarters<'_, T> {
         let Some(reason) = leaf.free_text() else {
             return Ok(false);
         };
-        let chairs = self.rows.all(CHAIRS)?.into_iter().flat_map(|it| it.people);
-        let (mut names, numbers): (Vec<_>, Vec<_>) = chairs.map(|it| (it.name, it.phone)).unzip();
-        names.extend(self.rows.all(PEOPLE)?.into_iter().map(|it| it.name));
         let rules = self.rows.ledger().shared_rules()?;
         let own_number = rules.as_ref().and_then(|it| it.telephone());
-        let is_private =
-            |number: &&String| !own_number.is_some_and(|own| has_number(own.as_str(), number));
-        if numbers
-            .iter()
-            .filter(is_private)
-            .any(|it| has_number(reason, it))
-        {
-            return Ok(true);
-        }
+        // Every change of a list is counted. At a rule level without the count, nothing is cached.
+        let changes = self.rows.get(CHANGE_COUNT, "")?;
+        let key = sha256(format!("unlisted {changes:?} {own_number:?} {reason}").as_bytes());
+        let cached = self.rows.overlay.recall(&key);
         let words = name_words(&reason.replace("'s", ""));
-        let mut name_parts: Vec<&[String]> = words.windows(2).collect();
-        let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
         let all_words = text::words(&reason.replace("'s", ""));
-        let titled = all_words.windows(2).filter_map(<[String]>::split_first);
-        let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
-        name_parts.extend(titled.map(|(_, name)| name));
-        name_parts.retain(|part| listed.iter().any(|name| is_part_of(part, name)));
+        let mut name_parts: Vec<&[String]> = Vec::new();
+        if !cached.is_some_and(|it| it.is::<Unlisted>()) {
+            let chairs = self.rows.all(CHAIRS)?.into_iter().flat_map(|it| it.people);
+            let (mut names, numbers): (Vec<_>, Vec<_>) =
+                chairs.map(|it| (it.name, it.phone)).unzip();
+            names.extend(self.rows.all(PEOPLE)?.into_iter().map(|it| it.name));
+            let mut found = numbers.iter().filter(|it| has_number(reason, it));
+            if found.any(|it| !own_number.is_some_and(|own| has_number(own.as_str(), it))) {
+                return Ok(true);
+            }
+            let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
+            let titled = all_words.windows(2).filter_map(<[String]>::split_first);
+            let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
+            name_parts.extend(words.windows(2).chain(titled.map(|(_, name)| name)));
+            name_parts.retain(|part| listed.iter().any(|name| is_part_of(part, name)));
+            if name_parts.is_empty() && changes.is_some() {
+                let unlisted: CachedValue = Arc::new(Unlisted);
+                self.rows.overlay.remember(&key, &unlisted);
+            }
+        }
         let own_names = self.own_chairs_in(leaf, reason)?;
         name_parts.extend(own_names.chunks(1));
         if !name_parts.is_empty() {

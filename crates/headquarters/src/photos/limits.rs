@@ -7,7 +7,7 @@ use crate::answer::Refusal;
 use crate::command::ImageInfo;
 use crate::failure::CommandError;
 use crate::state::item::Message;
-use crate::state::rows::{IMAGES, KNOWN_SENDERS, KnownImage, Rows};
+use crate::state::rows::{IMAGES, KNOWN_SENDERS, Rows};
 
 /// A limit on the number of photographs and on their bytes.
 #[derive(Debug, Clone, Copy)]
@@ -44,24 +44,18 @@ impl<T: Tables> Rows<'_, T> {
         new_images: &[ImageInfo],
     ) -> Result<(), CommandError> {
         let known_images = self.all(IMAGES)?;
-        let is_mailed = |image: &KnownImage| {
-            let from = image.from.as_ref();
-            from.is_some_and(|from| from.starts_with(MAIL_PREFIX))
+        let exceeds = |quota: Quota, is_counted: &dyn Fn(&str) -> bool| {
+            let known = known_images.iter();
+            let counted = known.filter(|it| is_counted(it.from.as_deref().unwrap_or_default()));
+            let mut sizes: Vec<u64> = counted.map(|image| image.bytes).collect();
+            sizes.extend(new_images.iter().map(|image| image.bytes));
+            let bytes = sizes.iter().copied().fold(0, u64::saturating_add);
+            sizes.len() > quota.images || bytes > quota.bytes
         };
-        let has_same_owner = |image: &KnownImage| image.from.as_deref() == Some(quota_owner);
-        let exceeds = |quota: Quota, counted: &dyn Fn(&KnownImage) -> bool| {
-            let counted = known_images.iter().filter(|image| counted(image));
-            let sizes = counted
-                .map(|image| image.bytes)
-                .chain(new_images.iter().map(|image| image.bytes));
-            let (images, bytes) = sizes.fold((0_usize, 0_u64), |(images, bytes), size| {
-                (images.saturating_add(1), bytes.saturating_add(size))
-            });
-            images > quota.images || bytes > quota.bytes
-        };
-        let why = if exceeds(SENDER_QUOTA, &has_same_owner) {
+        let is_mailed = |owner: &str| owner.starts_with(MAIL_PREFIX);
+        let why = if exceeds(SENDER_QUOTA, &|owner| owner == quota_owner) {
             "headquarters cannot accept more photographs from this sender; ask to be called instead"
-        } else if quota_owner.starts_with(MAIL_PREFIX) && exceeds(MAIL_QUOTA, &is_mailed) {
+        } else if is_mailed(quota_owner) && exceeds(MAIL_QUOTA, &is_mailed) {
             "headquarters cannot accept more photographs by mail; ask to be called instead"
         } else if exceeds(TOTAL_QUOTA, &|_| true) {
             "headquarters cannot accept more photographs; ask to be called instead"

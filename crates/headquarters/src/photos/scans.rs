@@ -8,6 +8,8 @@
 //! A copy that one person has signed waits for a second person, who signs the same text. Publishers and reviewers can
 //! sign.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use ledger::{Fault, Tables};
 use receipt::Leaf;
 use receipt::leaf::Role as KeyRole;
@@ -146,8 +148,8 @@ impl Scan {
 
 impl<T: Tables> Rows<'_, T> {
     /// The rows of released copies, which remain when personal data is deleted. Waiting copies are dropped.
-    pub(crate) fn keep_released_scans(&mut self) -> Result<Vec<String>, Fault> {
-        let mut kept_rows = Vec::new();
+    pub(crate) fn keep_released_scans(&mut self) -> Result<BTreeSet<String>, Fault> {
+        let mut kept_rows = BTreeSet::new();
         for mut scan in self.all(SCANS)? {
             scan.waiting = None;
             let Some(released) = &scan.released else {
@@ -292,8 +294,7 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// Every photographed sheet whose report is in the log, with the state of its copy.
     pub fn scans(&self) -> Result<Vec<ScanView>, Fault> {
-        let mut signed_scans = self.rows.all(SCANS)?;
-        let mut views = Vec::new();
+        let mut media_types = BTreeMap::new();
         for item in self.rows.all(ENDED_ITEMS)? {
             let (ItemContent::Photo { images, .. }, Some(unit), Some(Ending::Recorded { .. })) =
                 (item.content, item.unit, item.end.map(|end| end.how))
@@ -301,24 +302,26 @@ impl<T: Tables> Headquarters<'_, T> {
                 continue;
             };
             for image in images {
-                let is_same = |scan: &Scan| scan.unit == unit && scan.original == image.hash;
-                let view = match signed_scans.iter().position(is_same) {
-                    Some(index) => signed_scans.swap_remove(index).view(image.media_type),
-                    None => ScanView {
-                        unit: unit.clone(),
-                        original: image.hash,
-                        media_type: image.media_type,
-                        state: ScanState::Uncovered,
-                        note: None,
-                        copy: None,
-                    },
-                };
-                views.push(view);
+                let photograph = (unit.clone(), image.hash);
+                media_types.entry(photograph).or_insert(image.media_type);
             }
         }
-        views.extend(signed_scans.iter().map(|scan| scan.view(String::new())));
+        let mut views = Vec::new();
+        for scan in self.rows.all(SCANS)? {
+            let media_type = media_types.remove(&(scan.unit.clone(), scan.original.clone()));
+            views.push(scan.view(media_type.unwrap_or_default()));
+        }
+        for ((unit, original), media_type) in media_types {
+            views.push(ScanView {
+                unit,
+                original,
+                media_type,
+                state: ScanState::Uncovered,
+                note: None,
+                copy: None,
+            });
+        }
         views.sort_by(|one, other| (&one.unit, &one.original).cmp(&(&other.unit, &other.original)));
-        views.dedup_by(|one, other| (&one.unit, &one.original) == (&other.unit, &other.original));
         Ok(views)
     }
 }

@@ -430,10 +430,10 @@ impl Item {
             .then(|| call_word(self.id, self.arrived_at))
     }
 
-    /// Whether the chair has not been asked about it yet: the call is among the `open_items` items.
+    /// Whether the chair has not been asked about it yet: the call is among `open_items`, which ascend by id.
     pub(crate) fn waits_for_chair(&self, open_items: &[Self]) -> bool {
-        let call = self.waits_for;
-        call.is_some_and(|call| open_items.iter().any(|item| item.id == call))
+        let is_open = |call| open_items.binary_search_by_key(&call, |it| it.id).is_ok();
+        self.waits_for.is_some_and(is_open)
     }
 
     /// Whether everything has arrived that is needed to start work on it.

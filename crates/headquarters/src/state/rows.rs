@@ -1,5 +1,6 @@
 //! Typed access to this crate's rows, including the changes of the current command.
 
+use std::collections::BTreeSet;
 use std::marker::PhantomData;
 use std::ops::ControlFlow;
 
@@ -89,7 +90,7 @@ pub struct Deletions {
 /// The rows, including the changes of the current command.
 #[derive(Debug)]
 pub(crate) struct Rows<'a, T> {
-    overlay: Overlay<'a, T>,
+    pub(crate) overlay: Overlay<'a, T>,
     /// The time of the command or, when only reading, the current time, in Unix milliseconds.
     pub(crate) now: u64,
 }
@@ -152,11 +153,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         &mut self,
         is_over: impl Fn(&Self, &Session) -> Result<bool, Fault>,
     ) -> Result<(), Fault> {
-        let mut sessions = Vec::new();
-        self.visit(SESSIONS, "", |hash, session| {
-            sessions.push((hash.to_owned(), session));
-        })?;
-        for (hash, session) in sessions {
+        for (hash, session) in self.entries(SESSIONS)? {
             if is_over(self, &session)? {
                 self.remove(SESSIONS, &hash);
             }
@@ -236,15 +233,9 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(())
     }
 
-    pub(crate) fn remove_all_but(&mut self, kept_rows: &[String]) -> Result<(), Fault> {
-        let mut keys = Vec::new();
-        self.overlay
-            .scan(Table::Side, KEY_PREFIX.as_bytes(), &mut |key, _| {
-                keys.push(String::from_utf8_lossy(key).into_owned());
-                ControlFlow::Continue(())
-            })?;
-        keys.retain(|key| !kept_rows.contains(key));
-        for key in &keys {
+    pub(crate) fn remove_all_but(&mut self, kept_rows: &BTreeSet<String>) -> Result<(), Fault> {
+        let keys = self.scan(KEY_PREFIX, |key, _| Ok(Some(key.to_owned())))?;
+        for key in keys.iter().filter(|key| !kept_rows.contains(*key)) {
             self.write(key, None);
         }
         Ok(())
@@ -270,34 +261,42 @@ impl<'a, T: Tables> Rows<'a, T> {
         kind: RowKind<V>,
         prefix: &str,
     ) -> Result<Vec<V>, Fault> {
-        let mut values = Vec::new();
-        self.visit(kind, prefix, |_, value| values.push(value))?;
-        Ok(values)
+        self.scan(&kind.full_key(prefix), |_, value| decode(value).map(Some))
     }
 
-    pub(crate) fn visit<V: DeserializeOwned>(
+    /// The rows of a kind with their keys.
+    pub(crate) fn entries<V: DeserializeOwned>(
         &self,
         kind: RowKind<V>,
+    ) -> Result<Vec<(String, V)>, Fault> {
+        self.scan(kind.0, |key, value| {
+            let key = key.strip_prefix(kind.0).unwrap_or_default();
+            Ok(Some((key.to_owned(), decode(value)?)))
+        })
+    }
+
+    /// The items that have `text` anywhere in their JSON. Decoding the others would be most of the work of a search.
+    pub(crate) fn mentioning(&self, kind: RowKind<Item>, text: &str) -> Result<Vec<Item>, Fault> {
+        let quoted = serde_json::Value::from(text).to_string();
+        let escaped = quoted.trim_matches('"');
+        self.scan(kind.0, |_, value| match str::from_utf8(value) {
+            Ok(json) if !json.contains(escaped) => Ok(None),
+            Ok(_) | Err(_) => decode(value).map(Some),
+        })
+    }
+
+    fn scan<R>(
+        &self,
         prefix: &str,
-        mut visitor: impl FnMut(&str, V),
-    ) -> Result<(), Fault> {
-        let mut first_fault = None;
-        self.overlay.scan(
-            Table::Side,
-            kind.full_key(prefix).as_bytes(),
-            &mut |key, value| match decode(value) {
-                Ok(value) => {
-                    let key = String::from_utf8_lossy(key);
-                    visitor(key.strip_prefix(kind.0).unwrap_or_default(), value);
-                    ControlFlow::Continue(())
-                }
-                Err(fault) => {
-                    first_fault = Some(fault);
-                    ControlFlow::Break(())
-                }
-            },
-        )?;
-        first_fault.map_or(Ok(()), Err)
+        read: impl Fn(&str, &[u8]) -> Result<Option<R>, Fault>,
+    ) -> Result<Vec<R>, Fault> {
+        let mut rows = Vec::new();
+        self.overlay
+            .scan(Table::Side, prefix.as_bytes(), &mut |key, value| {
+                rows.extend(read(&String::from_utf8_lossy(key), value).transpose());
+                ControlFlow::Continue(())
+            })?;
+        rows.into_iter().collect()
     }
 
     pub(crate) fn put<V: Serialize>(&mut self, kind: RowKind<V>, key: &str, value: &V) {

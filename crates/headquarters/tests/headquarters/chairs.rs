@@ -29,7 +29,12 @@ fn room() -> Room {
     room
 }
 
-fn listed_chair(room: &Room, unit_index: usize, phone: &str, ends: Option<u64>) -> ListedChair {
+pub(crate) fn listed_chair(
+    room: &Room,
+    unit_index: usize,
+    phone: &str,
+    ends: Option<u64>,
+) -> ListedChair {
     ListedChair {
         unit: room.unit(unit_index).to_string(),
         people: vec![ChairContact {
@@ -40,7 +45,7 @@ fn listed_chair(room: &Room, unit_index: usize, phone: &str, ends: Option<u64>) 
     }
 }
 
-fn apply_list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> DeskReply {
+pub(crate) fn apply_list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> DeskReply {
     let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
     apply_list_by(room, time, chairs, &registrar)
 }

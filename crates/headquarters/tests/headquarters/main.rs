@@ -9,6 +9,8 @@ mod chairs;
 mod fake_security_key;
 #[cfg(test)]
 mod forget;
+#[cfg(test)]
+mod growth;
 /// Admission of guests, session timeouts and PIN locks.
 #[cfg(test)]
 mod guarded;

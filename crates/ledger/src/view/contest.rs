@@ -3,10 +3,10 @@
 //!
 //! Leaves, history, amendments, papers and the certification are about whole reports, and stay as they are.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{Basis, Cell, ContestId, Roster, SheetRules, Unit, UnitId};
+use caucus::{Basis, Cell, ContestId, Roster, SheetRules, Unit};
 
 use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
@@ -60,11 +60,8 @@ impl<T: Tables> View<'_, T> {
             let total = rows::DISTRICT_TOTALS.get_shared(self.tables, &key)?;
             Ok(total.map_or(0, |total| total.unit_count))
         };
-        let disputes = rows::DISPUTES.all(self.tables)?.into_iter();
-        let disputed_units = disputes.filter(|(_, dispute)| dispute.answer.is_none());
-        let disputed_units: BTreeSet<UnitId> = disputed_units.map(|((unit, _), _)| unit).collect();
         let mut disputed = 0_u64;
-        for id in &disputed_units {
+        for id in self.open_dispute_counts()?.keys() {
             if let Some(unit) = rows::known_unit(self.tables, id)? {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }

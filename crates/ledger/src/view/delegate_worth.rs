@@ -20,7 +20,9 @@ pub struct WorthInputs {
 impl WorthInputs {
     /// Reads it from the state. `None` before the first manifest.
     pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
-        let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
+        // The roster of one contest is a copy, which takes time for every precinct.
+        let roster = view.of_contest(None).shared_roster()?;
+        let (Some(roster), Some(rules)) = (roster, view.shared_rules()?) else {
             return Ok(None);
         };
         Ok(Some(Self {

@@ -346,8 +346,14 @@ impl<T: Tables> View<'_, T> {
         Ok(views)
     }
 
-    /// The units that are under review, disputed or without a report, ascending by id: the open work of headquarters.
-    pub fn open_units(&self) -> Result<Vec<OpenUnit>, Fault> {
+    /// The units of the whole roster that have a dispute without an answer. It reads no other unit.
+    pub fn disputed_units(&self) -> Result<Vec<Unit>, Fault> {
+        let ids = self.open_dispute_counts()?.into_keys();
+        let units = ids.filter_map(|id| self.listed_unit(&id).transpose());
+        units.collect()
+    }
+
+    pub(super) fn open_dispute_counts(&self) -> Result<BTreeMap<UnitId, u64>, Fault> {
         let mut disputed: BTreeMap<UnitId, u64> = BTreeMap::new();
         for ((unit, _), dispute) in rows::DISPUTES.all(self.tables)? {
             if dispute.answer.is_none() {
@@ -355,6 +361,12 @@ impl<T: Tables> View<'_, T> {
                 *count = count.saturating_add(1);
             }
         }
+        Ok(disputed)
+    }
+
+    /// The units that are under review, disputed or without a report, ascending by id: the open work of headquarters.
+    pub fn open_units(&self) -> Result<Vec<OpenUnit>, Fault> {
+        let disputed = self.open_dispute_counts()?;
         let mut open_units = Vec::new();
         for unit in self.units()? {
             let status = rows::status(self.tables, &unit.id)?;

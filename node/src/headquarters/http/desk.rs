@@ -1,7 +1,7 @@
 //! Everything that a desk of headquarters may see, in one document. Signed-in callers send the session that their
 //! browser has created in `authorization: Bearer`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::extract::State;
@@ -124,7 +124,7 @@ fn keys_awaiting_enrolment<T: Tables>(
     view: &View<'_, T>,
     hq: &Headquarters<'_, T>,
 ) -> Result<Vec<Offer>, Fault> {
-    let mut active_keys = view.keys_of(KeyRole::Operator)?;
+    let mut active_keys = BTreeSet::from_iter(view.keys_of(KeyRole::Operator)?);
     active_keys.extend(view.keys_of(KeyRole::Reviewer)?);
     active_keys.extend(view.keys_of(KeyRole::Publisher)?);
     let mut offers = Vec::new();
@@ -152,14 +152,16 @@ fn own_profile<T: Tables>(
     queue_change: Option<DecisionView>,
     session: Session,
 ) -> Result<Me, Fault> {
-    let in_force = view.keys_of(person.role.signs_as())?;
     let has_card = person.has_card();
     let security_keys = person.parsed_security_keys().into_iter();
-    let keys = person.keys.into_iter().map(|vkey| OfferedKey {
-        in_force: in_force.contains(&vkey),
-        vouched: person.vouched_keys.contains_key(&vkey),
-        vkey,
-    });
+    let mut keys = Vec::new();
+    for vkey in person.keys {
+        keys.push(OfferedKey {
+            in_force: view.is_key_of(person.role.signs_as(), &vkey)?,
+            vouched: person.vouched_keys.contains_key(&vkey),
+            vkey,
+        });
+    }
     let security_keys = security_keys.map(|key| SecurityKeyView {
         id: key.id,
         site: key.site,
@@ -175,7 +177,7 @@ fn own_profile<T: Tables>(
         station: session.station,
         proven: session.key.is_some(),
         ended: person.ended,
-        keys: keys.collect(),
+        keys,
         has_card,
         security_keys: security_keys.collect(),
     })
