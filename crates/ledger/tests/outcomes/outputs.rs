@@ -71,8 +71,9 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
     let mut tables = Vec::new();
     for block in document.statement(Paper::Letter).unwrap().blocks {
         if let Block::LabelledRows(rows) = &block {
-            titles
-                .get_or_insert_with(|| rows.iter().map(|it| it.title.clone()).collect::<Vec<_>>());
+            // A second line counts the precincts without a report.
+            let first_lines = rows.iter().map(|it| it.title.lines().take(1).collect());
+            titles.get_or_insert_with(|| first_lines.collect::<Vec<String>>());
         }
         if let Block::TableWithBold { columns, rows } = block
             && matches!(&columns[0], Column::Text(name, _) if ["Candidate", "Answer"].contains(&name.as_str()))

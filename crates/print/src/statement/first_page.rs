@@ -19,18 +19,11 @@ pub(crate) fn outcome_section(
 ) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
         let announcement = &contest.announcement;
-let ranking = &contest.announcement.ranking;
+        let ranking = &announcement.ranking;
         let winners = ranking.winners();
         let update = new_outcomes.iter().find(|it| it.contest == announcement.contest);
-        let correction = update
-            .map(Announcement::correction_text)
-            .filter(|it| !it.is_empty());
-        let prefix = if correction.is_some() {
-            "OUT OF DATE: "
-        } else {
-            ""
-        };
-        let correction = correction.map(|it| format!("\n{it}"));
+        let correction = update.map_or_default(Announcement::correction_text);
+        let prefix = if correction.is_empty() { "" } else { "OUT OF DATE: " };
         let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
@@ -41,16 +34,20 @@ let ranking = &contest.announcement.ranking;
         } else {
             ""
         };
+        // The line is bold like the outcome, because publishers may certify with few reports.
+        let progress = contest.summary.progress();
+        let missing = (progress.not_reported > 0).then(|| {
+            let precincts = counted(with_commas(&progress.units), "precinct");
+            format!("\nNo report from {} of {precincts}", with_commas(&progress.not_reported))
+        });
         LabelledRow {
             label: contest.name.clone(),
             caption: match contest.rules.national_rule() {
                 Some(it) => counted(it.total(), "national delegate"),
                 None => contest.rules.method_in_words().join("; "),
             },
-            title: format!("{prefix}{}", announcement.title()),
-            text: (announcement.details() + &correction.unwrap_or_default())
-                .trim()
-                .to_owned(),
+            title: format!("{prefix}{}{}", announcement.title(), missing.unwrap_or_default()),
+            text: format!("{}\n{correction}", announcement.details()).trim().to_owned(),
             handwriting_prompt: prompt.to_owned(),
         }
     });
