@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::keyfile::Passphrase;
 use files::whole::Access;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::cli::shared::{
     CliResult, Exit, OrFail, Output, Passphrases, container, file_io, secrets,
@@ -131,6 +131,11 @@ impl IssueCertificates {
     }
 }
 
+#[derive(Serialize)]
+struct CertificatesJson {
+    certificates: Vec<Description>,
+}
+
 impl ShowCertificate {
     fn run(self, output: Output) -> CliResult {
         let describe = |file: &PathBuf| {
@@ -139,9 +144,9 @@ impl ShowCertificate {
         };
         let certificates = self.files.iter().map(describe);
         let certificates = certificates.collect::<CliResult<Vec<_>>>()?;
-        let json = json!({ "certificates": certificates });
+        let json = CertificatesJson { certificates };
         output.result("tally.certificates/v1", &json, || {
-            let texts: Vec<String> = certificates.iter().map(describe_certificate).collect();
+            let texts: Vec<String> = json.certificates.iter().map(describe_certificate).collect();
             texts.join("\n\n")
         })
     }

@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::Fingerprint;
-use serde_json::json;
+use serde::Serialize;
 
 use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
@@ -116,6 +116,13 @@ impl ClusterCommand {
     }
 }
 
+#[derive(Serialize)]
+struct StartedJson<'a> {
+    election: &'a str,
+    fingerprint: &'a str,
+    nodes: &'a [&'a str],
+}
+
 impl InitCluster {
     async fn run(self, output: Output) -> CliResult {
         self.remote.trust.warn_if_short_fingerprint(output);
@@ -136,13 +143,17 @@ impl InitCluster {
         };
         let clock = SystemClock::start();
         let units = opened.election.latest().roster().unit_count();
-        let progress = Progress::start(output, "the nodes are loading", units, "units");
+        let progress = Progress::start(output, "the nodes are loading", units, "precincts");
         start.initialize(&clock).await?;
         drop(progress);
         let election = opened.election.id().as_str();
         let fingerprint = Fingerprint::of(*opened.election.genesis()).to_string();
         let nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();
-        let json = json!({ "election": election, "fingerprint": fingerprint, "nodes": nodes });
+        let json = StartedJson {
+            election,
+            fingerprint: &fingerprint,
+            nodes: &nodes,
+        };
         output.result("tally.cluster-started/v1", &json, || {
             let nodes = nodes.len();
             format!("{election} runs on {nodes} nodes; fingerprint {fingerprint}")

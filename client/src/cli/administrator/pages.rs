@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use cluster_client::connection::NodeAddress;
 use files::whole::Access;
-use serde_json::json;
+use serde::Serialize;
 
 use crate::cli::shared::page_files::{exported_file, uncompressed_files};
 use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io};
@@ -44,6 +44,13 @@ pub(crate) struct ExportPages {
     nodes: Vec<NodeAddress>,
 }
 
+#[derive(Serialize)]
+struct ExportedJson<'a> {
+    folder: &'a str,
+    files: usize,
+    nodes: &'a [String],
+}
+
 impl ExportPages {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let nodes = self.nodes.iter().map(|node| format!("https://{node}"));
@@ -58,7 +65,11 @@ impl ExportPages {
         }
         file_io::write_folder(&self.folder, Access::Everyone, |it| write_pages(it, &nodes))?;
         let folder = self.folder.display().to_string();
-        let result = json!({ "folder": folder, "files": file_count, "nodes": nodes });
+        let result = ExportedJson {
+            folder: &folder,
+            files: file_count,
+            nodes: &nodes,
+        };
         output.result("tally.pages-exported/v1", &result, || {
             format!(
                 "{file_count} files in {folder}\n  next  {folder}/README.txt explains how to serve them"

@@ -3,7 +3,7 @@
 use admin::members::builds::FreezeResult;
 use clap::Args;
 use receipt::BuildName;
-use serde_json::json;
+use serde::Serialize;
 
 use super::members::OrderOptions;
 use crate::cli::shared::{CliResult, Output, warn};
@@ -76,12 +76,21 @@ pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> CliResult
     print_result(output, &session.controls()?.unfreeze().await?)
 }
 
+#[derive(Serialize)]
+struct FrozenJson<'a> {
+    builds: &'a [&'a str],
+    nodes: &'a [String],
+}
+
 fn print_result(output: Output, result: &FreezeResult) -> CliResult {
     for (node, why) in &result.refused {
         warn(&format!("{node} did not save this: {}", why.message));
     }
     let builds: Vec<&str> = result.builds.names().collect();
-    let json = json!({ "builds": builds, "nodes": result.nodes });
+    let json = FrozenJson {
+        builds: &builds,
+        nodes: &result.nodes,
+    };
     output.result("tally.cluster-frozen/v1", &json, || {
         let allowed = if builds.is_empty() {
             "any build may take part".to_owned()

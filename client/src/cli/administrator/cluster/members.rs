@@ -12,16 +12,14 @@ use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use receipt::Election;
-use serde_json::json;
+use serde::Serialize;
 use tlog::{SignerKey, b64};
 
 use super::majority_guard::{MajorityGuard, undo_drain_if_unsafe, voters_noun};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
-use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, trust, warn, without_nulls,
-};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, trust, warn};
 
 /// How long the voters may take to show the effect of an order.
 const SETTLE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -101,13 +99,23 @@ pub(crate) struct AddMember {
     options: OrderOptions,
 }
 
+#[derive(Serialize)]
+struct AddedJson<'a> {
+    node: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    token: Option<String>,
+}
+
 impl AddMember {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         let token = session.controls()?.add(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
-        let json = without_nulls(json!({ "node": self.node, "token": token }));
-        output.result("tally.node-added/v1", &json, || match &token {
+        let json = AddedJson {
+            node: &self.node,
+            token,
+        };
+        output.result("tally.node-added/v1", &json, || match &json.token {
             Some(token) => format!(
                 "{} follows without a vote; it was added with this token, which is valid only once\n  {token}",
                 self.node
@@ -254,6 +262,14 @@ pub(crate) struct ReplaceMember {
     options: OrderOptions,
 }
 
+#[derive(Serialize)]
+struct ReplacedJson<'a> {
+    out: &'a str,
+    by: &'a str,
+    manifest_version: u64,
+    took_ms: u128,
+}
+
 impl ReplaceMember {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
@@ -283,12 +299,12 @@ impl ReplaceMember {
         outcome.map_err(|error| replacement_failure(error, &replacement, version))?;
         let old_node = replacement.old_node;
         let spare = replacement.spare;
-        let json = json!({
-            "out": old_node,
-            "by": spare,
-            "manifest_version": version,
-            "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
-        });
+        let json = ReplacedJson {
+            out: &old_node,
+            by: &spare,
+            manifest_version: version,
+            took_ms: clock.monotonic().as_millis(),
+        };
         let voters = describe_voters(output, &session).await;
         output.result("tally.node-replaced/v1", &json, || {
             format!(
@@ -352,6 +368,11 @@ pub(crate) struct RecordVersion {
     remote: NetworkAndBundleFlags,
 }
 
+#[derive(Serialize)]
+struct VersionJson {
+    manifest_version: u64,
+}
+
 impl RecordVersion {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let what = format!("no signed version in `{}`", self.folder.display());
@@ -366,12 +387,19 @@ impl RecordVersion {
             return Err(CliError::usage("the version belongs to another election"));
         }
         send_successor(&connections, &version, &SystemClock::start()).await?;
-        let version = version.manifest.version;
-        let json = json!({ "manifest_version": version });
+        let manifest_version = version.manifest.version;
+        let json = VersionJson { manifest_version };
         output.result("tally.version-in-force/v1", &json, || {
-            format!("manifest version {version} is in force")
+            format!("manifest version {manifest_version} is in force")
         })
     }
+}
+
+#[derive(Serialize)]
+struct OrderJson<'a> {
+    did: &'a str,
+    nodes: &'a [String],
+    voters: &'a str,
 }
 
 async fn print_result(
@@ -382,7 +410,11 @@ async fn print_result(
     phrase: &str,
 ) -> CliResult {
     let voters = describe_voters(output, session).await;
-    let json = json!({ "did": action, "nodes": nodes, "voters": voters });
+    let json = OrderJson {
+        did: action,
+        nodes,
+        voters: &voters,
+    };
     output.result("tally.cluster-order/v1", &json, || {
         format!("{} {phrase}\n  {voters}", nodes.join(", "))
     })

@@ -7,7 +7,7 @@ use admin::members::majority::{Loss, Voters};
 use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
-use serde_json::json;
+use serde::Serialize;
 
 use super::majority_guard::MajorityGuard;
 use super::members::OrderOptions;
@@ -47,6 +47,19 @@ pub(crate) struct RestartNodes {
     guard: MajorityGuard,
     #[command(flatten)]
     options: OrderOptions,
+}
+
+#[derive(Serialize)]
+struct RestartedJson {
+    nodes: Vec<RestartedNode>,
+    took_ms: u128,
+}
+
+#[derive(Serialize)]
+struct RestartedNode {
+    node: String,
+    version: String,
+    took_ms: u128,
 }
 
 impl RestartNodes {
@@ -91,13 +104,18 @@ impl RestartNodes {
                 let took_ms = elapsed.as_millis();
                 let line = format!("{node} is healthy after {took_ms} ms, version {version}");
                 output.say(&line);
-                nodes.push(json!({ "node": node, "version": version, "took_ms": took_ms }));
+                nodes.push(RestartedNode {
+                    node,
+                    version,
+                    took_ms,
+                });
             }
         });
         restarting.await?;
-        let json = json!({ "nodes": nodes, "took_ms": clock.monotonic().as_millis() });
+        let took_ms = clock.monotonic().as_millis();
+        let json = RestartedJson { nodes, took_ms };
         output.result("tally.cluster-restarted/v1", &json, || {
-            let names = nodes.iter().filter_map(|node| node["node"].as_str());
+            let names = json.nodes.iter().map(|it| it.node.as_str());
             let names = names.collect::<Vec<_>>().join(", ");
             format!("restarted and healthy: {names}")
         })
