@@ -81,6 +81,11 @@ fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
         let (unit, _) = laptop.stage.unit(n).unwrap();
         assert_eq!(lost["unit"], unit.as_str(), "{listed}");
     }
+    let text = laptop.tally(&with_receipts).exits(0).stdout;
+    let (unit, _) = laptop.stage.unit(COPIED).unwrap();
+    let roster = laptop.stage.cluster.election.latest().roster();
+    let line = format!("missing: a report of {}", roster.unit(&unit).unwrap().name);
+    assert!(text.contains(&line) && !text.contains("leaves"), "{text}");
 }
 
 /// Creates the manifest version that continues from the copy, and starts its new nodes. Returns their addresses.

@@ -1,7 +1,12 @@
 //! Makes the version that continues a lost log. It follows the last version among the recovered leaves,
-//! and has a new origin and new nodes. This module is pure: the authority signs the text elsewhere.
+//! and has a new origin and new nodes. The authority signs the text elsewhere, except in a `practice`.
+
+pub(crate) mod practice;
+
+use std::path::Path;
 
 use cluster_client::random::Random;
+use cluster_client::{CliError, CliResult, file_io};
 use receipt::leaf::{Enrol, KeyPurpose};
 use receipt::{
     Election, Header, Leaf, Manifest, NodeLine, PersonKey, RecoveredPrefix, VersionStart,
@@ -18,14 +23,6 @@ pub struct RecoveryVersion {
     pub policies: [String; 2],
 }
 
-#[derive(Debug, thiserror::Error)]
-pub enum RecoverError {
-    #[error("the recovered leaves do not begin with the first manifest of this election")]
-    OtherElection,
-    #[error("`{0}` is the name of a log of this election already; a recovered log has a new one")]
-    OldOrigin(Origin),
-}
-
 /// Makes the version that continues the log after these leaves.
 ///
 /// It follows the last manifest among the leaves. Versions of the bundle that came into force after the
@@ -38,7 +35,8 @@ pub fn recovery_version<L: AsRef<[u8]>>(
     nodes: Vec<NodeLine>,
     random: &mut impl Random,
     now: UnixSeconds,
-) -> Result<RecoveryVersion, RecoverError> {
+) -> CliResult<RecoveryVersion> {
+    let refusal = CliError::usage("cannot write a version that continues this log");
     let mut frontier = Frontier::new();
     let mut last_manifest = None;
     for leaf in leaves {
@@ -47,12 +45,13 @@ pub fn recovery_version<L: AsRef<[u8]>>(
             last_manifest = Some(*manifest);
         }
     }
-    let previous = last_manifest
-        .filter(|manifest| manifest.genesis() == *election.genesis())
-        .ok_or(RecoverError::OtherElection)?;
+    let Some(previous) = last_manifest.filter(|it| it.genesis() == *election.genesis()) else {
+        let why = "the recovered leaves do not begin with the first manifest of this election";
+        return Err(refusal.why(why));
+    };
     let uses_origin = |version: &receipt::Version| version.manifest().origin == origin;
     if election.versions().iter().any(uses_origin) {
-        return Err(RecoverError::OldOrigin(origin));
+        return Err(refusal.why(format!("`{origin}` is the name of a log of this election already; a recovered log has a new one")));
     }
     let text = previous.text();
     let size = frontier.size();
@@ -87,6 +86,14 @@ pub fn recovery_version<L: AsRef<[u8]>>(
     };
     let policies = set_policy_hashes(&mut manifest);
     Ok(RecoveryVersion { manifest, policies })
+}
+
+/// Writes the text of a later version and its two policies into an unfinished folder, for the authority to sign.
+pub fn write_unsigned(folder: &Path, manifest: &Manifest, policies: &[String; 2]) -> CliResult<()> {
+    let [receipt_policy, final_policy] = policies;
+    file_io::write_inside(&folder.join("policy.receipt.txt"), receipt_policy)?;
+    file_io::write_inside(&folder.join("policy.final.txt"), final_policy)?;
+    file_io::write_inside(&folder.join("manifest.txt"), manifest.text())
 }
 
 /// The keys that a version lists if it continues these leaves. `previous` is the last version among them.

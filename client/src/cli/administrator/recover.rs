@@ -1,46 +1,30 @@
-//! `tally recover`: continues an election after a majority of the nodes was lost for good.
-//!
-//! The steps on the night:
-//!
-//! `list` shows the size of a copy of the log and its known missing leaves. `tally backup restore` unpacks a copy and
-//! shows the same. If there is no copy, `rebuild` makes one from receipts.
-//!
-//! `manifest` writes the manifest version that names the copy, and the authority signs it. `start` sends it to new,
-//! empty nodes, with the lost notes that are at hand. `retire` stops old nodes that come back. `refill` sends the notes
-//! that are found later.
+//! `tally recover`: continues an election after a majority of the nodes was lost for good. [`admin::recovery`] has the steps.
 
-mod blocking_acts;
 mod list;
-mod lost_notes;
 mod manifest;
 mod rebuild;
 mod refill;
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use admin::auditor::log::folder::BUNDLE;
 use admin::cluster;
 use admin::desks::images_of;
+use admin::recovery::{self, HandedIn, LogCopy, Publication};
 use clap::{Args, Subcommand};
-use cluster_client::clock::SystemClock;
-use cluster_client::connection::{Connections, LONG_PATIENCE};
-use cluster_client::{Client, bundle};
-use receipt::{BundledManifest, Election, Fingerprint};
-use serde_json::json;
-use tlog::LeafIndex;
+use cluster_client::connection::LONG_PATIENCE;
+use serde::Serialize;
 
-use self::refill::RefillSummary;
+use self::refill::{NoteSources, RefillSummary};
 use super::admin_key::AdminKeyFlag;
-use crate::cli::auditor::log::{self, root_of};
 use crate::cli::block_on;
 use crate::cli::headquarters::restore;
-use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
-use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, OutboxFolder, Output, file_io, trust, warn,
+    BundleFlags, CliResult, Exit, NetworkAndBundleFlags, OutboxFolder, Output, trust,
 };
-pub(crate) use list::{CopySummary, EvidenceFlags};
+pub(crate) use list::EvidenceFlags;
+
+const GAP_ADVICE: &str = "some entries of the old log were not handed in; ask the chairs of all precincts without a report";
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
 #[derive(Debug, Subcommand)]
@@ -76,10 +60,13 @@ pub(crate) struct StartRecovery {
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     #[command(flatten)]
-    sources: lost_notes::NoteSources,
+    sources: NoteSources,
     /// The folder for the new receipts [default: `recovered` in the outbox].
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
+    /// To practise: first start the nodes that `tally recover manifest --development` wrote into this folder.
+    #[arg(long, value_name = "DIR")]
+    run_nodes: Option<PathBuf>,
     #[command(flatten)]
     admin_key: AdminKeyFlag,
     #[command(flatten)]
@@ -111,113 +98,82 @@ impl RecoverCommand {
     }
 }
 
-async fn publication_advice(connections: &Connections) -> &'static str {
-    match connections.night_state().await {
-        Ok(state) if state.published == 0 && !state.shows_reports => {
-            "nothing is published; publishers check the results, then run `tally publish`"
-        }
-        Ok(_) => {
-            "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
-        }
-        Err(_) => "not checked which figures are published; look at the results page now",
-    }
-}
-
 impl StartRecovery {
-    async fn run(mut self, output: Output) -> CliResult {
-        let has_only_outbox = self.sources.is_empty();
-        self.sources.add_outbox(&self.outbox.folder()?);
-        let (opened, leaves) = open_copy(&self.remote.trust, self.from.as_deref())?;
-        let manifest = recovering_version(&opened)?;
-        check_copy(manifest, &leaves)?;
+    async fn run(self, output: Output) -> CliResult {
+        let outbox = self.outbox.folder()?;
+        let NoteSources { mut receipts, logs } = self.sources;
+        let has_only_outbox = receipts.is_empty() && logs.is_empty();
+        receipts.extend(outbox.is_dir().then(|| outbox.clone()));
+        let handed_in = HandedIn { receipts, logs };
+        let copy = open_copy(&self.remote.trust, self.from.as_deref())?;
+        let manifest = copy.signed_version()?;
         let key = self.admin_key.open(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
         let connections = connections.with_patience(LONG_PATIENCE);
-        let start = cluster::ClusterStart {
-            connections: &connections,
-            bundle: &opened.bundle,
-            election: &opened.election,
-            key: &key,
-        };
-        let refill_summary = self.recover(start, &opened, &leaves, output).await?;
-        let mut amendments = 0_usize;
-        for receipt in opened.bundle.lost_amendments(&opened.election) {
-            match connections.effect_of(&receipt.leaf().text()).await {
-                Ok(it) if it.recorded => amendments = amendments.saturating_add(1),
-                Ok(it) => warn(&format!(
-                    "the amendment in leaf {} of the old log is not in force again, so `tally recover refill` sends it: {}",
-                    receipt.index(),
-                    it.refusal
-                )),
-                Err(error) => {
-                    trust::warn_not_checked("whether a lost amendment is in force again", &error);
-                }
-            }
+        if let Some(folder) = &self.run_nodes {
+            setup::run_recovery_nodes(folder, manifest, &connections, output).await?;
         }
-        let publication = publication_advice(&connections).await;
-        // The photographs that are named by reports in the log.
-        let photographs = images_of(&leaves).len();
-        let origin = &manifest.origin;
-        let leaves = leaves.len();
-        let nodes = manifest.nodes.len();
-        let json = json!({
-            "origin": origin.to_string(),
-            "leaves": leaves,
-            "nodes": nodes,
-            "photographs": photographs,
-            "amendments": amendments,
-            "refill": refill_summary,
-        });
+        let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
+        let recovered =
+            recovery::start(&copy, &connections, &key, &handed_in, &out, output).await?;
+        if let Some(hashes) = &recovered.photographs {
+            restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
+        }
+        let roster = copy.election.latest().roster();
+        let mut json = RecoveredJson {
+            origin: manifest.origin.to_string(),
+            leaves: copy.leaves.len(),
+            nodes: manifest.nodes.len(),
+            photographs: images_of(&copy.leaves).len(),
+            amendments: recovered.amendments,
+            refill: RefillSummary::new(&recovered.refilled, roster, output),
+        };
         output.result("tally.recovered/v1", &json, || {
-            let headquarters = HEADQUARTERS_ADVICE.replace("{photographs}", &photographs.to_string());
-            let amendments_line = (amendments > 0)
-                .then(|| format!("lost amendments that are in force again: {amendments}\n"));
-            let amendments_line = amendments_line.unwrap_or_default();
-            let refill = refill_summary.text();
-            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {refill}\n{amendments_line}{publication}\n{headquarters}")
+            json.text(recovered.publication)
         })?;
-        Ok(if has_only_outbox {
-            refill_summary.exit_ignoring_sign_again()
-        } else {
-            refill_summary.exit()
-        })
-    }
-
-    /// Gives the nodes the copy, and then the lost notes.
-    async fn recover(
-        &self,
-        start: cluster::ClusterStart<'_>,
-        opened: &VerifiedElection,
-        leaves: &[Vec<u8>],
-        output: Output,
-    ) -> CliResult<RefillSummary> {
-        let manifest = recovering_version(opened)?;
-        let clock = SystemClock::start();
-        let check = |step: Result<(), cluster::Error>| {
-            step.or_fail(Exit::Unhealthy, "the log was not recovered")
-                .advise("fix the problem and run this command again; it continues where it stopped")
-        };
-        let notes = self
-            .sources
-            .read_notes(opened, (leaves, leaves.len()), output)?;
-        let outbox = self.outbox.folder()?;
-        let out = &self.out.clone().unwrap_or_else(|| outbox.join("recovered"));
-        file_io::make_folder(out)?;
-        let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
-        check(start.accept_only(manifest, &hashes, &clock).await)?;
-        check(start.recover(manifest, leaves, &clock).await)?;
-        let fingerprint = Fingerprint::of(*opened.election.genesis());
-        let newest = bundle::fetch(start.connections, fingerprint).await;
-        let (_, election) = newest.or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
-        let client = Client::new(start.connections.clone(), Arc::new(election));
-        let log = refill::longest_log(start.connections).await;
-        let refill_summary = refill::send(&client, &notes, log.as_deref(), out).await?;
-        if let Some(log) = &log {
-            restore::save_reported_photographs(&outbox, &opened.election, &images_of(log))?;
+        if has_only_outbox {
+            // Every recovery leaves some acts that their signers must sign again.
+            json.refill.sign_again.clear();
         }
-        // An empty list lifts the restriction.
-        check(start.accept_only(manifest, &[], &clock).await)?;
-        Ok(refill_summary)
+        Ok(json.refill.exit())
+    }
+}
+
+#[derive(Serialize)]
+struct RecoveredJson {
+    origin: String,
+    leaves: usize,
+    nodes: usize,
+    /// The photographs that are named by reports in the copy.
+    photographs: usize,
+    amendments: usize,
+    refill: RefillSummary,
+}
+
+impl RecoveredJson {
+    fn text(&self, publication: Publication) -> String {
+        let refill = self.refill.text();
+        let count = self.amendments;
+        let amendments =
+            (count > 0).then(|| format!("lost amendments that are in force again: {count}\n"));
+        let amendments = amendments.unwrap_or_default();
+        let publication = match publication {
+            Publication::Nothing => {
+                "nothing is published; publishers check the results, then run `tally publish`"
+            }
+            Publication::AsInCopy => {
+                "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
+            }
+            Publication::NotChecked => {
+                "not checked which figures are published; look at the results page now"
+            }
+        };
+        let headquarters =
+            HEADQUARTERS_ADVICE.replace("{photographs}", &self.photographs.to_string());
+        format!(
+            "{} continues from {} entries on {} nodes; {refill}\n{amendments}{publication}\n{headquarters}",
+            self.origin, self.leaves, self.nodes
+        )
     }
 }
 
@@ -234,113 +190,41 @@ new cards with the same numbers with `tally headquarters cards`
 this data is lost: waiting calls, unfinished sheets, readings without a second reader, security keys, and the admission of \
 people without a card";
 
-fn recovering_version(opened: &VerifiedElection) -> CliResult<&receipt::Manifest> {
-    let versions = opened.election.versions().iter().rev();
-    let mut manifests = versions.map(receipt::Version::manifest);
-    manifests
-        .find(|manifest| manifest.recovered_prefix.is_some())
-        .ok_or_else(|| {
-            CliError::usage("the bundle has no version that recovers a log").advise(
-                "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
-            )
-        })
-}
-
-/// The nodes store the leaves before they can compare them with the version, so a wrong copy would spoil them.
-fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> CliResult<()> {
-    match &manifest.recovered_prefix {
-        Some(recovered) if recovered.root != root_of(leaves) => {
-            let signed_size = recovered.size;
-            let size = leaves.len();
-            let what = "this is not the copy that the authority has signed";
-            let why = format!(
-                "that copy has {signed_size} leaves; this one has {size}, and another root"
-            );
-            Err(CliError::invalid(what).why(why).advise(
-                "nothing was sent; give --from the folder that `tally recover manifest` got",
-            ))
-        }
-        _ => Ok(()),
-    }
+#[derive(Default, Serialize)]
+struct RetiredJson {
+    retired: Vec<String>,
+    not_reached: Vec<String>,
 }
 
 impl RetireNodes {
     async fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.remote.trust)?;
-        recovering_version(&opened)?;
+        recovery::recovering_version(&opened.election)?;
         let connections = self.remote.network.connect()?;
-        let mut retired = Vec::new();
-        let mut not_reached = Vec::new();
+        let mut json = RetiredJson::default();
         for (address, answer) in cluster::retire_old_nodes(&connections, &opened.bundle).await {
             match answer {
-                Ok(()) => retired.push(address.to_string()),
-                Err(error) => not_reached.push(format!("{address}: {error}")),
+                Ok(()) => json.retired.push(address.to_string()),
+                Err(error) => json.not_reached.push(format!("{address}: {error}")),
             }
         }
-        let answer = json!({ "retired": retired, "not_reached": not_reached });
-        output.result("tally.retired/v1", &answer, || {
-            let lines = retired.iter();
+        output.result("tally.retired/v1", &json, || {
+            let lines = json.retired.iter();
             let lines = lines.map(|node| format!("{node} no longer signs or accepts anything"));
-            let failed = not_reached.iter();
+            let failed = json.not_reached.iter();
             let failed = failed.map(|node| format!("not retired: {node}"));
             lines.chain(failed).collect::<Vec<_>>().join("\n")
         })?;
-        Ok(Exit::NoAnswer.or_done_if(not_reached.is_empty()))
+        Ok(Exit::NoAnswer.or_done_if(json.not_reached.is_empty()))
     }
 }
 
-/// The election to continue with, and the leaves of the copy. The copy also has the manifest versions that came into
-/// force before the loss, with their leaves. A bundle from elsewhere may be older, so the two are combined.
-pub(crate) fn open_copy(
-    trust: &BundleFlags,
-    copy: Option<&Path>,
-) -> CliResult<(VerifiedElection, Vec<Vec<u8>>)> {
-    let bundle_folder = copy.map(|copy| copy.join(BUNDLE));
-    let bundle_folder = bundle_folder.filter(|folder| folder.is_dir());
-    let bundle_trust = BundleFlags {
-        bundle: trust.bundle.clone().or_else(|| bundle_folder.clone()),
-        fingerprint: trust.fingerprint,
-    };
-    let mut opened = trust::open_bundle(&bundle_trust)?;
-    let leaves = read_copy(copy, &opened)?;
-    let Some(folder) = bundle_folder else {
-        return Ok((opened, leaves));
-    };
-    let copy_bundle = bundle::read_folder(&folder).or_unreadable(&folder)?;
-    opened.bundle.files.extend(copy_bundle.files);
-    for bundled in copy_bundle.manifests {
-        let is_same = |other: &BundledManifest| other.note.bytes() == bundled.note.bytes();
-        if !opened.bundle.manifests.iter().any(is_same) {
-            opened.bundle.manifests.push(bundled);
-        }
-    }
-    let mut indexed_bundle = opened.bundle.clone();
-    for bundled in &mut indexed_bundle.manifests {
-        let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
-        if let Some(index) = index.and_then(|index| u64::try_from(index).ok()) {
-            bundled.leaf = Some(LeafIndex::new(index));
-            bundled.receipt = None;
-        }
-    }
-    let fingerprint = Fingerprint::of(*opened.election.genesis());
-    let election = Election::open(&indexed_bundle, fingerprint)
-        .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
-        .advise("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
-    opened.election = Arc::new(election);
-    Ok((opened, leaves))
-}
-
-/// The leaves of the copy. Without a copy it is only the first manifest, with which every log begins.
-fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> CliResult<Vec<Vec<u8>>> {
-    if let Some(folder) = from {
-        return log::read_leaves(folder);
-    }
-    let genesis = opened.election.genesis();
-    let mut manifests = opened.bundle.manifests.iter();
-    let first = manifests.find(|bundled| bundled.note.text_hash() == *genesis);
-    let first = first.ok_or_else(|| {
-        CliError::usage("the bundle has no first manifest")
-            .advise("`tally election bundle DIR` fetches a complete one")
+/// Opens a copy of the log. Without `--bundle`, the copy's own bundle counts.
+pub(crate) fn open_copy(flags: &BundleFlags, folder: Option<&Path>) -> CliResult<LogCopy> {
+    let own_bundle = folder.map(|it| it.join(BUNDLE)).filter(|it| it.is_dir());
+    let opened = trust::open_bundle(&BundleFlags {
+        bundle: flags.bundle.clone().or(own_bundle),
+        fingerprint: flags.fingerprint,
     })?;
-    Ok(vec![first.note.bytes().to_vec()])
+    LogCopy::open(opened.bundle, opened.election, folder)
 }

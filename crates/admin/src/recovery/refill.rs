@@ -1,0 +1,308 @@
+//! Sends again what receipts, outboxes and other copies of the log still have, except what people must decide anew.
+
+use std::collections::{BTreeSet, HashSet};
+use std::path::Path;
+
+use caucus::UnitId;
+use cluster_client::answer::{Effect, NodeFailure};
+use cluster_client::connection::{self, Connections};
+use cluster_client::retry::Delivery;
+use cluster_client::{CliResult, Client, Narrator, file_io};
+use proto::v1;
+use receipt::{Bundle, Election, Leaf};
+use tlog::SignedNote;
+
+use super::blocking_acts::{can_block, would_block};
+use super::lost_notes::{HandedIn, ParsedNote, certifies, is_canary};
+use crate::auditor::log::fetch::fetch_log;
+
+/// The cluster before the first note is sent again.
+#[derive(Debug)]
+pub struct Refill {
+    client: Client,
+    /// The leaves of the node that has the most; `None` if no node sends them, as under an embargo.
+    pub(super) log: Option<Vec<Vec<u8>>>,
+    was_certified: bool,
+}
+
+/// What a refill has done, and what people must look at.
+#[derive(Debug, Default)]
+pub struct Refilled {
+    pub sent: usize,
+    /// How many of them the log lacked until now.
+    pub recorded: usize,
+    /// The last recorded leaf of the old log before which some leaves were not handed in.
+    pub gap_before: Option<u64>,
+    pub concerns: Vec<(ParsedNote, Concern)>,
+    /// Whether the results were certified before, and have changed.
+    pub changes_certified: bool,
+    /// They were certified before, and no node has said whether they still are.
+    pub certification_not_checked: Option<connection::Error>,
+}
+
+/// Why people must look at a lost note.
+#[derive(Debug)]
+pub enum Concern {
+    /// No node has answered about it, so neither it nor any later note was sent.
+    NotChecked(connection::Error),
+    /// The nodes have refused it, or sent no receipt in time.
+    NotSent(String),
+    /// Only its signers can say whether the act is still wanted.
+    SignAgain,
+    /// Before a new certification, one chair's late report would change the certified figures.
+    AfterCertification,
+    /// With safeguards, a correction that has replaced figures, although a confirmation may be missing.
+    Correction,
+    /// The report does not count, because another history has another report of its unit.
+    Rival,
+    /// The act would have stopped this new note.
+    WouldHaveBlocked(Box<ParsedNote>),
+    /// The act may have stopped new notes, but the log cannot be read.
+    MayHaveBlocked,
+}
+
+impl Refill {
+    pub async fn begin(client: Client) -> Result<Self, connection::Error> {
+        let connections = client.connections();
+        let nodes = 0..connections.addresses().count();
+        let logs = futures::future::join_all(nodes.map(|node| fetch_log(connections, node)));
+        let log = logs.await.into_iter().flatten().max_by_key(Vec::len);
+        let was_certified = fetch_certification(connections).await? == Certification::Certified;
+        Ok(Self {
+            client,
+            log,
+            was_certified,
+        })
+    }
+
+    /// Sends the lost notes in their order, and saves the new receipts in `out`.
+    pub async fn run(
+        &self,
+        bundle: &Bundle,
+        handed_in: &HandedIn,
+        out: &Path,
+        narrator: impl Narrator,
+    ) -> CliResult<Refilled> {
+        let election = self.client.election();
+        let log = self.log.as_deref().unwrap_or_default();
+        let notes =
+            handed_in.read_notes(bundle, election, log, recovered_size(election), narrator)?;
+        self.send(notes, out).await
+    }
+
+    pub(super) async fn send(&self, notes: Vec<ParsedNote>, out: &Path) -> CliResult<Refilled> {
+        let connections = self.client.connections();
+        let election = self.client.election();
+        let log = self.log.as_deref();
+        let newer = log.map(|log| newer_notes(log, &notes, election));
+        let mut triage = Triage {
+            connections,
+            has_safeguards: election.latest().rules().has_safeguards(),
+            is_certified_again: newer.iter().flatten().any(|it| certifies(&it.leaf)),
+            late_units: None,
+        };
+        let in_log: HashSet<&[u8]> = log.into_iter().flatten().map(Vec::as_slice).collect();
+        let mut refilled = Refilled::default();
+        for lost in notes {
+            match triage.decide(&lost).await {
+                Ok(Decision::Done) => {}
+                Ok(Decision::Leave(concern)) => refilled.concerns.push((lost, concern)),
+                Ok(Decision::Send) => match resend(&self.client, &lost.note, &in_log, out).await? {
+                    Ok(effect) => refilled.add(&lost, effect, newer.as_deref(), election),
+                    Err(why) => refilled.concerns.push((lost, Concern::NotSent(why))),
+                },
+                // What becomes of the later notes depends on this one.
+                Err(error) => {
+                    refilled.concerns.push((lost, Concern::NotChecked(error)));
+                    break;
+                }
+            }
+        }
+        if self.was_certified {
+            match fetch_certification(connections).await {
+                Ok(now) => refilled.changes_certified = now != Certification::Certified,
+                Err(error) => refilled.certification_not_checked = Some(error),
+            }
+        }
+        Ok(refilled)
+    }
+}
+
+impl Refilled {
+    /// `newer` is `None` if the log cannot be read.
+    fn add(
+        &mut self,
+        lost: &ParsedNote,
+        effect: Effect,
+        newer: Option<&[ParsedNote]>,
+        election: &Election,
+    ) {
+        let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
+        let adds_to_sent = is_new || lost.follows_recovered_copy || lost.old_index.is_none();
+        self.sent = self.sent.saturating_add(adds_to_sent.into());
+        if is_new {
+            self.recorded = self.recorded.saturating_add(1);
+            let after_gap = lost.old_index.filter(|_| lost.follows_gap);
+            self.gap_before = self.gap_before.max(after_gap);
+        }
+        if !is_new || is_canary(&lost.leaf, election) {
+            return;
+        }
+        let mut raise = |concern| self.concerns.push((lost.clone(), concern));
+        let has_safeguards = election.latest().rules().has_safeguards();
+        if effect == Effect::Corrected && lost.follows_gap && has_safeguards {
+            raise(Concern::Correction);
+        }
+        let mut new_notes = newer.into_iter().flatten();
+        let is_contested =
+            !lost.follows_recovered_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
+        if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
+            raise(Concern::Rival);
+        }
+        if newer.is_none() && can_block(&lost.leaf) {
+            raise(Concern::MayHaveBlocked);
+        }
+        for new in newer.into_iter().flatten() {
+            if would_block(&lost.leaf, new, election) {
+                raise(Concern::WouldHaveBlocked(Box::new(new.clone())));
+            }
+        }
+    }
+}
+
+caucus::words! {
+    Certification {
+        Uncertified "none",
+        Certified "certified",
+        /// The results have changed since.
+        Corrected "corrected",
+    }
+}
+
+/// A word that this program does not know is no answer, and never means "not certified".
+async fn fetch_certification(
+    connections: &Connections,
+) -> Result<Certification, connection::Error> {
+    let read = |effect: v1::ActEffect| {
+        let known = Certification::parse(&effect.before.unwrap_or_default().certification);
+        known.ok_or_else(|| NodeFailure::Misbehaved("an answer without the state".to_owned()))
+    };
+    let request = v1::GetEffectRequest::default();
+    Ok(connections.ask_any_that(&request, read).await?.1)
+}
+
+/// How many leaves the newest recovery has taken from its copy; zero if there was none.
+fn recovered_size(election: &Election) -> usize {
+    let mut versions = election.versions().iter().rev();
+    let recovered = versions.find_map(|it| it.manifest().recovered_prefix.as_ref());
+    recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
+}
+
+/// The notes that the log has taken since the loss, without those that were sent again.
+fn newer_notes(log: &[Vec<u8>], lost: &[ParsedNote], election: &Election) -> Vec<ParsedNote> {
+    let start = match recovered_size(election) {
+        0 => lost.iter().filter_map(|it| it.old_index).min(),
+        recovered_len => u64::try_from(recovered_len).ok(),
+    };
+    let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
+    let newer = (0..).zip(log).filter(|(index, entry)| {
+        start.is_some_and(|start| *index >= start) && !lost.contains(entry.as_slice())
+    });
+    let note = |(index, entry): (u64, &Vec<u8>)| {
+        ParsedNote::new(format!("leaf {index}"), entry, Some(index))
+    };
+    newer.filter_map(note).collect()
+}
+
+enum Decision {
+    Send,
+    /// People must decide about it.
+    Leave(Concern),
+    /// The state is already what the act asked for.
+    Done,
+}
+
+/// Decides about the notes in their old order, each by the state after the one before.
+struct Triage<'c> {
+    connections: &'c Connections,
+    has_safeguards: bool,
+    /// Whether publishers have certified since the loss. The copy's own certification is older than a lost one.
+    is_certified_again: bool,
+    /// After a lost certification: the units whose reports are kept back.
+    late_units: Option<BTreeSet<UnitId>>,
+}
+
+impl Triage<'_> {
+    async fn decide(&mut self, lost: &ParsedNote) -> Result<Decision, connection::Error> {
+        let leaf = &lost.leaf;
+        let concern =
+            if lost.old_index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+                Concern::SignAgain
+            } else if certifies(leaf) {
+                let certification = fetch_certification(self.connections).await?;
+                if self.is_certified_again && certification == Certification::Certified {
+                    return Ok(Decision::Done);
+                }
+                if self.has_safeguards && certification == Certification::Uncertified {
+                    self.late_units.get_or_insert_default();
+                }
+                Concern::SignAgain
+            } else if matches!(leaf, Leaf::Publish(_)) {
+                let night = self.connections.night_state().await?;
+                if night.published > 0 && night.published == night.reported {
+                    return Ok(Decision::Done);
+                }
+                Concern::SignAgain
+            } else if self.is_late(leaf) {
+                Concern::AfterCertification
+            } else {
+                return Ok(Decision::Send);
+            };
+        // The note may be in the log all the same. An embargo may hide that, and then the note is listed.
+        match self.connections.effect_of(lost.note.text()).await {
+            Ok(effect) if effect.recorded => Ok(Decision::Done),
+            Err(error) if error.embargo_notice().is_none() => Err(error),
+            Ok(_) | Err(_) => Ok(Decision::Leave(concern)),
+        }
+    }
+
+    /// Whether this is a late report, or may refer to one. A new count has its own figures.
+    fn is_late(&mut self, leaf: &Leaf) -> bool {
+        let (Some(units), Some(unit)) = (&mut self.late_units, leaf.unit()) else {
+            return false;
+        };
+        if matches!(leaf, Leaf::Submission(_)) {
+            units.insert(unit.clone());
+        }
+        units.contains(unit)
+            && !matches!(
+                leaf,
+                Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::CellCorrection(_)
+            )
+    }
+}
+
+/// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
+async fn resend(
+    client: &Client,
+    note: &SignedNote,
+    in_log: &HashSet<&[u8]>,
+    out: &Path,
+) -> CliResult<Result<Effect, String>> {
+    let is_new = !in_log.contains(note.bytes());
+    let client = client.clone().sending_new_notes(is_new);
+    match client.submit_signed(note).await {
+        Delivery::Receipted(receipted) => {
+            let file = out.join(format!("{}.receipt", receipted.receipt.code()));
+            file_io::replace(&file, &receipted.receipt.to_bytes())?;
+            // If an attempt without an answer has recorded a report that is not current, people must look at it.
+            let is_own_retry = is_new && receipted.attempts > 1;
+            Ok(Ok(match receipted.effect {
+                Effect::AlreadyRecorded if is_own_retry => Effect::Rival,
+                effect => effect,
+            }))
+        }
+        Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
+        Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
+    }
+}

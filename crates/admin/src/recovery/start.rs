@@ -1,0 +1,108 @@
+//! Gives new, empty nodes a copy of the log, and then the lost notes. After an interruption it continues.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::Connections;
+use cluster_client::{Advise, CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
+use receipt::Fingerprint;
+use tlog::SignerKey;
+
+use super::{HandedIn, LogCopy, Refill, Refilled, describe};
+use crate::cluster::{self, ClusterStart};
+use crate::desks::images_of;
+
+const RUN_AGAIN: &str = "fix the problem and run this command again; it continues where it stopped";
+
+#[derive(Debug)]
+pub struct Recovered {
+    pub refilled: Refilled,
+    /// The lost amendments that are in force again.
+    pub amendments: usize,
+    pub publication: Publication,
+    /// The photographs that the recovered log names; `None` if no node has sent it.
+    pub photographs: Option<BTreeSet<String>>,
+}
+
+/// What the public sees after a recovery.
+#[derive(Debug, Clone, Copy)]
+pub enum Publication {
+    Nothing,
+    AsInCopy,
+    NotChecked,
+}
+
+/// Recovers the log, with an administrator's key. Until the end the nodes take only the lost notes, whose new receipts
+/// are saved in `out`.
+pub async fn start(
+    copy: &LogCopy,
+    connections: &Connections,
+    key: &SignerKey,
+    handed_in: &HandedIn,
+    out: &Path,
+    narrator: impl Narrator,
+) -> CliResult<Recovered> {
+    let bundle = &copy.bundle;
+    let election = &*copy.election;
+    let leaves = &copy.leaves;
+    let manifest = copy.signed_version()?;
+    let notes = handed_in.read_notes(bundle, election, leaves, leaves.len(), narrator)?;
+    file_io::make_folder(out)?;
+    let nodes = ClusterStart {
+        connections,
+        bundle,
+        election,
+        key,
+    };
+    let clock = SystemClock::start();
+    let check = |step: Result<(), cluster::Error>| {
+        step.or_fail(Exit::Unhealthy, "the log was not recovered")
+            .advise(RUN_AGAIN)
+    };
+    let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
+    check(nodes.accept_only(manifest, &hashes, &clock).await)?;
+    check(nodes.recover(manifest, leaves, &clock).await)?;
+    let newest = bundle::fetch(connections, Fingerprint::of(*election.genesis())).await;
+    let (_, newest) = newest.or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
+    let refill = Refill::begin(Client::new(connections.clone(), Arc::new(newest))).await;
+    let what = "cannot check whether the results are certified";
+    let refill = refill.or_fail(Exit::NoAnswer, what).advise(RUN_AGAIN)?;
+    let refilled = refill.send(notes, out).await?;
+    // An empty list lifts the restriction.
+    check(nodes.accept_only(manifest, &[], &clock).await)?;
+    Ok(Recovered {
+        refilled,
+        amendments: count_amendments(copy, connections, narrator).await,
+        publication: match connections.night_state().await {
+            Ok(state) if state.published == 0 && !state.shows_reports => Publication::Nothing,
+            Ok(_) => Publication::AsInCopy,
+            Err(_) => Publication::NotChecked,
+        },
+        photographs: refill.log.as_deref().map(images_of),
+    })
+}
+
+/// Counts the lost amendments that are in force again, and warns of the others.
+async fn count_amendments(
+    copy: &LogCopy,
+    connections: &Connections,
+    narrator: impl Narrator,
+) -> usize {
+    let mut count = 0_usize;
+    for receipt in copy.bundle.lost_amendments(&copy.election) {
+        let name = describe(receipt.leaf(), copy.election.latest().roster());
+        match connections.effect_of(&receipt.leaf().text()).await {
+            Ok(effect) if effect.recorded => count = count.saturating_add(1),
+            Ok(effect) => narrator.warn(&format!(
+                "{name} is not in force again, so `tally recover refill` sends it: {}",
+                effect.refusal
+            )),
+            Err(error) => narrator.warn(&format!(
+                "not checked whether {name} is in force again: {error}"
+            )),
+        }
+    }
+    count
+}

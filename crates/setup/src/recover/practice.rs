@@ -1,0 +1,260 @@
+//! Practises a recovery on one computer, with the folder of a rehearsal or of development, which has all keys.
+
+use std::fs::{File, TryLockError};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::time::Duration;
+
+use admin::certificate::{CertificateAndKey, CertificateAuthority};
+use admin::members::{View, poll_until};
+use admin::recovery::LogCopy;
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::random::SystemRandom;
+use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail, bundle, file_io, shell};
+use files::whole::{Access, Unfinished};
+use receipt::leaf::Role;
+use receipt::{BundledManifest, Election, Leaf, Manifest, NodeLine};
+use tlog::{Origin, SignedNote, SignerKey, sha256};
+
+use super::{RecoveryVersion, write_unsigned};
+use crate::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, write_node};
+
+/// How long the nodes may take to answer on a busy laptop.
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The new nodes with their keys. On a real night each node makes its own.
+#[derive(Debug)]
+pub struct PracticeNodes<'p> {
+    development: &'p Path,
+    nodes: Vec<(NodePlan, NodeKeys)>,
+    /// The old text of `tally.env`, if the new nodes take the place of the old ones in it.
+    environment: Option<String>,
+}
+
+impl<'p> PracticeNodes<'p> {
+    /// Without addresses, three nodes take free ports, the addresses on the cards, and the old nodes' place in `tally.env`.
+    pub fn make(
+        development: &'p Path,
+        election: &Election,
+        origin: &Origin,
+        addresses: &[[SocketAddr; 3]],
+    ) -> CliResult<Self> {
+        let (addresses, environment) = if addresses.is_empty() {
+            let environment = file_io::read_text(&development.join("tally.env"))?;
+            (free_addresses()?, Some(environment))
+        } else {
+            (addresses.to_vec(), None)
+        };
+        let manifests = election.versions().iter().map(receipt::Version::manifest);
+        let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+        let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
+        let random = &mut SystemRandom;
+        let log_key = make_log_key(origin, random);
+        let mut nodes = Vec::new();
+        for (addresses, ordinal) in addresses.into_iter().zip(max_ordinal.saturating_add(1)..) {
+            let plan = NodePlan::numbered('r', ordinal, addresses)
+                .ok_or_else(|| CliError::usage("too many nodes for their ids"))?;
+            let keys =
+                make_node_keys(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
+            nodes.push((plan, keys));
+        }
+        Ok(Self {
+            development,
+            nodes,
+            environment,
+        })
+    }
+
+    pub fn manifest_lines(&self) -> Vec<NodeLine> {
+        self.nodes.iter().map(|it| it.1.manifest_line()).collect()
+    }
+
+    /// As many of the authority's keys as its threshold requires.
+    pub fn authority_key_files(&self, manifest: &Manifest) -> Vec<PathBuf> {
+        let file = |number| format!("keys/{}/A{number}.key", Role::Authority);
+        let numbers = 1..=manifest.authority.threshold;
+        numbers.map(|it| self.development.join(file(it))).collect()
+    }
+
+    /// Writes the signed version, its bundle and the nodes into a new folder. Returns the nodes' configurations.
+    pub fn write(
+        &self,
+        out: &Path,
+        copy: &LogCopy,
+        draft: &RecoveryVersion,
+        authority: &[SignerKey],
+    ) -> CliResult<Vec<PathBuf>> {
+        // A full disk must show before the folder has its name, because the command cannot run again after that.
+        let environment = self.begin_environment(out)?;
+        file_io::write_folder(out, Access::Everyone, |hidden| {
+            write_unsigned(hidden, &draft.manifest, &draft.policies)?;
+            write_signed(hidden, copy, draft, authority)?;
+            self.write_nodes(hidden, &copy.election)
+        })?;
+        let replaced = environment.map_or(Ok(()), Unfinished::replace);
+        replaced.or_unwritable(self.development)?;
+        let config = |plan: &NodePlan| out.join(format!("nodes/{}/node.toml", plan.id));
+        Ok(self.nodes.iter().map(|(plan, _)| config(plan)).collect())
+    }
+
+    fn begin_environment(&self, out: &Path) -> CliResult<Option<Unfinished>> {
+        let Some(old) = &self.environment else {
+            return Ok(None);
+        };
+        let nodes: Vec<_> = self.nodes.iter().map(|it| it.0.api.to_string()).collect();
+        let nodes = nodes.join(",");
+        let bundle = shell::path(std::path::absolute(out.join("bundle")).or_unwritable(out)?);
+        let text = format!("{old}\nexport TALLY_NODES={nodes}\nexport TALLY_BUNDLE={bundle}\n");
+        let file = self.development.join("tally.env");
+        let begun = Unfinished::file(&file, text.as_bytes(), Access::Everyone);
+        begun.map(Some).map_err(file_io::unwritten(&file))
+    }
+
+    fn write_nodes(&self, folder: &Path, election: &Election) -> CliResult<()> {
+        let ca = CertificateAuthority::open(CertificateAndKey {
+            certificate: file_io::read_text(&self.development.join("ca.crt"))?,
+            key: file_io::read_text(&self.development.join("ca.key"))?,
+        });
+        let cluster = DevCluster {
+            election: election.id(),
+            genesis: election.genesis(),
+            ca: &ca.or_fail(Exit::Usage, "the certificate authority cannot be used")?,
+            witnesses: &[],
+        };
+        let now = SystemClock::start().unix();
+        let mut ports = card_ports(self.environment.as_deref().unwrap_or_default());
+        for (plan, keys) in &self.nodes {
+            let folder = folder.join("nodes").join(plan.id.as_str());
+            let config = write_node(&folder, &cluster, plan, keys, now)?;
+            if let Some(port) = ports.next() {
+                let old = file_io::read_text(&config)?;
+                let text = format!("{old}\n[pages]\nlisten = \"127.0.0.1:{port}\"\n");
+                file_io::replace(&config, text.as_bytes())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The ports lie between those that rehearsals take by default, so the old nodes can be started again.
+fn free_addresses() -> CliResult<Vec<[SocketAddr; 3]>> {
+    let addresses = |base: u16| {
+        let address = |port: u16| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+        [base, base + 10, base + 20].map(|it| [it, it + 1, it + 2].map(address))
+    };
+    let is_free = |address: &SocketAddr| TcpListener::bind(address).is_ok();
+    let mut candidates = (7550..9000).step_by(100).map(addresses);
+    let free = candidates.find(|nodes| nodes.iter().flatten().all(is_free));
+    free.map(Vec::from).ok_or_else(|| {
+        CliError::usage("no free ports were found").advise("give each node's addresses with --node")
+    })
+}
+
+/// The ports of the two addresses on a rehearsal's cards, from its `tally.env`.
+fn card_ports(environment: &str) -> impl Iterator<Item = u16> {
+    environment.lines().filter_map(|line| {
+        let first = line.strip_prefix("export TALLY_PAGES=");
+        let value = first.or_else(|| line.strip_prefix("export TALLY_SECOND_PAGES="))?;
+        let address = value.trim_matches('\'').strip_prefix("http://")?;
+        address.rsplit_once(':')?.1.parse().ok()
+    })
+}
+
+fn write_signed(
+    folder: &Path,
+    copy: &LogCopy,
+    draft: &RecoveryVersion,
+    authority: &[SignerKey],
+) -> CliResult<()> {
+    const INVALID: &str = "the version is not valid";
+    let text = draft.manifest.text();
+    let signatures = authority.iter().map(|key| key.sign(&text)).collect();
+    let note = SignedNote::assemble(&text, signatures).or_fail(Exit::Usage, INVALID)?;
+    Leaf::parse(&note).or_fail(Exit::Usage, INVALID)?;
+    file_io::write_inside(&folder.join("manifest.note"), note.bytes())?;
+    let mut full_bundle = copy.bundle.clone();
+    full_bundle.manifests.push(BundledManifest {
+        note,
+        leaf: None,
+        receipt: None,
+    });
+    for file in &draft.policies {
+        let bytes = file.clone().into_bytes();
+        full_bundle.files.insert(sha256(&bytes), bytes);
+    }
+    let folder = folder.join("bundle");
+    bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)
+}
+
+/// Starts the nodes in `folder` that do not run yet, and waits until they answer. They outlive this program.
+pub async fn run_recovery_nodes(
+    folder: &Path,
+    manifest: &Manifest,
+    connections: &Connections,
+    narrator: impl Narrator,
+) -> CliResult<()> {
+    let node_folder = |node: &NodeLine| folder.join("nodes").join(node.id.as_str());
+    let folders: Vec<PathBuf> = manifest.nodes.iter().map(node_folder).collect();
+    for folder in folders.iter().filter(|it| !is_running(it)) {
+        spawn_node(folder)?;
+    }
+    let stop = format!("kill $(cat {}/nodes/*/pid)", shell::path(folder));
+    narrator.say(&format!(
+        "the new nodes run in the background; `{stop}` stops them"
+    ));
+    let find_stopped = async || match folders.iter().find(|it| !is_running(it)) {
+        None if View::fetch(connections).await.silent().next().is_some() => Err(()),
+        stopped => Ok(stopped.cloned()),
+    };
+    // The recovery itself names the nodes that run and do not answer.
+    let Ok(Some(stopped)) = poll_until(&SystemClock::start(), STARTUP_TIMEOUT, find_stopped).await
+    else {
+        return Ok(());
+    };
+    let log = file_io::read_text(&stopped.join("log"))?;
+    let what = format!("the node in `{}` has stopped", stopped.display());
+    let advice = "if its port is in use, end the rehearsal; then run this command again";
+    let failure = CliError::new(Exit::Failed, what).advise(advice);
+    Err(failure.why_each(log.lines().next_back()))
+}
+
+/// A node inherits a lock with its log file.
+fn is_running(folder: &Path) -> bool {
+    let log = File::open(folder.join("log"));
+    log.is_ok_and(|log| matches!(log.try_lock(), Err(TryLockError::WouldBlock)))
+}
+
+/// Runs `tally-node` from beside this program, or else from the search path.
+fn spawn_node(folder: &Path) -> CliResult<()> {
+    let sibling = std::env::current_exe().map(|it| it.with_file_name("tally-node"));
+    let sibling = sibling.ok().filter(|it| it.is_file());
+    let path = folder.join("log");
+    let log = File::create(&path).or_unwritable(&path)?;
+    log.lock().or_unwritable(&path)?;
+    let pid = Command::new(sibling.unwrap_or_else(|| "tally-node".into()))
+        .arg("--config")
+        .arg(folder.join("node.toml"))
+        .stdin(Stdio::null())
+        .stdout(log.try_clone().or_unwritable(&path)?)
+        .stderr(log)
+        .spawn()
+        .map(|node| node.id())
+        .or_fail(Exit::Failed, "cannot start `tally-node`")?;
+    file_io::replace(&folder.join("pid"), format!("{pid}\n").as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn card_ports_are_those_of_plain_http() {
+        let rehearsal = "export TALLY_NODES=127.0.0.1:7100\nexport TALLY_PAGES=http://127.0.0.1:7103\n\
+            export TALLY_SECOND_PAGES='http://192.168.1.9:7113'\nexport TALLY_READERS=http://127.0.0.1:7105\n";
+        assert_eq!(Vec::from_iter(card_ports(rehearsal)), [7103, 7113]);
+        let other = "export TALLY_PAGES=https://report.example:443\nunset TALLY_SECOND_PAGES\n";
+        assert_eq!(card_ports(other).count(), 0);
+    }
+}
