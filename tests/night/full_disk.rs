@@ -3,24 +3,33 @@
 //!
 //! A limit on the size of files stands in for the disk. The write that passes it fails if the signal `SIGXFSZ` is
 //! ignored. Otherwise the signal ends the program as Ctrl-C does.
+//!
+//! CI runs the tests `slow_*` only when it draws them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use testkit::{Night, NightSize, Program, ProgramOutput};
 use tests::help::flags_by_command;
-use tests::programs;
 use tests::stage::Stage;
+use tests::{ports, programs};
 
-use self::Step::{Continues, Shell, Whole};
+use self::Step::{Continues, Serves, Shell, Tolerates, Whole};
 use crate::laptop::write_sheet;
+use crate::no_answer::nights::{self, Recovery, WitnessedNight};
+use crate::no_answer::outcome::Outcome;
 
-/// Lines of a shell, with the variables of [`Scene::shell`].
+/// Lines of a shell, with the variables of [`Scene::program`].
+#[derive(Clone, Copy)]
 enum Step {
     /// A command and its arguments. If it fails, it changes no file.
     Whole(&'static str, &'static str),
     /// If this command fails, it keeps the files that it has finished.
     Continues(&'static str, &'static str),
+    /// The same for a command that runs until it is stopped. It is stopped after its first line of JSON.
+    Serves(&'static str, &'static str),
+    /// A command whose work must go on without its files. It may succeed on a full disk.
+    Tolerates(&'static str, &'static str),
     /// Prepares later steps.
     Shell(&'static str),
 }
@@ -81,6 +90,7 @@ const CEREMONY: &[Step] = &[
         "node install",
         "n1 --host 127.0.0.1 --from night/nodes/n1 --bundle night/bundle --root root",
     ),
+    Whole("node renew", "n1 --from night/nodes/n1 --root root"),
     Whole(
         "node service",
         "backup --root root --nodes 127.0.0.1:7100 --ca night/ca.crt --bundle night/bundle \
@@ -160,6 +170,54 @@ const RESULTS: &[Step] = &[
     ),
 ];
 
+const SETUP: &[Step] = &[
+    Shell("printf 'County,Precinct\\nAlder,North\\nAlder,South\\n' > list.csv"),
+    Shell(
+        "mkdir here && for owner in ana ben machines; do echo the words of $owner > here/$owner; done",
+    ),
+    Continues(
+        "election setup",
+        "list.csv --night vote --candidate Ash --candidate Elm --election poll --time-zone America/Chicago \
+        --opens 2099-01-31T19:00 --pages report.example --machines 127.0.9.1,127.0.9.2,127.0.9.3 --spare 127.0.9.4 \
+        --holder Ana --holder Ben --two-holders --passphrases here --yes",
+    ),
+];
+
+const REHEARSAL: &[Step] = &[Serves("rehearse", "--base-port $PORT --json")];
+
+const SERVICES: &[Step] = &[
+    Tolerates(
+        "canary",
+        "--key $ELECTION/chairs/canary.key --reports 2 --every 2 --metrics $METRICS --state remembered",
+    ),
+    Shell("ls remembered/*.json"),
+    Serves("backup keep", "--to backups --json"),
+    Shell("tally backup verify backups/*.tar"),
+    Shell("tally publish --all --reason open $PUBLISHERS"),
+    Shell(
+        "tally drill plan --chairs $ELECTION/chairs --seed 1 --faults 0 --calls 0 --photographs 0 --no-outage",
+    ),
+    Continues("drill run", "drill --at-once"),
+    Whole("drill score", "drill"),
+];
+
+const RECOVERY: &[Step] = &[
+    Continues(
+        "recover start",
+        "--from $COPY $NEW_NODES --receipts ../early.receipt --out again --key $ELECTION/keys/admin/admin-1.key",
+    ),
+    Continues(
+        "recover refill",
+        "$NEW_NODES --receipts ../late.receipt --out refilled",
+    ),
+    Shell("ls again/*.receipt refilled/*.receipt"),
+];
+
+const FINAL_RECEIPT: &[Step] = &[
+    Shell("cp ../first.receipt ."),
+    Whole("receipt upgrade", "first.receipt"),
+];
+
 /// The other commands, by the reason why they are not run. Acts write the outbox as `submit` does, and the file of
 /// `--sign-only` as `hold` does.
 const NOT_RUN: &[(&str, &str)] = &[
@@ -179,14 +237,6 @@ const NOT_RUN: &[(&str, &str)] = &[
          headquarters forget, import, outbox send, publish, recanvass, recount, review, revoke, roster close, \
          roster merge, roster withdraw, scan, sign, void",
     ),
-    (
-        "it runs until it is stopped, or waits for people",
-        "backup keep, canary, drill run, election setup, rehearse",
-    ),
-    (
-        "it replaces files, and this night lacks what it acts on",
-        "drill score, node renew, receipt upgrade, recover refill, recover start",
-    ),
 ];
 
 #[test]
@@ -197,9 +247,18 @@ fn tables_have_every_command() {
         .collect();
     let is_group = |name: &String| all.iter().any(|it| it.starts_with(&format!("{name} ")));
     let commands = all.iter().filter(|it| *it != "tally ." && !is_group(it));
-    let steps = [CEREMONY, PAPERS, RESULTS].into_iter().flatten();
-    let run = steps.filter_map(|step| match step {
-        Whole(name, _) | Continues(name, _) => Some(*name),
+    let steps = [
+        CEREMONY,
+        PAPERS,
+        RESULTS,
+        SETUP,
+        REHEARSAL,
+        SERVICES,
+        RECOVERY,
+        FINAL_RECEIPT,
+    ];
+    let run = steps.into_iter().flatten().filter_map(|step| match step {
+        Whole(name, _) | Continues(name, _) | Serves(name, _) | Tolerates(name, _) => Some(*name),
         Shell(_) => None,
     });
     let not_run = NOT_RUN.iter().flat_map(|(_, names)| names.split(", "));
@@ -223,6 +282,46 @@ async fn papers_are_whole_or_missing() {
 async fn results_are_whole_or_missing() {
     let stage = start_stage().await;
     Scene::of(&stage).play(RESULTS);
+}
+
+#[test]
+fn slow_setup_continues_after_a_full_disk() {
+    let folder = tempfile::tempdir().unwrap();
+    Scene::new(folder.path(), Vec::new()).play(SETUP);
+}
+
+#[test]
+fn slow_rehearsal_starts_after_a_full_disk() {
+    let folder = tempfile::tempdir().unwrap();
+    let port = ports::reserve_range().unwrap();
+    Scene::new(folder.path(), vec![("PORT", port.to_string())]).play(REHEARSAL);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn slow_services_and_drills_leave_no_part() {
+    let stage = nights::start(Stage::prepare_with_canary(None, 3, 3).unwrap()).await;
+    let mut scene = Scene::of(&stage);
+    let address = ports::reserve(1).unwrap().remove(0);
+    scene.variables.push(("METRICS", address.to_string()));
+    scene.play(SERVICES);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn slow_recovery_continues_after_a_full_disk() {
+    let stage = start_stage().await;
+    let recovery = Recovery::prepare(&stage).await;
+    let folders = &recovery.folders;
+    let new_nodes = format!("--bundle {} --nodes {}", folders.bundle, recovery.addresses);
+    let mut scene = Scene::of(&stage);
+    scene.variables.push(("COPY", folders.copy.clone()));
+    scene.variables.push(("NEW_NODES", new_nodes));
+    scene.play(RECOVERY);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn slow_receipt_upgrade_keeps_the_old_receipt() {
+    let night = WitnessedNight::start().await;
+    Scene::of(&night.stage).play(FINAL_RECEIPT);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -259,23 +358,21 @@ async fn log_archive_keeps_its_pages_after_a_failed_write_and_refuses_a_second_r
 
 async fn start_stage() -> Stage {
     let night = Night::generate(7, &NightSize::with_units(3));
-    let stage = Stage::prepare_night_of(night, 3).unwrap();
-    stage.configure(tests::stage::LONG_RAFT_TIMEOUTS).unwrap();
-    stage.start().await.unwrap()
+    nights::start(Stage::prepare_night_of(night, 3).unwrap()).await
 }
 
-const FULL_AT_ONCE: &str = "trap '' XFSZ; prlimit --fsize=0";
+const FULL_AT_ONCE: &str = "trap '' XFSZ; exec prlimit --fsize=0";
+const KILLING: &str = "exec prlimit --core=0 --fsize=1024";
+const FULL_LATER: &str = "trap '' XFSZ; exec prlimit --fsize=12000";
+const ROOMY: &str = "exec";
 
 /// What stands before a command in its runs. It is repeated until it succeeds.
-const DISKS: [&str; 4] = [
-    FULL_AT_ONCE,
-    "prlimit --core=0 --fsize=1024",
-    "trap '' XFSZ; prlimit --fsize=12000",
-    "",
-];
+const DISKS: [&str; 4] = [FULL_AT_ONCE, KILLING, FULL_LATER, ROOMY];
 
-/// The exit code of a shell whose command was ended by `SIGXFSZ`.
+/// The code of a command that was ended by `SIGXFSZ`.
 const KILLED: i32 = 128 + 25;
+
+type Files = BTreeMap<PathBuf, Vec<u8>>;
 
 struct Scene {
     /// The commands run here. The outbox and temporary files are outside.
@@ -317,67 +414,111 @@ impl Scene {
     }
 
     fn shell(&self, line: &str) -> ProgramOutput {
+        self.program(line).run()
+    }
+
+    fn program(&self, line: &str) -> Program {
         let cluster = "[ -z \"$ELECTION\" ] || { . $ELECTION/tally.env; TALLY_OUTBOX=../laptop; }";
         let script = format!("{cluster}\nset -e\n{line}\nexit");
         let shell = Program::new("sh").args(["-c", &script]).folder(&self.work);
         let variables = self.variables.iter();
-        let shell = variables.fold(shell, |shell, (name, value)| shell.variable(name, value));
-        shell.run()
+        variables.fold(shell, |shell, (name, value)| shell.variable(name, value))
     }
 
     fn play(&self, steps: &[Step]) {
-        for step in steps {
-            match step {
-                Shell(line) => drop(self.shell(line).exits(0)),
-                Whole(name, arguments) => {
-                    let kept = self.run_until_done(&format!("tally {name} {arguments}"));
-                    assert!(kept.is_empty(), "`{name}` failed, and left {kept:?}");
-                }
-                Continues(name, arguments) => {
-                    self.run_until_done(&format!("tally {name} {arguments}"));
-                }
+        let faults: Vec<String> = steps.iter().flat_map(|it| self.find_faults(*it)).collect();
+        assert!(faults.is_empty(), "{}", faults.join("\n\n"));
+    }
+
+    fn find_faults(&self, step: Step) -> Vec<String> {
+        match step {
+            Whole(name, arguments)
+            | Continues(name, arguments)
+            | Serves(name, arguments)
+            | Tolerates(name, arguments) => self.run_until_done(step, name, arguments),
+            Shell(line) => {
+                let Outcome { code, printed } = Outcome::of(self.program(line));
+                Vec::from_iter((code != 0).then(|| format!("`{line}` ends with {code}\n{printed}")))
             }
         }
     }
 
-    /// Returns the files that failed runs have written. None is the mere beginning of what the last run writes.
-    fn run_until_done(&self, line: &str) -> BTreeSet<PathBuf> {
+    fn run_until_done(&self, step: Step, name: &str, arguments: &str) -> Vec<String> {
         let before = files_in(&self.work);
         let mut kept: BTreeSet<(PathBuf, Vec<u8>)> = BTreeSet::new();
-        for disk in DISKS {
-            let output = self.shell(&format!("{disk} {line}"));
+        let mut faults = Vec::new();
+        // The nodes of a rehearsal would inherit the limit, and cannot run with it.
+        let is_tried = |disk: &&str| name != "rehearse" || *disk != FULL_LATER;
+        for disk in DISKS.into_iter().filter(is_tried) {
+            let program = self.program(&format!("{disk} tally {name} {arguments}"));
+            let outcome = if matches!(step, Serves(..)) {
+                Outcome::of_first_result(program)
+            } else {
+                Outcome::of(program)
+            };
             let mut files = files_in(&self.work);
             let hidden: Vec<_> = files.extract_if(.., |path, _| is_hidden(path)).collect();
-            let is_clean = hidden.is_empty() || output.code == KILLED;
-            assert!(is_clean, "{output:?} left {:?}", hidden[0].0);
-            if output.code == 0 {
-                assert_ne!(disk, FULL_AT_ONCE, "{output:?}");
-                for (path, bytes) in &kept {
-                    let is_part = |whole: &Vec<u8>| whole != bytes && whole.starts_with(bytes);
-                    assert!(
-                        !files.get(path).is_some_and(is_part),
-                        "`{line}` left a part of {path:?}"
-                    );
-                }
-                return kept.into_iter().map(|(path, _)| path).collect();
+            let mut problems = Vec::from_iter(exit_problem(step, disk, &outcome).map(String::from));
+            if outcome.code != KILLED {
+                let left = hidden.iter().filter(|(path, _)| !is_outbox_style(path));
+                problems.extend(left.map(|(path, _)| format!("it left {}", path.display())));
             }
-            let names_cause = output.code == KILLED || output.stderr.contains("File too large");
-            assert!(
-                names_cause && !output.stderr.contains("cannot read"),
-                "{output:?}"
-            );
-            assert!(
-                before.keys().all(|it| files.contains_key(it)),
-                "{output:?} removed a file"
-            );
-            kept.extend(
-                files
-                    .into_iter()
-                    .filter(|(path, bytes)| before.get(path) != Some(bytes)),
-            );
+            let is_done = outcome.code == 0 && (disk == ROOMY || !matches!(step, Tolerates(..)));
+            if is_done {
+                problems.extend(kept_problems(step, &kept, &files));
+            } else {
+                let removed = before.keys().filter(|it| !files.contains_key(*it));
+                problems.extend(removed.map(|it| format!("it removed {}", it.display())));
+                let files = files.into_iter();
+                kept.extend(files.filter(|(path, bytes)| before.get(path) != Some(bytes)));
+            }
+            if !problems.is_empty() {
+                let Outcome { code, printed } = outcome;
+                let problems = problems.join("; ");
+                faults.push(format!(
+                    "{name}, after `{disk}`, code {code}: {problems}\n{printed}"
+                ));
+            }
+            if is_done {
+                break;
+            }
         }
-        panic!("`{line}` never succeeded");
+        faults
     }
+}
+
+fn exit_problem(step: Step, disk: &str, outcome: &Outcome) -> Option<&'static str> {
+    let printed = &outcome.printed;
+    if outcome.code == 0 {
+        let must_fail = disk == FULL_AT_ONCE && !matches!(step, Tolerates(..));
+        return must_fail.then_some("it succeeds on a full disk");
+    }
+    if disk == ROOMY {
+        return Some("it does not succeed when the disk has room again");
+    }
+    let names_cause = outcome.code == KILLED || printed.contains("File too large");
+    (!names_cause || printed.contains("cannot read")).then_some("it does not name the cause")
+}
+
+/// Checks the files that failed runs have written. None may be the mere beginning of what the last run wrote.
+fn kept_problems(step: Step, kept: &BTreeSet<(PathBuf, Vec<u8>)>, files: &Files) -> Vec<String> {
+    let mut problems = Vec::new();
+    for (path, bytes) in kept {
+        let is_part = |whole: &Vec<u8>| whole != bytes && whole.starts_with(bytes);
+        if files.get(path).is_some_and(is_part) {
+            problems.push(format!("a failed run left a part of {}", path.display()));
+        } else if matches!(step, Whole(..)) {
+            problems.push(format!("a failed run wrote {}", path.display()));
+        }
+    }
+    problems
+}
+
+/// Whether this is `NAME.unfinished`, without a dot in front. Outboxes and the services' remembered checkpoints keep such
+/// a file until its next write.
+fn is_outbox_style(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    name.ends_with(".unfinished") && !name.starts_with('.')
 }
 
 fn is_hidden(path: &Path) -> bool {
@@ -385,7 +526,7 @@ fn is_hidden(path: &Path) -> bool {
         .any(|name| name.to_string_lossy().ends_with(".unfinished"))
 }
 
-fn files_in(path: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+fn files_in(path: &Path) -> Files {
     if !path.is_dir() {
         return [(path.to_owned(), std::fs::read(path).unwrap())].into();
     }

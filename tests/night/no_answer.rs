@@ -1,258 +1,242 @@
 //! "No answer" is never "no". Each command runs against nodes that fail its first request, then its second, and so on. It
 //! must fail, say "not checked", name the fault, or print what it prints with sound nodes.
+//!
+//! The tests `every_*` together run all commands. The tests `quick_*` are short enough for each run of CI.
 
+pub(crate) mod nights;
+pub(crate) mod outcome;
+mod record;
 mod relays;
+mod scene;
+mod steps;
 
 use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
 
-use testkit::{Night, NightSize, ProgramOutput};
+use admin::members::replace::Successor;
+use headquarters::Role;
+use image::{Rgb, RgbImage};
+use testkit::{Night, NightSize, Random};
+use tests::desks::Headquarters;
 use tests::help::flags_by_command;
-use tests::stage::Stage;
+use tests::spares::{Spares, next_version, signed_successors, wait_until_up};
+use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 
-use self::relays::{FAULT, Relays};
-use crate::laptop::{Laptop, key_files, write_sheet};
-use crate::safeguards::sign_as;
+use self::nights::{Recovery, WitnessedNight};
+use self::scene::Scene;
+use self::steps::Step;
+use crate::laptop::write_sheet;
 
-/// Each command with its arguments. A word in capitals is replaced by [`Scene::words`]. Acts are dry runs, so that
-/// every run meets the same night.
-const COMMANDS: &[(&str, &str)] = &[
-    ("attest", "SHEET --channel paper OPERATOR"),
-    ("backup save", "--out backup.tar"),
-    ("canvass", ""),
-    ("certify", "PUBLISHERS"),
-    ("close", "--reason done PUBLISHERS"),
-    ("cluster cosigning", ""),
-    ("cluster status", ""),
-    ("compare", "counts.csv --template"),
-    ("correct", "SHEET CHAIR"),
-    ("debug bundle", "--out debug.tar"),
-    ("dispute", "UNIT CELL --reason paper OBSERVER"),
-    ("doctor", ""),
-    ("election bundle", "bundle"),
-    ("election sheets", "--out sheets.pdf"),
-    ("election show", ""),
-    ("export", "--format csv --out results.csv"),
-    ("feed", ""),
-    ("hold", "--all --reason fault PUBLISHERS"),
-    ("log archive", "archive"),
-    ("log monitor", "watched --once"),
-    ("log verify", ""),
-    ("outlook", ""),
-    ("pages export", "pages"),
-    ("publish", "--all --reason checked PUBLISHERS"),
-    ("recanvass", "SHEET --adopt --reason paper REVIEWERS"),
-    ("receipt current", "RECEIPT"),
-    ("receipt fetch", "1 --out fetched.receipt"),
-    ("recount", "SHEET --reason paper REVIEWERS"),
-    ("recover refill", "--receipts RECEIPT --out again"),
-    ("results", ""),
-    (
-        "review",
-        "UNIT --hold --of RECEIPT --reason check REVIEWERS",
-    ),
-    ("revoke", "--verifier VERIFIER --reason lost REGISTRARS"),
-    ("roster close", "UNIT --reason flooded REGISTRARS"),
-    ("sheet", "UNIT"),
-    ("statement", "--out statement.pdf"),
-    ("status", ""),
-    ("submit", "SHEET CHAIR"),
-    ("trace", "UNIT"),
-    ("void", "UNIT --reason mistaken REGISTRARS"),
-    ("watch", "--changes 1"),
-];
+/// The commands whose wrong answers have done the most harm. The quick test draws a few more.
+const ALWAYS_RUN: [&str; 3] = ["recover refill", "certify", "status"];
+const DRAWN_COMMANDS: usize = 3;
 
-/// The commands that ask nodes and are not run here, with the reason.
-const NOT_RUN: &[(&str, &[&str])] = &[
-    (
-        "it runs until it is stopped",
-        &[
-            "backup keep",
-            "canary",
-            "drill run",
-            "headquarters mailbox",
-            "top",
-        ],
-    ),
-    (
-        "it changes the cluster or the machine, so no two runs meet the same one",
-        &[
-            "cluster add",
-            "cluster drain",
-            "cluster freeze",
-            "cluster init",
-            "cluster promote",
-            "cluster remove",
-            "cluster replace",
-            "cluster restart",
-            "cluster resume",
-            "cluster resume-cosigning",
-            "cluster succeed",
-            "cluster transfer",
-            "cluster unfreeze",
-            "cluster upgrade",
-            "headquarters cards",
-            "headquarters chairs",
-            "headquarters restore",
-            "import",
-            "node service",
-            "outbox send",
-            "recover retire",
-            "recover start",
-        ],
-    ),
-    (
-        "this night lacks what it acts on",
-        &[
-            "activate",
-            "answer",
-            "drill plan",
-            "drill score",
-            "election amend",
-            "election new",
-            "enrol",
-            "headquarters admit",
-            "headquarters forget",
-            "key replace",
-            "receipt upgrade",
-            "roster add",
-            "roster merge",
-            "roster withdraw",
-            "scan",
-            "sign",
-        ],
-    ),
-];
+const PATIENCE: Duration = Duration::from_mins(1);
 
 #[test]
-fn tables_have_every_command_that_asks_nodes() {
+fn quick_steps_have_every_command_that_takes_nodes() {
     let commands = flags_by_command("tally", &[]).unwrap().into_iter();
     let commands = commands.filter(|(_, flags)| flags.contains("--nodes"));
     let commands: BTreeSet<_> = commands.map(|(name, _)| name).collect();
-    let not_run = NOT_RUN.iter().flat_map(|(_, names)| names.iter());
-    let listed = COMMANDS.iter().map(|(name, _)| name).chain(not_run);
-    assert_eq!(commands, listed.map(|it| format!("tally {it}")).collect());
+    let steps = steps::ALL.into_iter().flatten().copied();
+    let listed = steps.filter_map(Step::command);
+    let listed: BTreeSet<_> = listed.map(|it| format!("tally {it}")).collect();
+    let different: Vec<_> = commands.symmetric_difference(&listed).collect();
+    assert!(
+        different.is_empty(),
+        "only in the parser, or only in steps.rs: {different:?}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn failed_request_is_never_read_as_an_answer() {
-    let scene = Scene::certified().await;
-    let mut faults = Vec::new();
-    for (name, arguments) in COMMANDS {
-        let sound = scene.run(name, arguments, 0).await;
-        if sound.code != 0 {
-            faults.push(format!(
-                "{name} fails with sound nodes:\n{}",
-                sound.printed()
-            ));
-            continue;
-        }
-        for number in 1.. {
-            let output = scene.run(name, arguments, number).await;
-            let Some(path) = scene.relays.failed_path() else {
-                break;
-            };
-            let text = output.printed().to_lowercase();
-            let admits = text.contains("not checked") || text.contains(FAULT);
-            let [expected, printed] = [&sound, &output].map(|it| sentences(name, it));
-            if output.code == 0 && !admits && expected != printed {
-                let lines: Vec<_> = expected.symmetric_difference(&printed).collect();
-                faults.push(format!("{name}, request {number}, {path}: {lines:#?}"));
-            }
-        }
-    }
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
+async fn quick_choice_of_commands_on_a_certified_night() {
+    let seed = tests::seed::of_this_run().unwrap();
+    let is_always_run = |step: &Step| step.command().is_some_and(|it| ALWAYS_RUN.contains(&it));
+    let steps = steps::READERS.iter().chain(steps::ACTS).copied();
+    let (mut chosen, mut others): (Vec<Step>, Vec<Step>) = steps.partition(is_always_run);
+    assert_eq!(chosen.len(), ALWAYS_RUN.len());
+    Random::fork(seed, "no answer").shuffle(&mut others);
+    chosen.extend(others.into_iter().take(DRAWN_COMMANDS));
+    play_on_a_certified_night(&chosen).await;
 }
 
-/// The printed lines, without the words that differ between two runs: times, ids, hashes and paths.
-fn sentences(command: &str, output: &ProgramOutput) -> BTreeSet<String> {
-    // A status has the positions of Raft's log, which its own test moves.
-    let keeps_counts = !command.ends_with("status");
-    let is_steady = |word: &&str| {
-        (keeps_counts && word.len() < 3)
-            || !word.contains(|it: char| it.is_ascii_digit() || it == '/')
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_reader_of_a_certified_night() {
+    play_on_a_certified_night(steps::READERS).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_act_on_a_certified_night() {
+    play_on_a_certified_night(steps::ACTS).await;
+}
+
+async fn play_on_a_certified_night(steps: &[Step]) {
+    let stage = start_with_safeguards(3).await;
+    let mut scene = Scene::of(&stage);
+    let first = stage.send_report(0).await.unwrap();
+    scene.write("first.receipt", first.receipt.to_bytes());
+    for unit in 1..3 {
+        stage.send_report(unit).await.unwrap();
+    }
+    let chair_key = stage.chair_key(&stage.unit(0).unwrap().0).unwrap();
+    scene.write("chair.pub", chair_key.verifier().to_string());
+    scene.play(steps::CERTIFICATION).await;
+    scene.play(steps).await;
+    scene.expect_no_faults();
+}
+
+async fn start_with_safeguards(units: u64) -> Stage {
+    let mut night = Night::generate(7, &NightSize::with_units(units));
+    night.rules = night.rules.with_safeguards();
+    nights::start(Stage::prepare_night_of(night, 3).unwrap()).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_act_on_an_open_night() {
+    let stage = start_with_safeguards(6).await;
+    stage.send_report(0).await.unwrap();
+    let mut scene = Scene::of(&stage);
+    let (sheet, key) = write_sheet(&stage, 1, stage.folder());
+    scene.set("NEXT_SHEET", sheet.display());
+    scene.set("NEXT_CHAIR", format!("--key {}", key.display()));
+    let unreported = stage.night.reports.iter().skip(2);
+    let units = unreported.filter_map(|it| stage.night.roster.unit(&it.unit));
+    let precincts = units.filter(|it| it.section().is_some());
+    let ids: Vec<&str> = precincts.take(2).map(|it| it.id.as_str()).collect();
+    scene.set("TWO_PRECINCTS", ids.join(" "));
+    scene.play(steps::OPEN_NIGHT).await;
+    scene.expect_no_faults();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_command_of_headquarters() {
+    let stage = nights::start(Stage::prepare(3, 3).unwrap()).await;
+    let people = [("Mailbox", Role::Mailbox), ("Ana", Role::Operator)];
+    let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let mut scene = Scene::of(&stage);
+    scene.write("cards.lists", desks.card_lists.join("\n"));
+    scene.write("mailbox.card", desks.cards[0].code.to_string());
+    let mut sheet = RgbImage::from_pixel(600, 400, Rgb([240; 3]));
+    for name in ["photo.png", "lost.jpg"] {
+        sheet.save(scene.path(name)).unwrap();
+    }
+    image::imageops::replace(&mut sheet, &RgbImage::new(200, 40), 20, 20);
+    sheet.save(scene.path("covered.png")).unwrap();
+    scene.play(steps::HEADQUARTERS).await;
+    scene.expect_no_faults();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_service_and_drill() {
+    let stage = nights::start(Stage::prepare_with_canary(None, 3, 3).unwrap()).await;
+    let mut scene = Scene::of(&stage);
+    scene.play(steps::SERVICES).await;
+    scene.play(steps::DRILL).await;
+    scene.expect_no_faults();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_order_to_a_node() {
+    let stage = Stage::prepare(3, 3).unwrap();
+    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
+    let cluster = &stage.cluster;
+    for ordinal in cluster.ordinals() {
+        cluster.start_node(ordinal).unwrap();
+    }
+    cluster.wait_for_answers().await.unwrap();
+    let mut scene = Scene::of(&stage);
+    scene.play(steps::START).await;
+    let follower = find_follower(&stage).await;
+    scene.set("FOLLOWER", format!("n{follower}"));
+    let restart = async {
+        let signal = stage.folder().join("drained");
+        let is_drained = async || signal.exists().then_some(());
+        if cluster.wait("a drain", PATIENCE, is_drained).await.is_ok() {
+            cluster.stop(follower).await.unwrap();
+            cluster.start_node(follower).unwrap();
+        }
     };
-    let printed = output.printed();
-    let lines = printed.lines().map(|line| {
-        let words = line.split_whitespace().filter(is_steady);
-        words.collect::<Vec<_>>().join(" ")
-    });
-    lines.collect()
+    tokio::join!(Box::pin(scene.play(steps::RESTART)), Box::pin(restart));
+    scene.play(steps::ORDERS).await;
+    scene.expect_no_faults();
 }
 
-struct Scene {
-    stage: Stage,
-    relays: Relays,
+/// Never the first node, which commands ask first. After its removal it would answer them with an old bundle.
+async fn find_follower(stage: &Stage) -> u64 {
+    let cluster = &stage.cluster;
+    let leader = cluster.wait("a leader", PATIENCE, async || cluster.leader().await);
+    if leader.await.unwrap() == 3 { 2 } else { 3 }
 }
 
-impl Scene {
-    /// A night with safeguards, in which every precinct has reported.
-    async fn certified() -> Self {
-        let mut night = Night::generate(7, &NightSize::with_units(3));
-        night.rules = night.rules.with_safeguards();
-        let stage = Stage::prepare_night_of(night, 3).unwrap();
-        let stage = stage.start().await.unwrap();
-        let first = stage.send_report(0).await.unwrap();
-        std::fs::write(
-            stage.folder().join("first.receipt"),
-            first.receipt.to_bytes(),
-        )
-        .unwrap();
-        for unit in 1..3 {
-            stage.send_report(unit).await.unwrap();
-        }
-        let laptop = Laptop {
-            stage: &stage,
-            outbox: stage.folder().join("laptop"),
-        };
-        sign_as(
-            &laptop,
-            "publisher",
-            &["publish", "--all", "--reason", "open"],
-            0,
-        );
-        sign_as(&laptop, "publisher", &["close", "--reason", "done"], 0);
-        sign_as(&laptop, "publisher", &["certify"], 0);
-        let relays = Relays::start(&stage.cluster);
-        Self { stage, relays }
-    }
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_change_of_members() {
+    let stage = nights::start(Stage::prepare(3, 3).unwrap()).await;
+    let cluster = &stage.cluster;
+    let mut spares = Spares::prepare(cluster, &[4], &stage.folder().join("spares")).unwrap();
+    let config = spares.folder(4).unwrap().join("node.toml");
+    let settings = std::fs::read_to_string(&config).unwrap();
+    std::fs::write(config, settings + LONG_RAFT_TIMEOUTS).unwrap();
+    spares.start(4).unwrap();
+    let connections = spares.connect(cluster).unwrap();
+    wait_until_up(cluster, &connections, "n4").await.unwrap();
 
-    async fn run(&self, name: &str, arguments: &str, failing_request: usize) -> ProgramOutput {
-        let folder = tempfile::tempdir().unwrap();
-        let words = arguments.split_whitespace().flat_map(|it| self.words(it));
-        let tally = self.stage.cluster.tally().folder(folder.path());
-        let tally = tally.variable("TALLY_NODES", &self.relays.addresses);
-        let tally = tally.variable("XDG_DATA_HOME", folder.path());
-        let tally = tally.arg_line(name).args(words);
-        self.relays.fail_request(failing_request);
-        tally.run_async().await
-    }
+    let follower = find_follower(&stage).await;
+    let first = &cluster.keyed_election.parsed_manifest;
+    let second = next_version(cluster, first, &first.nodes, &spares.lines()).unwrap();
+    let successors = signed_successors(cluster, &second.manifest).unwrap();
+    let lacks_follower = |it: &&Successor| {
+        it.manifest
+            .nodes
+            .iter()
+            .all(|line| line.ordinal != follower)
+    };
+    let third = successors.iter().find(lacks_follower).unwrap();
+    let mut scene = Scene::with_nodes(&stage, &connections);
+    scene.set("FOLLOWER", format!("n{follower}"));
+    write_version(&scene.path("second"), &second);
+    write_version(&scene.path("successors/third"), third);
+    scene.play(steps::MEMBERS).await;
+    scene.expect_no_faults();
+}
 
-    fn words(&self, word: &str) -> Vec<String> {
-        let stage = &self.stage;
-        let (sheet, chair_key) = write_sheet(stage, 0, stage.folder());
-        let signed_by = |keys: &[String]| {
-            let keys = keys.iter().map(|key| format!("--key={key}"));
-            keys.chain(["--dry-run".to_owned()]).collect()
-        };
-        let group = &stage.night.rules.groups()[0].id;
-        match word {
-            "UNIT" => vec![stage.unit(0).unwrap().0.to_string()],
-            "SHEET" => vec![sheet.display().to_string()],
-            "RECEIPT" => vec![stage.folder().join("first.receipt").display().to_string()],
-            "VERIFIER" => {
-                let key = stage.chair_key(&stage.unit(0).unwrap().0).unwrap();
-                let file = stage.folder().join("chair.pub");
-                std::fs::write(&file, key.verifier().to_string()).unwrap();
-                vec![file.display().to_string()]
-            }
-            "CELL" => vec![format!("--cell={group} final 999")],
-            "CHAIR" => signed_by(&[chair_key.display().to_string()]),
-            "OBSERVER" => signed_by(&key_files(stage, "observer")[..1]),
-            "OPERATOR" => signed_by(&key_files(stage, "operator")[..1]),
-            "PUBLISHERS" => signed_by(&key_files(stage, "publisher")[..2]),
-            "REGISTRARS" => signed_by(&key_files(stage, "registrar")[..2]),
-            "REVIEWERS" => signed_by(&key_files(stage, "reviewer")[..2]),
-            _ => vec![word.to_owned()],
-        }
+fn write_version(folder: &Path, version: &Successor) {
+    std::fs::create_dir_all(folder).unwrap();
+    std::fs::write(folder.join("manifest.note"), version.note.bytes()).unwrap();
+    for (number, file) in version.files.iter().enumerate() {
+        std::fs::write(folder.join(format!("policy.{number}.txt")), file).unwrap();
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_step_of_a_recovery() {
+    let stage = nights::start(Stage::prepare(3, 3).unwrap()).await;
+    let recovery = Recovery::prepare(&stage).await;
+    let mut scene = Scene::of(&stage);
+    scene.set("COPY", &recovery.folders.copy);
+    scene.set("BUNDLE", &recovery.folders.bundle);
+    scene.play(steps::OLD_NODES).await;
+    scene.relay_to(&recovery.connections);
+    scene.play(steps::NEW_NODES).await;
+    scene.expect_no_faults();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_request_of_an_import() {
+    let releases = tempfile::tempdir().unwrap();
+    nights::write_releases(releases.path());
+    let night = Night::from_published(releases.path()).unwrap();
+    let stage = nights::start(Stage::prepare_night_of(night, 3).unwrap()).await;
+    let mut scene = Scene::of(&stage);
+    scene.set("RELEASES", releases.path().display());
+    scene.play(steps::IMPORT).await;
+    scene.expect_no_faults();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn every_request_for_a_final_receipt() {
+    let night = WitnessedNight::start().await;
+    let mut scene = Scene::of(&night.stage);
+    scene.play(steps::FINAL_RECEIPT).await;
+    scene.expect_no_faults();
 }

@@ -1,16 +1,21 @@
-//! Stands between a command and the nodes, and lets one request fail at every node.
+//! Stands between a command and the nodes, and lets one request fail at every node. It carries gRPC, and the desks' HTTP.
 
 use std::collections::BTreeSet;
 use std::future::poll_fn;
+use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex};
 
-use axum::body::{Body, Bytes, to_bytes};
+use axum::body::{Body, to_bytes};
 use axum::http::{Request, StatusCode};
 use axum::response::{IntoResponse as _, Response};
+use cluster_client::connection::Connections;
 use tests::cluster::Cluster;
+use tonic::Status;
 use tonic::codegen::Service as _;
 use tonic::transport::server::TcpIncoming;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Identity, Server, ServerTlsConfig};
+
+use super::record::{Call, Exchange, WholeBody, find_answer};
 
 /// What a node says when it fails.
 pub(super) const FAULT: &str = "a planted fault";
@@ -18,89 +23,151 @@ pub(super) const FAULT: &str = "a planted fault";
 pub(super) struct Relays {
     /// For `TALLY_NODES`.
     pub(super) addresses: String,
-    fault: Arc<Mutex<Fault>>,
+    state: Arc<Mutex<State>>,
+}
+
+/// Where the answers come from.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Source {
+    #[default]
+    Nodes,
+    /// The nodes, whose answers replace the record.
+    Recording,
+    /// No request reaches a node. One that the record lacks fails.
+    Record,
 }
 
 #[derive(Default)]
-struct Fault {
-    requests_seen: usize,
-    /// The number of the request that fails, from 1.
-    failing_number: usize,
-    /// Its path and body. The command may send it to the other nodes too, and each fails it once.
-    failing_request: Option<(String, Bytes)>,
-    failed_nodes: BTreeSet<u64>,
+struct State {
+    traffic: Traffic,
+    record: Vec<Exchange>,
 }
 
-impl Fault {
-    fn strikes(&mut self, node: u64, request: (String, Bytes)) -> bool {
-        self.requests_seen += 1;
-        if self.requests_seen == self.failing_number {
-            self.failing_request = Some(request.clone());
+/// The requests of one run of a command.
+#[derive(Clone, Default)]
+pub(super) struct Traffic {
+    /// In the order of arrival.
+    pub(super) paths: Vec<String>,
+    /// The changes that were passed on.
+    pub(super) changes: BTreeSet<Call>,
+    /// The command may send it to the other nodes too, and each fails it once.
+    pub(super) failed_call: Option<Call>,
+    failed_nodes: BTreeSet<usize>,
+    /// The number of the request that fails, from 1.
+    failing_number: usize,
+    source: Source,
+}
+
+impl Traffic {
+    /// Counts a request, and returns whether it passes.
+    fn admit(&mut self, node: usize, call: &Call) -> bool {
+        self.paths.push(call.path.clone());
+        if self.paths.len() == self.failing_number {
+            self.failed_call = Some(call.clone());
         }
-        self.failing_request == Some(request) && self.failed_nodes.insert(node)
+        if self.failed_call.as_ref() == Some(call) && self.failed_nodes.insert(node) {
+            return false;
+        }
+        if call.is_change {
+            self.changes.insert(call.clone());
+        }
+        true
     }
 }
 
 impl Relays {
-    pub(super) fn start(cluster: &Cluster) -> Self {
-        let fault = Arc::new(Mutex::new(Fault::default()));
+    /// Starts a relay for each node. All have the certificate of the cluster's first node, which is valid for any port.
+    pub(super) fn start(cluster: &Cluster, nodes: &Connections) -> Self {
+        let state = Arc::new(Mutex::new(State::default()));
         let ca = Certificate::from_pem(std::fs::read(&cluster.paths.ca_file).unwrap());
+        let read = |name| std::fs::read(cluster.folder(1).unwrap().join(name)).unwrap();
         let mut addresses = Vec::new();
-        for (ordinal, node) in (1..).zip(&cluster.keyed_election.plan.nodes) {
-            let endpoint = Channel::from_shared(format!("https://{}", node.api)).unwrap();
+        for (node, address) in nodes.addresses().enumerate() {
+            let endpoint = Channel::from_shared(format!("https://{address}")).unwrap();
             let endpoint = endpoint.tls_config(ClientTlsConfig::new().ca_certificate(ca.clone()));
             let channel = endpoint.unwrap().connect_lazy();
-            let fault = Arc::clone(&fault);
-            let relay = async move |request| relay(ordinal, channel, &fault, request).await;
+            let state = Arc::clone(&state);
+            let relay = async move |request| relay(node, channel, &state, request).await;
             let routes = tonic::service::Routes::from(axum::Router::new().fallback(relay));
 
-            let read = |name| std::fs::read(cluster.folder(ordinal).unwrap().join(name)).unwrap();
             let identity = Identity::from_pem(read("api.crt"), read("api.key"));
             let server = Server::builder().tls_config(ServerTlsConfig::new().identity(identity));
-            let incoming = TcpIncoming::bind((node.api.ip(), 0).into()).unwrap();
+            let incoming = TcpIncoming::bind((Ipv4Addr::LOCALHOST, 0).into()).unwrap();
             addresses.push(incoming.local_addr().unwrap().to_string());
             let server = server.unwrap().add_routes(routes);
             tokio::spawn(server.serve_with_incoming(incoming.with_nodelay(Some(true))));
         }
         let addresses = addresses.join(",");
-        Self { addresses, fault }
+        Self { addresses, state }
     }
 
     /// Begins to count anew. With 0, no request fails.
-    pub(super) fn fail_request(&self, failing_number: usize) {
-        *self.fault.lock().unwrap() = Fault {
+    pub(super) fn begin_run(&self, source: Source, failing_number: usize) {
+        let mut state = self.state.lock().unwrap();
+        if source == Source::Recording {
+            state.record.clear();
+        }
+        state.traffic = Traffic {
             failing_number,
-            ..Fault::default()
+            source,
+            ..Traffic::default()
         };
     }
 
-    /// The path of the request that has failed, if the command has sent so many.
-    pub(super) fn failed_path(&self) -> Option<String> {
-        let request = self.fault.lock().unwrap().failing_request.clone();
-        request.map(|(path, _)| path)
+    pub(super) fn traffic(&self) -> Traffic {
+        self.state.lock().unwrap().traffic.clone()
     }
 }
 
 async fn relay(
-    node: u64,
-    mut channel: Channel,
-    fault: &Mutex<Fault>,
+    node: usize,
+    channel: Channel,
+    state: &Mutex<State>,
     request: Request<Body>,
 ) -> Response {
     let (head, body) = request.into_parts();
     let body = to_bytes(body, usize::MAX).await.unwrap_or_default();
-    let path = head.uri.path().to_owned();
-    let is_grpc = path.starts_with("/tally.v1.");
-    if fault.lock().unwrap().strikes(node, (path, body.clone())) {
-        return if is_grpc {
-            tonic::Status::internal(FAULT).into_http::<Body>()
-        } else {
-            StatusCode::INTERNAL_SERVER_ERROR.into_response()
-        };
-    }
+    let call = Call::new(&head, body.clone());
+    let (source, changes) = {
+        let mut state = state.lock().unwrap();
+        if !state.traffic.admit(node, &call) {
+            return failure(&call, Status::internal(FAULT));
+        }
+        let changes = state.traffic.changes.len();
+        if state.traffic.source == Source::Record {
+            let answer = find_answer(&state.record, node, &call, changes);
+            return answer.unwrap_or_else(|| failure(&call, Status::internal("not in the record")));
+        }
+        (state.traffic.source, changes)
+    };
     let request = Request::from_parts(head, tonic::body::Body::new(Body::from(body)));
-    poll_fn(|context| channel.poll_ready(context))
-        .await
-        .unwrap();
-    channel.call(request).await.unwrap().map(Body::new)
+    let answer = forward(channel, request).await;
+    let answer = answer.unwrap_or_else(|| failure(&call, Status::unavailable("the node is down")));
+    if source == Source::Nodes {
+        return answer;
+    }
+    let (head, body) = answer.into_parts();
+    let body = WholeBody::read(body).await;
+    let answer = Response::from_parts(head, body);
+    state.lock().unwrap().record.push(Exchange {
+        node,
+        call,
+        changes,
+        answer: answer.clone(),
+    });
+    answer.map(Body::new)
+}
+
+async fn forward(mut channel: Channel, request: Request<tonic::body::Body>) -> Option<Response> {
+    poll_fn(|context| channel.poll_ready(context)).await.ok()?;
+    let answer = channel.call(request).await.ok()?;
+    Some(answer.map(Body::new))
+}
+
+fn failure(call: &Call, status: Status) -> Response {
+    if call.is_grpc {
+        return status.into_http::<Body>();
+    }
+    let message = status.message().to_owned();
+    (StatusCode::INTERNAL_SERVER_ERROR, message).into_response()
 }
