@@ -1,4 +1,4 @@
-//! Makes an election: from a plan to its keys and files.
+//! Makes an election, from a plan to its keys and files, and installs its machines.
 //!
 //! ```text
 //! Plan ─► make(plan, random, now) ─► Made        pure: no disk, no clock, no network
@@ -12,15 +12,28 @@
 //! Parts ─► draft(parts, before, …) ─► Draft      the unsigned text of a version, and its files
 //! Manifest ─► successors(previous, depth, …)     versions that are ready in case a node is lost
 //! ```
+//!
+//! ```text
+//! folder       an election's folder, and the record of its finished steps
+//! secrets      reads and encrypts key files
+//! deployment   the machines' folders, with their keys and certificates
+//! hosting      checks, installs and replaces the machines through `ssh`
+//! node         sets up a node and its services on their own machine
+//! ```
 
+pub mod deployment;
 mod differences;
 mod draft;
 mod error;
+pub mod folder;
+pub mod hosting;
 mod make;
+pub mod node;
 mod plan;
 mod promote;
 mod recover;
 mod sample_roster;
+pub mod secrets;
 pub mod size;
 mod successors;
 mod timeouts;
@@ -38,7 +51,7 @@ pub use promote::{carried_over, person_names};
 pub use recover::{RecoverError, RecoveryVersion, recovery_version, restored_keys};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
-pub use timeouts::raft_timeouts;
+pub use timeouts::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};
 pub use write::{
     DevCluster, WriteError, WrittenPaths, node_config, write, write_chairs, write_draft, write_node,
 };

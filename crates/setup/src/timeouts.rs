@@ -1,5 +1,8 @@
 //! The timeouts of consensus that fit the distance between the machines.
 
+/// No timeouts are known to work for machines that are further apart.
+pub const SLOWEST_ROUND_TRIP_MS: u64 = 80;
+
 /// The section `[raft]` of a node's configuration, or nothing if the defaults fit. These are the rows of "Machines far
 /// apart" in `docs/configuration.md`.
 pub fn raft_timeouts(round_trip_ms: u64) -> String {

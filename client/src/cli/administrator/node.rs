@@ -1,11 +1,8 @@
 //! `tally node`: makes a node's keys and sets up its folder, on its own machine.
 
-mod credentials;
 pub(crate) mod install;
 mod renew;
 mod service;
-
-pub(crate) use self::credentials::per_node_file_names;
 
 use std::path::PathBuf;
 
@@ -14,7 +11,7 @@ use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile::{Passphrase, SecretKey};
 use files::whole::Access;
 use receipt::NodeId;
-use serde_json::json;
+use serde::Serialize;
 use setup::make_log_key;
 use tlog::{CosignerKey, Origin, SignerKey};
 
@@ -73,6 +70,13 @@ pub(crate) struct Keygen {
     passphrases: Passphrases,
 }
 
+#[derive(Serialize)]
+struct WrittenKeys {
+    cosigner_key: String,
+    line: String,
+    log_key: String,
+}
+
 impl NodeCommand {
     pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
@@ -122,14 +126,13 @@ impl Keygen {
         let id = &self.id;
         let log = log.verifier();
         let cosigner = cosigner.verifier();
-        let line = format!("{keyword} {ordinal} {id} {log} {cosigner}");
-        let json = json!({
-            "line": line,
-            "log_key": self.out.join("log.key").display().to_string(),
-            "cosigner_key": self.out.join("cosigner.key").display().to_string(),
-        });
+        let keys = WrittenKeys {
+            cosigner_key: self.out.join("cosigner.key").display().to_string(),
+            line: format!("{keyword} {ordinal} {id} {log} {cosigner}"),
+            log_key: self.out.join("log.key").display().to_string(),
+        };
         output.say("keep the secret keys here; give this line to the authority, for the manifest:");
-        output.result("tally.node-keys/v1", &json, || line)
+        output.result("tally.node-keys/v1", &keys, || keys.line.clone())
     }
 
     fn log_key(&self, output: Output) -> CliResult<SignerKey> {

@@ -23,6 +23,8 @@ use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::shell;
 use files::keyfile::Passphrase;
+use setup::deployment::{self, Deployment};
+use setup::hosting::CLUSTER_START_STEP;
 
 pub(super) use self::answers::ANSWERS_FILE;
 use self::answers::Answers;
@@ -59,6 +61,7 @@ Examples:
   tally election setup live
   tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
   tally election setup live --ssh-user admin
+  tally election setup live --new-node n5.example.org --replaces n1
   tally election setup n1          # by hand, on the machine n1, as root")]
 pub(crate) struct Setup {
     /// A list of precincts, the folder of a rehearsal, or a folder that this command wrote.
@@ -95,7 +98,7 @@ impl Setup {
         if source.has(holders::MARKER_FILE) {
             return remote_holder::run_holder_step(&self, output, &source)?.show(output);
         }
-        if source.has(machines::MARKER_FILE) {
+        if source.has(deployment::MARKER_FILE) {
             return machines::install(&self, output, &source)?.show(output);
         }
         let folder = if source.has(ANSWERS_FILE) {
@@ -111,13 +114,15 @@ impl Setup {
         let run = SetupRun {
             options: &self,
             output,
+            deployment: answers.deployment(&folder),
             folder,
             answers,
         };
         let is_after_opening =
             !run.answers.is_drill && run.folder.is_done(CLUSTER_START_STEP) && run.has_opened();
         let next = run.advance().map_err(|it| run.with_resume_hint(it))?;
-        if is_after_opening {
+        // A node may be lost during the night, and its next steps must be shown.
+        if is_after_opening && next.stage == Stage::Done {
             next.show_after_opening(output)
         } else {
             next.show(output)
@@ -156,6 +161,7 @@ struct SetupRun<'s> {
     output: Output,
     folder: Folder,
     answers: Answers,
+    deployment: Deployment,
 }
 
 impl SetupRun<'_> {
@@ -237,9 +243,6 @@ impl SetupRun<'_> {
         failure.advise(advice)
     }
 }
-
-/// The step that ends the start of the cluster, by making headquarters' cards.
-const CLUSTER_START_STEP: &str = "headquarters";
 
 /// The chairs' keys are on the disk only until their cards are drawn. A drill signs with them.
 const CHAIRS_KEYS_DIR: &str = "sealed/chairs";

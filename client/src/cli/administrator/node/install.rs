@@ -1,26 +1,21 @@
 //! `tally node install`: sets up a node's folder below `/etc/tally` with its keys, certificates and settings.
 
-use std::fmt::Write as _;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use clap::Args;
-use cluster_client::clock::{Clock as _, SystemClock};
-use receipt::{Election, NodeId};
-use serde_json::json;
+use receipt::NodeId;
+use serde::Serialize;
+use setup::SLOWEST_ROUND_TRIP_MS;
+use setup::node::{EtcFolder, NodeSettings, WitnessAddress};
 
-use super::credentials::Credentials;
 use super::parse_node_id;
-use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::zone_flag::ZoneFlag;
-use crate::cli::shared::{CliError, CliResult, trust};
-
-/// No timeouts are known to work for machines that are further apart.
-pub(crate) const SLOWEST_ROUND_TRIP_MS: u64 = 80;
+use crate::cli::shared::{CliResult, trust};
 
 /// Set up this machine for a node: its folder below /etc/tally, with settings, keys and certificates.
 #[derive(Debug, Args)]
@@ -83,106 +78,55 @@ pub(crate) struct InstallNode {
     passphrases: Passphrases,
 }
 
+#[derive(Serialize)]
+struct InstalledNode {
+    fingerprint: String,
+    folder: String,
+}
+
 impl InstallNode {
     pub(super) fn run(self, output: Output) -> CliResult {
         let etc = EtcFolder::open(&self.root)?;
         etc.require_absent(self.id.as_str())?;
         let opened = trust::open_bundle(&self.trust)?;
         let election = &opened.election;
-        let manifest = election.latest().manifest();
-        let now = SystemClock::start().unix();
-        let mut credentials = Credentials::find(&self.from, &self.id)?;
-        let typed_passphrase = credentials.decrypt(output, &self.passphrases)?;
-        credentials.check(&self.id, election, &self.host, now)?;
-        let passphrase = credentials.passphrase(output, &self.passphrases, typed_passphrase)?;
-        for WitnessAddress { id, .. } in &self.witnesses {
-            if !manifest.witnesses.iter().any(|line| line.id == *id) {
-                let what = format!("the manifest has no witness `{id}`");
-                return Err(CliError::usage(what).advise(
-                    "a witness needs a line in the manifest: `tally election plan --example`",
-                ));
-            }
-        }
-        let settings = self.settings(election, passphrase.as_deref());
-        let mut files = credentials.into_files();
-        files.push(("node.toml", settings.into_bytes()));
-        files.extend(passphrase.map(|text| ("passphrase", text.into_bytes())));
-        let folder = etc.add_folder(self.id.as_str(), &files)?;
-
+        let node = NodeSettings {
+            id: &self.id,
+            host: &self.host,
+            port: self.port,
+            public_port: self.public_port.unwrap_or(self.port),
+            listen: self.listen,
+            pages: &self.pages,
+            round_trip_ms: self.round_trip,
+            desk_networks: &self.desk_networks,
+            proxies: &self.proxies,
+            witnesses: &self.witnesses,
+            readers: self.readers.address(),
+            day_and_zone: self
+                .zone_flag
+                .day_and_zone(election.latest().manifest().opens),
+        };
+        let folder = node.install(output, &etc, election, &self.from, || {
+            let files = self.from.iter().map(|folder| folder.join("passphrase"));
+            self.passphrases
+                .passphrase_text(output, files.filter(|it| it.exists()))
+        })?;
         let fingerprint = receipt::Fingerprint::of(*election.genesis()).to_string();
         if self.trust.fingerprint.is_none() {
             output::warn(&format!(
                 "compare the fingerprint with the published one: {fingerprint}"
             ));
         }
-        let folder = folder.display().to_string();
-        let json = json!({ "folder": folder, "fingerprint": fingerprint });
-        output.result("tally.node-installed/v1", &json, || {
+        let folder = folder.display();
+        let installed = InstalledNode {
+            fingerprint,
+            folder: folder.to_string(),
+        };
+        output.result("tally.node-installed/v1", &installed, || {
             let id = &self.id;
             format!("{folder} is ready. Start the node: systemctl enable --now tally-node@{id}")
         })
     }
-
-    /// The text of `node.toml`: the template `settings.toml`, filled in.
-    fn settings(&self, election: &Election, passphrase: Option<&str>) -> String {
-        let passphrase = passphrase.map(|_| {
-            "# To keep the passphrase encrypted instead, see the top of tally-node@.service.\n\
-             passphrase_file = \"passphrase\"\n"
-        });
-        let proxies: Vec<String> = self.proxies.iter().map(|it| format!("\"{it}\"")).collect();
-        let mut witnesses = String::new();
-        for WitnessAddress { id, url } in &self.witnesses {
-            let url = toml::Value::from(url.as_str());
-            // Writing to a string cannot fail.
-            let _ = write!(witnesses, "\n[[witnesses]]\nid = \"{id}\"\nurl = {url}\n");
-        }
-        format!(
-            include_str!("settings.toml"),
-            id = self.id,
-            election = election.id(),
-            port = self.port,
-            public_port = self.public_port.unwrap_or(self.port),
-            listen = bracket_ipv6(&self.listen.to_string()),
-            pages = toml::Value::from(self.pages.clone()),
-            desks = self.desks_section(),
-            raft = setup::raft_timeouts(self.round_trip),
-            peers = self.port.saturating_add(1),
-            operations = self.port.saturating_add(2),
-            host = bracket_ipv6(&self.host),
-            passphrase = passphrase.unwrap_or_default(),
-            fingerprint = tlog::b64::encode_hash(election.genesis()),
-            proxies = proxies.join(", "),
-            calendar = self.publisher_section(election),
-            witnesses = witnesses,
-        )
-    }
-
-    fn desks_section(&self) -> String {
-        if self.desk_networks.is_empty() {
-            return "# [desks]\n# networks = [\"10.20.0.0/16\"]".to_owned();
-        }
-        let networks = toml::Value::from(self.desk_networks.clone());
-        format!("[desks]\nnetworks = {networks}")
-    }
-
-    /// The date, the time zone and the address for published files and pages. A commented example stands for the first
-    /// two if they were not given.
-    fn publisher_section(&self, election: &Election) -> String {
-        let opens = election.latest().manifest().opens;
-        let calendar = match self.zone_flag.day_and_zone(opens) {
-            Some((day, zone)) => format!("day = \"{day}\"\ntime_zone = \"{zone}\""),
-            None => "# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\"".to_owned(),
-        };
-        let readers = self.readers.address().map(toml::Value::from);
-        let readers = readers.map(|it| format!("\nreaders = {it}"));
-        format!("[publisher]\n{calendar}{}", readers.unwrap_or_default())
-    }
-}
-
-#[derive(Debug, Clone)]
-struct WitnessAddress {
-    id: NodeId,
-    url: String,
 }
 
 fn parse_witness(text: &str) -> Result<WitnessAddress, &'static str> {
@@ -193,12 +137,6 @@ fn parse_witness(text: &str) -> Result<WitnessAddress, &'static str> {
         id: NodeId::parse(id).ok_or(FORMAT)?,
         url: is_url.then(|| url.to_owned()).ok_or(FORMAT)?,
     })
-}
-
-/// A host as it is written before a colon.
-pub(crate) fn bracket_ipv6(host: &str) -> String {
-    let parsed = host.parse::<Ipv6Addr>();
-    parsed.map_or_else(|_| host.to_owned(), |address| format!("[{address}]"))
 }
 
 /// Parses a name or an address without a port.

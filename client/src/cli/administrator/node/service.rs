@@ -1,15 +1,14 @@
 //! `tally node service`: writes the settings of the canary and the backups below `/etc/tally`.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use files::whole::has_bytes;
-use serde_json::json;
+use serde::Serialize;
+use setup::node::{EtcFolder, ServiceSettings};
 
-use crate::cli::administrator::etc_folder::{EtcFolder, NewFile};
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliError, CliResult, Output, file_io, secrets, trust};
+use crate::cli::shared::{CliError, CliResult, Output, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
 #[derive(Debug, Args)]
@@ -48,6 +47,11 @@ enum Kind {
     Backup,
 }
 
+#[derive(Serialize)]
+struct InstalledService<'a> {
+    file: &'a str,
+}
+
 impl InstallService {
     pub(super) fn run(self, output: Output) -> CliResult {
         let name = match self.kind {
@@ -62,60 +66,25 @@ impl InstallService {
             CliError::usage("no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
-        self.check_read_key()?;
-        let (ca, ca_copy) = locate_ca(&etc, ca)?;
-        let mut files = Vec::from_iter(ca_copy);
-        let nodes = self.remote.network.nodes.iter();
-        let nodes: Vec<String> = nodes.map(ToString::to_string).collect();
-        let mut text = format!(
-            "TALLY_NODES={}\nTALLY_CA={ca}\nTALLY_FINGERPRINT={fingerprint}\n",
-            nodes.join(",")
-        );
-        if let Some(key) = &self.key {
-            secrets::read(key)?;
-            files.push(("canary.key", secrets::read_text(key)?.as_bytes().to_vec()));
-            text.push_str("TALLY_KEY=/etc/tally/canary.key\n");
-            text.push_str(&self.watch_flags.env_lines());
-        }
-        if let Some(key) = &self.read_key {
-            files.push(("backup.key", secrets::read_text(key)?.as_bytes().to_vec()));
-            text.push_str("TALLY_READ_KEY=/etc/tally/backup.key\n");
-        }
-        files.push((&env_file, text.into_bytes()));
-        etc.add(&files)?;
-        let file = etc.path(&env_file).display().to_string();
-        output.result("tally.service/v1", &json!({ "file": file }), || {
-            format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
-        })
-    }
-
-    /// Fails if backups could not read the log, as far as the key and a saved bundle show it.
-    fn check_read_key(&self) -> CliResult<()> {
         let has_embargo = || {
             trust::open_bundle(&self.remote.trust)
                 .is_ok_and(|it| it.election.latest().rules().has_embargo())
         };
-        let problem = match &self.read_key {
-            Some(key) if secrets::read(key)?.is_sealed() => {
-                "the service cannot open an encrypted key"
-            }
-            None if self.kind == Kind::Backup && has_embargo() => {
-                "this election has an embargo, so backups need a key"
-            }
-            Some(_) | None => return Ok(()),
+        let service = ServiceSettings {
+            nodes: &self.remote.network.nodes,
+            ca,
+            fingerprint,
+            canary_key: self.key.as_deref(),
+            canary_lines: self.watch_flags.env_lines(),
+            read_key: self.read_key.as_deref(),
+            needs_read_key: self.kind == Kind::Backup && has_embargo(),
         };
-        Err(CliError::usage(problem).advise("give a reader's unencrypted key with --read-key FILE"))
+        service.install(output, &etc, &env_file)?;
+        let file = etc.path(&env_file).display().to_string();
+        output.result(
+            "tally.service/v1",
+            &InstalledService { file: &file },
+            || format!("{file} is ready. Start it: systemctl enable --now tally-{name}"),
+        )
     }
-}
-
-/// The path of the authority's certificate for the service, and its copy if one is needed. A file below /etc is used
-/// directly.
-fn locate_ca(etc: &EtcFolder, ca: &Path) -> CliResult<(String, Option<NewFile>)> {
-    const CA_FILE: &str = "ca.crt";
-    if ca.starts_with("/etc") {
-        return Ok((ca.display().to_string(), None));
-    }
-    let bytes = file_io::read(ca)?;
-    let copy = (!has_bytes(&etc.path(CA_FILE), &bytes)).then_some((CA_FILE, bytes));
-    Ok((format!("/etc/tally/{CA_FILE}"), copy))
 }

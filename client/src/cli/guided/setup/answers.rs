@@ -6,8 +6,10 @@ use std::str::FromStr;
 use files::text;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
+use setup::deployment::{Deployment, MACHINES, host_of};
+use setup::node::bracket_ipv6;
 
-use crate::cli::administrator::node::install::bracket_ipv6;
+use crate::cli::guided::folder::Folder;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::names;
 use crate::cli::shared::paper_size::PaperSize;
@@ -26,9 +28,6 @@ const ROLES: [Role; 6] = [
 
 /// So many people sign the manifest, and most other acts.
 pub(super) const MIN_SIGNERS: usize = 2;
-
-/// Names the machines' folder, the step that makes it, and the owner of their passphrase.
-pub(super) const MACHINES: &str = "machines";
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -79,17 +78,18 @@ impl Answers {
         without_hosts(self) == without_hosts(other)
     }
 
-    pub(super) fn page_hosts(&self) -> Vec<String> {
-        self.page_addresses()
-            .filter_map(|address| host_of(address))
-            .collect()
-    }
-
-    /// An address that names another port than 443.
-    pub(super) fn address_with_port(&self) -> Option<&String> {
-        let has_port =
-            |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
-        self.page_addresses().chain(&self.readers).find(has_port)
+    pub(super) fn deployment(&self, folder: &Folder) -> Deployment {
+        Deployment {
+            folder: folder.clone(),
+            election: self.election.clone(),
+            origin: self.origin.clone(),
+            time_zone: self.time_zone.clone(),
+            is_drill: self.is_drill,
+            pages: self.page_addresses().cloned().collect(),
+            readers: self.readers.clone(),
+            hosts: self.machines.clone(),
+            spare: self.spare.clone(),
+        }
     }
 
     pub(super) fn page_addresses(&self) -> impl Iterator<Item = &String> {
@@ -114,11 +114,6 @@ pub(super) fn unused_machine_url(machines: &[String], taken: &[&String]) -> Opti
 
 pub(super) fn is_address_of(address: &str, machine: &str) -> bool {
     host_of(address).is_some_and(|host| host.eq_ignore_ascii_case(machine))
-}
-
-pub(super) fn host_of(pages: &str) -> Option<String> {
-    let address = reqwest::Url::parse(pages).ok()?;
-    Some(address.host_str()?.trim_matches(['[', ']']).to_owned())
 }
 
 /// A person with one key for each of some roles: `Ana Ruiz` has all, `Ana Ruiz=authority,admin` has two.

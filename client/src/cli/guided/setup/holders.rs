@@ -8,6 +8,7 @@ use files::keyfile::SecretKey;
 use files::whole::Access;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
+use setup::hosting::READ_KEY_FILE;
 use tlog::{KeyName, SignerKey, VerifierKey};
 
 use super::answers::Holder;
@@ -20,9 +21,6 @@ use crate::cli::shared::{
 
 /// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
-
-/// The key of the backup service under an embargo. It can read all figures, and sign nothing.
-pub(super) const READ_KEY_FILE: &str = "backup-reader.key";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct HolderMarker {

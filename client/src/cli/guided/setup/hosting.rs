@@ -1,95 +1,41 @@
-//! Installs the machines through `ssh`, and leads to READY. Each run inspects the machines, and completes them.
-//!
-//! ```text
-//! settings ─► inspection (DNS, facts) ─► install ─► ports ─► start of the cluster ─► readiness ─► copies
-//! ```
+//! Leads through the installation by `ssh` to READY: the questions, and the steps that are other commands.
 
-mod copies;
-mod dns;
-mod inspection;
-mod install;
-mod machine_facts;
 mod new_nodes;
-mod ports;
-mod public_name;
+mod options;
 mod readiness;
-mod server;
-mod settings;
-mod ssh;
 
-use std::collections::BTreeSet;
+use std::path::Path;
 
+use admin::auditor::log_monitor::LogMonitor;
 use admin::health::Comparison;
-use admin::members::View;
 use admin::members::view::RespondingNode;
-use cluster_client::shell;
-use receipt::Fingerprint;
+use setup::hosting::{
+    HEALTH_SCRIPT, HOSTING_FILE, HostingSettings, Inspection, Installer, Package, READ_KEY_FILE,
+    Server,
+};
 
-use self::dns::DnsName;
-use self::inspection::{Inspection, recheck_ports};
-use self::server::Server;
-pub(super) use self::settings::HostingOptions;
-use self::settings::{HOSTING_FILE, HostingSettings, Package};
-use super::answers::{Answers, MACHINES, host_of};
-use super::machines::read_host;
+pub(super) use self::options::HostingOptions;
 use super::next_step::{NextStep, Stage};
 use super::questions::ask_or_parse;
 use super::{CLUSTER_START_STEP, SetupRun};
-use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::block_on;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::shared::args::system_ca_file;
-use crate::cli::shared::{CliError, CliResult, Exit, file_io, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 
-const HEALTH_SCRIPT: &str = "health-page.sh";
+const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
 /// A run that installs the machines itself.
-struct Installer<'r> {
+struct HostedRun<'r> {
     setup: &'r SetupRun<'r>,
-    hosting: HostingSettings,
+    installer: Installer<'r, Output>,
     cluster: Cluster,
-    genesis: tlog::Hash,
-}
-
-impl HostingOptions {
-    /// Refuses answers with which setup could not install the machines, if it is to install them.
-    pub(super) fn check(&self, answers: &Answers) -> CliResult<()> {
-        let hosts = answers
-            .machines
-            .iter()
-            .chain(&answers.spare)
-            .cloned()
-            .chain(answers.page_hosts())
-            .chain(answers.readers.as_deref().and_then(host_of));
-        let mut addresses = hosts.filter(|it| it.parse::<std::net::IpAddr>().is_ok());
-        let fault = addresses
-            .next()
-            .map(|it| format!("{it} is an address, and only a name gets a certificate"));
-        let fault = fault.or_else(|| {
-            answers
-                .address_with_port()
-                .map(|it| format!("{it} has a port, and setup opens only 443"))
-        });
-        fault.filter(|_| self.ssh_user.is_some()).map_or(Ok(()), |why| {
-            let advice = "give names such as n1.example.org; for an installation by hand, leave out --ssh-user";
-            Err(CliError::usage("an answer cannot be used; nothing was changed").why(why).advise(advice))
-        })
-    }
 }
 
 impl SetupRun<'_> {
-    /// Whether the machine with this id has its node. Of machines that are installed by hand, only a start shows that.
-    pub(super) fn is_installed(&self, id: &str, is_spare: bool) -> CliResult<bool> {
-        let is_listed = self.folder.has(HOSTING_FILE) && {
-            let hosting: HostingSettings = self.folder.read_toml(HOSTING_FILE)?;
-            hosting.installed.iter().any(|it| it == id)
-        };
-        Ok(is_listed || !is_spare && self.folder.is_done(CLUSTER_START_STEP))
-    }
-
     /// The settings, unless the machines are installed by hand.
     pub(super) fn hosting(&self) -> CliResult<Option<HostingSettings>> {
         let options = &self.options.hosting;
@@ -99,10 +45,10 @@ impl SetupRun<'_> {
             let Some(user) = self.ask_ssh_user()? else {
                 return Ok(None);
             };
-            let nodes = self.machines().take(self.answers.machines.len());
+            let nodes = self.deployment.machines().take(self.answers.machines.len());
             HostingSettings::new(user, nodes.map(|it| it.id).collect())
         };
-        hosting.update(options)?;
+        options.apply(&mut hosting)?;
         Ok(Some(hosting))
     }
 
@@ -117,7 +63,10 @@ impl SetupRun<'_> {
         }
         // The cluster remembers its nodes' addresses, which have another port.
         if self.folder.is_done(CLUSTER_START_STEP) {
-            if options.ssh_user.is_some() || options.package.is_some() || options.new_node.is_some()
+            if options.ssh_user.is_some()
+                || options.package.is_some()
+                || options.new_node.is_some()
+                || options.stop_old_nodes
             {
                 warn(
                     "this cluster was installed by hand, so setup leaves its machines alone; see by-hand.md",
@@ -133,7 +82,7 @@ impl SetupRun<'_> {
         let question = "Your user on the machines, such as admin (leave empty to install by hand)";
         ask_or_parse(None, question, |input| {
             (!input.is_empty())
-                .then(|| settings::parse_user(input))
+                .then(|| options::parse_user(input))
                 .transpose()
         })
     }
@@ -144,8 +93,7 @@ impl SetupRun<'_> {
         cluster: Cluster,
         genesis: &tlog::Hash,
     ) -> CliResult<NextStep> {
-        self.folder
-            .run_if_changed("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
+        self.deployment.pack_machines(cluster.fingerprint)?;
         let system_cas = system_ca_file().ok_or_else(|| {
             CliError::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
@@ -155,86 +103,117 @@ impl SetupRun<'_> {
             file_io::read(system_cas.as_ref())?,
         ];
         self.folder.write(TRUSTED_CA_FILE, trusted.concat())?;
-        let cluster = Cluster {
-            ca: self.folder.path(TRUSTED_CA_FILE),
-            ..cluster
+        let ca = self.folder.path(TRUSTED_CA_FILE);
+        let cluster = Cluster { ca, ..cluster };
+        let cluster_of = |nodes: Vec<String>| Cluster {
+            nodes,
+            ..cluster.clone()
         };
+        let environment =
+            |nodes: Vec<String>| cluster_of(nodes).environment(&self.answers.addresses());
         let mut installer = Installer {
-            setup: self,
+            narrator: self.output,
+            deployment: &self.deployment,
             hosting,
-            cluster,
             genesis: *genesis,
+            is_interactive: self.output.can_ask(),
+            environment: &environment,
         };
-        installer.refresh_nodes()?;
-        match (&installer.options().recover, &installer.options().new_node) {
-            (Some(log_copy), _) => installer.recover(log_copy),
-            (None, Some(host)) => installer.add_node(host),
-            (None, None) => installer.set_up_machines(),
+        let mut run = HostedRun {
+            setup: self,
+            cluster: cluster_of(installer.refresh_nodes()?),
+            installer,
+        };
+        let options = &self.options.hosting;
+        match (&options.recover, &options.new_node) {
+            (Some(log_copy), _) => run.recover(log_copy),
+            (None, Some(host)) => run.add_node(host, options.replaces.as_deref()),
+            (None, None) if options.stop_old_nodes => run.stop_old_nodes(),
+            (None, None) => run.set_up_machines(),
         }
     }
 }
 
-impl<'r> Installer<'r> {
-    const fn options(&self) -> &'r HostingOptions {
-        &self.setup.options.hosting
-    }
-
-    fn save(&self) -> CliResult<()> {
-        let setup = self.setup;
-        let hosting = &self.hosting;
-        setup.folder.write_toml(HOSTING_FILE, hosting)?;
-        let exports = self.cluster.environment(&setup.answers.addresses())?;
-        let mut hosts = BTreeSet::from_iter(self.node_hosts()?);
-        hosts.extend(hosting.machines.keys().cloned());
-        let user = &hosting.ssh_user;
-        let hosts = Vec::from_iter(hosts).join(" ");
-        let watchers = hosting.watchers.join(" ");
-        let script = include_str!("hosting/health-page.sh");
-        let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
-        setup
-            .folder
-            .write(HEALTH_SCRIPT, format!("{variables}\n{script}"))?;
-        setup.folder.write(
-            "tally.env",
-            format!("{exports}ssh_user={user}\nmachines='{hosts}'\n"),
-        )
-    }
-
-    fn has_majority(&self, view: &View) -> bool {
-        view.responding().count() > self.hosting.nodes.len() / 2
-    }
-
-    /// From then on one machine's fault does not keep setup from serving the others.
-    fn has_cluster_started(&self) -> bool {
-        self.setup.folder.is_done(CLUSTER_START_STEP)
-    }
-
+impl HostedRun<'_> {
     fn set_up_machines(&mut self) -> CliResult<NextStep> {
         let setup = self.setup;
         let output = self.setup.output;
-        if self.has_cluster_started() {
+        if self.installer.has_cluster_started() {
             self.sync_members()?;
             self.compare_log()?;
         } else {
             Stage::Machines.announce(output);
         }
-        self.save()?;
-        let package = Package::copy_into(self.options().package.as_deref(), &setup.folder, output)?;
-        let mut inspection = self.inspect_machines(&package)?;
-        self.install(&mut inspection, &package)?;
-        recheck_ports(&mut inspection.servers, &package);
-        if !self.has_cluster_started() {
-            let what = "the machines are installed, but cannot be used yet";
-            expect_no_faults(what, inspection.faults(|it| it.is_required))?;
+        self.installer.save()?;
+        let given_package = setup.options.hosting.package.as_deref();
+        let package = Package::copy_into(given_package, &setup.folder, output)?;
+        let mut inspection = self.installer.inspect_machines(&package)?;
+        let new: Vec<&Server> = inspection
+            .servers
+            .iter()
+            .filter(|it| it.awaits_install())
+            .collect();
+        let passphrase = (!new.is_empty())
+            .then(|| self.confirm_install(&new))
+            .transpose()?;
+        self.installer.install(
+            &mut inspection,
+            &package,
+            passphrase.as_deref(),
+            given_package.is_some(),
+        )?;
+        if !self.installer.has_cluster_started() {
+            let faults = inspection.required_faults();
+            if !faults.is_empty() {
+                let what = "the machines are installed, but cannot be used yet";
+                return Err(CliError::new(Exit::Unhealthy, what).why_each(faults));
+            }
             let view = self
                 .cluster
                 .wait_for_view(|view| view.responding().count() == view.nodes.len())?;
             if let Some(next) = setup.start_nodes(&self.cluster, &view)? {
                 return Ok(next);
             }
-            self.start_monitoring(&mut inspection)?;
+            self.installer.start_monitoring(&mut inspection)?;
         }
         self.finish_run(&inspection)
+    }
+
+    /// Asks before the first change. Returns the machines' passphrase.
+    fn confirm_install(&mut self, servers: &[&Server]) -> CliResult<String> {
+        let setup = self.setup;
+        let output = self.setup.output;
+        if !self.installer.has_cluster_started() {
+            output.say(&format!(
+                "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
+                setup.folder.quoted_path("staff.csv")
+            ));
+        }
+        let terms = if self.installer.hosting.accepts_terms {
+            String::new()
+        } else {
+            format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
+        };
+        let labels = |is_wanted: fn(&Server) -> bool| {
+            let wanted = servers.iter().filter(|it| is_wanted(it));
+            wanted.map(|it| it.label()).collect::<Vec<_>>().join(", ")
+        };
+        let drill_machines = labels(|it| it.has_other_election);
+        if !drill_machines.is_empty() {
+            output.say(&format!(
+                "A drill runs on {drill_machines}. Installing deletes it, with its reports and photographs. Score it first."
+            ));
+        }
+        let question = format!("Install Tally on {}{terms}?", labels(|_| true));
+        if !setup.options.import.yes && !output.ask(&question)? {
+            let advice = "without a terminal, installing needs --yes";
+            return Err(output.declined_failure("no machine was changed", advice));
+        }
+        self.installer.hosting.accepts_terms = true;
+        self.installer.save()?;
+        setup
+            .unlock_machines_ca()
+            .map(|(passphrase_text, _)| passphrase_text)
     }
 
     fn finish_run(&mut self, inspection: &Inspection) -> CliResult<NextStep> {
@@ -243,15 +222,9 @@ impl<'r> Installer<'r> {
         let checklist = self.check_readiness(inspection)?;
         let faults = inspection.faults(|_| true);
         let mut state: Vec<String> = faults.iter().map(|it| format!("✗ {it}")).collect();
-        state.extend(self.check_public_name(inspection)?);
-        state.extend(inspection.servers.iter().filter_map(|server| {
-            let packages = &server.facts()?.security_updates;
-            (!packages.is_empty()).then(|| format!(
-                "{} lacks security updates for {}. Install them by the eve: `sudo apt-get dist-upgrade`.",
-                server.label(),
-                packages.join(", ")
-            ))
-        }));
+        let public_name = inspection.check_public_name(setup.answers.readers.as_deref());
+        state.extend(block_on(async { Ok(public_name.await) })?);
+        state.extend(inspection.update_reminders());
         state.push(self.fetch_copies(inspection)?);
         state.push(self.compare_log()?);
         state.extend(setup.secret_reminders());
@@ -259,7 +232,7 @@ impl<'r> Installer<'r> {
             &checklist,
             &setup.resume_command(),
         ));
-        let desk_access = match self.hosting.desk_networks.as_slice() {
+        let desk_access = match self.installer.hosting.desk_networks.as_slice() {
             [] => {
                 "Setup has left /desk open to every network, so only cards protect it.".to_owned()
             }
@@ -269,97 +242,22 @@ impl<'r> Installer<'r> {
             ),
         };
         let alerts = self.alerts_destination_text();
-        let script = shell::path(setup.folder.path(HEALTH_SCRIPT));
+        let script = setup.folder.quoted_path(HEALTH_SCRIPT);
         let advice = format!(
             "{alerts}.\nThis opens the health page, whichever machine is down:\n  sh {script}\n{desk_access}\n"
         );
         Ok(setup.final_step(&self.cluster, state, &advice))
     }
 
-    /// Checks all machines. Before the start, any fault ends the run.
-    fn inspect_machines(&mut self, package: &Package) -> CliResult<Inspection> {
-        let output = self.setup.output;
-        output.say("checking the machines");
-        let card_hosts = self.setup.answers.page_hosts();
-        let card_hosts = card_hosts.iter().map(|it| DnsName::resolve(it)).collect();
-        let mut inspection = self.inspect_all(self.servers()?, card_hosts, package);
-        if self.has_cluster_started() {
-            self.mark_lost_nodes(&mut inspection);
-        } else {
-            let mut faults = inspection.faults(|it| it.is_required);
-            faults.extend(self.setup.answers.address_with_port().map(|page| {
-                format!("{page} has a port, and setup opens only 443; install by hand")
-            }));
-            expect_no_faults(
-                "the machines are not ready; nothing was changed on them",
-                faults,
-            )?;
-        }
-        let was_installed = |id| self.hosting.installed.contains(id);
-        let is_uninstalled = |it: &Server| it.session.is_none() || it.is_new();
-        if !self.hosting.nodes.iter().any(was_installed)
-            && inspection.servers.iter().all(is_uninstalled)
-        {
-            self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(inspection.round_trip_ms);
-            output.say(&format!(
-                "the slowest round trip between two machines takes {} ms",
-                self.hosting.round_trip_ms
-            ));
-        }
-        Ok(inspection)
-    }
-
-    /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
-    fn mark_lost_nodes(&self, inspection: &mut Inspection) {
-        for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
-            let id = server.node_id.as_ref();
-            let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
-            if was_installed && server.has_other_election {
-                server
-                    .faults
-                    .push("another election has replaced this one there".to_owned());
-            } else if was_installed && server.is_new() {
-                let fault = "its node's files are gone; replace the node, as /usr/share/doc/tally/recovery.md says";
-                server.faults.push(fault.to_owned());
-            } else if was_installed && server.session.is_none() {
-                let fault = "if it stays down, follow \"A machine is down\" in /usr/share/doc/tally/recovery.md";
-                server.faults.push(fault.to_owned());
-            }
-        }
-    }
-
-    /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
-    fn servers(&self) -> CliResult<Vec<Server>> {
-        let mut servers = Vec::new();
-        for id in self.setup.folder.list(MACHINES) {
-            if let Some(host) = read_host(&self.setup.folder, &id)? {
-                let is_required = self.hosting.nodes.contains(&id);
-                servers.push(Server::new(Some(id), &host, is_required));
-            }
-        }
-        let monitor = self.hosting.monitor.as_ref();
-        servers.extend(monitor.map(|host| Server::new(None, host, true)));
-        servers.retain(|it| it.is_required || !it.name.ipv4.is_empty());
-        servers.sort_by_key(|it| !it.is_required);
-        Ok(servers)
-    }
-
-    fn node_hosts(&self) -> CliResult<Vec<String>> {
-        let host = |id: &String| {
-            read_host(&self.setup.folder, id)?.ok_or_else(|| {
-                let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
-                CliError::usage(what).advise("put it back; setup reads the node's host name there")
-            })
-        };
-        self.hosting.nodes.iter().map(host).collect()
-    }
-
-    fn refresh_nodes(&mut self) -> CliResult<()> {
-        let hosts = self.node_hosts()?;
-        self.cluster.nodes = hosts.iter().map(|host| format!("{host}:443")).collect();
-        self.hosting
-            .choose_watchers(&hosts.iter().map(String::as_str).collect::<Vec<_>>());
-        Ok(())
+    fn fetch_copies(&self, inspection: &Inspection) -> CliResult<String> {
+        let read_key = Some(self.setup.folder.path(READ_KEY_FILE)).filter(|it| it.exists());
+        let step = self
+            .cluster
+            .step("backup save")
+            .options("--read-key", read_key);
+        let save = |file: &Path| step.option("--out", file).run(self.setup.output);
+        self.installer
+            .fetch_copies(inspection, save, || self.cluster.wait_for_view(|_| true))
     }
 
     /// Takes the list of nodes from the cluster, in which a node may have been replaced.
@@ -372,28 +270,11 @@ impl<'r> Installer<'r> {
         let view = self
             .cluster
             .wait_for_view(|view| !view.leader().is_ok_and(is_changing))?;
-        let folder = &self.setup.folder;
-        let Some(leader) = view.leader().ok().filter(|it| !it.status.joint) else {
-            return Ok(());
-        };
-        let members = leader.status.members.iter();
-        let mut voters: Vec<_> = members.filter(|it| it.voter).collect();
-        voters.sort_by_key(|it| it.ordinal);
-        let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
-        let known_ids = folder.list(MACHINES);
-        if voters == self.hosting.nodes || !voters.iter().all(|id| known_ids.contains(id)) {
-            return Ok(());
+        if let Some(voters) = self.installer.changed_voters(&view) {
+            self.cluster.fetch_bundle(self.setup.output)?;
+            self.cluster.nodes = self.installer.adopt_voters(voters)?;
         }
-        self.cluster.fetch_bundle(self.setup.output)?;
-        let old_nodes = std::mem::replace(&mut self.hosting.nodes, voters);
-        self.refresh_nodes()?;
-        self.save()?;
-        let nodes = self.hosting.nodes.join(", ");
-        self.setup.output.say(&format!("the nodes are now {nodes}"));
-        old_nodes
-            .iter()
-            .filter(|id| !self.hosting.nodes.contains(id))
-            .try_for_each(|id| self.retire(id))
+        Ok(())
     }
 
     /// Compares the log with the checkpoint on this computer, which no restore of the machines brings back.
@@ -418,11 +299,4 @@ impl<'r> Installer<'r> {
             .advise("follow /usr/share/tally/runbooks/TallyLogLost.md")),
         }
     }
-}
-
-fn expect_no_faults(what: &str, faults: Vec<String>) -> CliResult<()> {
-    if faults.is_empty() {
-        return Ok(());
-    }
-    Err(CliError::new(Exit::Unhealthy, what).why_each(faults))
 }

@@ -1,104 +1,27 @@
-//! The machines' folders: they are made on this computer, and each is installed on its machine.
+//! The steps that need the machines' passphrase, and the part of a machine that is installed by hand.
 
 use std::path::Path;
-use std::process::Command;
 
-use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
-use caucus::ElectionId;
-use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::random::{Random as _, SystemRandom};
+use admin::certificate::{CertificateAndKey, CertificateAuthority};
 use cluster_client::shell;
-use files::keyfile;
-use files::keyfile::{Passphrase, SecretKey};
-use receipt::Fingerprint;
-use serde::{Deserialize, Serialize};
-use tlog::{CosignerKey, Origin, VerifierKey};
+use setup::deployment::{
+    MACHINES, MARKER_FILE, Machine, MachineMarker, files_with_own_passphrase, parse_passphrase,
+    public_key,
+};
+use setup::hosting::{HOSTING_FILE, HostingSettings};
+use setup::node::{EtcFolder, bracket_ipv6, start_service};
 
-use super::answers::{ANSWERS_FILE, Answers, MACHINES};
+use super::answers::{ANSWERS_FILE, Answers};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
-use super::{Setup, SetupRun};
-use crate::cli::administrator::etc_folder::EtcFolder;
-use crate::cli::administrator::node::install::bracket_ipv6;
-use crate::cli::administrator::node::per_node_file_names;
-use crate::cli::auditor::log::source::temporary_folder;
+use super::{CLUSTER_START_STEP, Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, file_io, hex, page_files, secrets, warn,
+    CliError, CliResult, Exit, OrFail, Output, file_io, page_files, secrets, warn,
 };
-
-/// The file that marks a machine's folder.
-pub(super) const MARKER_FILE: &str = "machine.toml";
 
 /// The port for clients that `tally node install` chooses.
 const API_PORT: u16 = 7100;
-
-const BAD_NAME: &str = "the nodes' keys cannot be named";
-
-#[derive(Debug, Serialize, Deserialize)]
-struct MachineMarker {
-    id: String,
-    host: String,
-    is_spare: bool,
-    time_zone: String,
-    fingerprint: String,
-    /// The addresses on the cards. Earlier releases wrote none.
-    #[serde(default)]
-    pages: Vec<String>,
-    readers: Option<String>,
-}
-
-/// A node or the spare.
-pub(super) struct Machine<'a> {
-    ordinal: u64,
-    pub(super) id: String,
-    pub(super) host: &'a str,
-    is_spare: bool,
-}
-
-impl<'a> Machine<'a> {
-    pub(super) fn new_node(ordinal: u64, host: &'a str) -> Self {
-        Self {
-            ordinal,
-            id: format!("n{ordinal}"),
-            host,
-            is_spare: false,
-        }
-    }
-}
-
-/// The key that all nodes of a log share.
-pub(super) struct LogKey {
-    /// The text of its encrypted file.
-    sealed: String,
-    public: VerifierKey,
-}
-
-impl LogKey {
-    pub(super) fn new(origin: &Origin, passphrase: &Passphrase) -> CliResult<Self> {
-        let key = SecretKey::Signer(setup::make_log_key(origin, &mut SystemRandom));
-        Ok(Self {
-            sealed: secrets::seal(&key, passphrase)?,
-            public: key.verifier().clone(),
-        })
-    }
-
-    pub(super) fn read(file: &Path) -> CliResult<Self> {
-        Ok(Self {
-            sealed: secrets::read_text(file)?,
-            public: secrets::read(file)?.verifier().clone(),
-        })
-    }
-}
-
-/// The host of the machine with this id; `None` if its folder is unfinished.
-pub(super) fn read_host(election_dir: &Folder, id: &str) -> CliResult<Option<String>> {
-    let file = format!("{MACHINES}/{id}/{MARKER_FILE}");
-    let marker = election_dir
-        .has(&file)
-        .then(|| election_dir.read_toml::<MachineMarker>(&file));
-    Ok(marker.transpose()?.map(|it| it.host))
-}
 
 /// Where clients reach the node on a machine that is installed by hand.
 pub(super) fn api_address(host: &str) -> String {
@@ -106,18 +29,6 @@ pub(super) fn api_address(host: &str) -> String {
 }
 
 impl SetupRun<'_> {
-    /// The nodes, then the spare.
-    pub(super) fn machines(&self) -> impl Iterator<Item = Machine<'_>> {
-        let machines = &self.answers.machines;
-        let spare = &self.answers.spare;
-        (1..)
-            .zip(machines.iter().chain(spare))
-            .map(|(ordinal, host)| Machine {
-                is_spare: spare.as_ref() == Some(host),
-                ..Machine::new_node(ordinal, host)
-            })
-    }
-
     /// Writes `machines.txt`, and the encrypted keys and the certificates of each machine.
     pub(super) fn make_machine_keys(&self) -> CliResult<()> {
         let answers = &self.answers;
@@ -132,81 +43,25 @@ impl SetupRun<'_> {
                 "The administrator chooses a passphrase. It is needed again to install each machine.",
             );
             let passphrase = self.options.new_passphrase(self.output, MACHINES)?;
-            self.folder.remove(MACHINES)?;
-            self.write_machines(&passphrase)
+            self.deployment.write_machines(&passphrase)
         })
-    }
-
-    fn write_machines(&self, passphrase: &Passphrase) -> CliResult<()> {
-        let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, BAD_NAME)?;
-        let ca = CertificateAuthority::new(&self.election_id()?, SystemClock::start().unix())?;
-        write_pair(&self.folder, "ca/ca", ca.pair(), passphrase)?;
-        let log_key = LogKey::new(&origin, passphrase)?;
-        let lines = self
-            .machines()
-            .map(|it| self.write_machine(&it, &log_key, &ca, passphrase));
-        self.folder
-            .write("machines.txt", lines.collect::<CliResult<String>>()?)
-    }
-
-    /// Writes a machine's encrypted keys and its certificates. Returns its line for the manifest.
-    pub(super) fn write_machine(
-        &self,
-        machine: &Machine<'_>,
-        log_key: &LogKey,
-        ca: &CertificateAuthority,
-        passphrase: &Passphrase,
-    ) -> CliResult<String> {
-        let Machine { ordinal, id, .. } = machine;
-        let dir = self.folder_for(machine);
-        self.write_certificates(machine, ca, passphrase)?;
-        let origin =
-            Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
-        let name = origin.cosigner_name(id).or_fail(Exit::Usage, BAD_NAME)?;
-        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        dir.write("log.key", &log_key.sealed)?;
-        dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
-        let keyword = if machine.is_spare { "spare" } else { "node" };
-        let log = &log_key.public;
-        let cosigner = cosigner.verifier();
-        Ok(format!("{keyword} {ordinal} {id} {log} {cosigner}\n"))
-    }
-
-    fn write_certificates(
-        &self,
-        machine: &Machine<'_>,
-        ca: &CertificateAuthority,
-        passphrase: &Passphrase,
-    ) -> CliResult<()> {
-        let Machine { ordinal, id, .. } = machine;
-        let dir = self.folder_for(machine);
-        let node = NodeName {
-            election: &self.election_id()?,
-            id,
-            ordinal: *ordinal,
-        };
-        // Every node has both names, so that it answers pages from either, and can take over either.
-        let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
-        let now = SystemClock::start().unix();
-        write_pair(&dir, "api", &ca.issue_api(&node, &hosts, now)?, passphrase)?;
-        write_pair(&dir, "peer", &ca.issue_peer(&node, now)?, passphrase)?;
-        dir.write("ca.crt", &ca.pair().certificate)
     }
 
     /// Gives the machines whose host names were corrected after signing new certificates, and saves all names.
     pub(super) fn rename_machines(&self) -> CliResult<()> {
         let saved: Answers = self.folder.read_toml(ANSWERS_FILE)?;
         let machines = self
+            .deployment
             .machines()
             .zip(saved.machines.iter().chain(&saved.spare));
         let renamed: Vec<_> = machines
-            .filter(|(it, old_host)| it.host != *old_host)
+            .filter(|(it, old_host)| it.host != **old_host)
             .collect();
         if renamed.is_empty() {
             return self.folder.write_toml(ANSWERS_FILE, &self.answers);
         }
         for (machine, old_host) in &renamed {
-            if self.is_installed(&machine.id, machine.is_spare)? {
+            if self.is_installed(machine)? {
                 let what = format!(
                     "{} is installed as {old_host}, so its name cannot change; nothing was changed",
                     machine.id
@@ -218,13 +73,7 @@ impl SetupRun<'_> {
         let (passphrase, ca) = self.unlock_machines_ca()?;
         let passphrase = parse_passphrase(&passphrase)?;
         for (machine, old_host) in &renamed {
-            self.write_certificates(machine, &ca, &passphrase)?;
-            let dir = self.folder_for(machine);
-            if dir.has(MARKER_FILE) {
-                let mut marker: MachineMarker = dir.read_toml(MARKER_FILE)?;
-                machine.host.clone_into(&mut marker.host);
-                dir.write_toml(MARKER_FILE, &marker)?;
-            }
+            self.deployment.rename_machine(machine, &ca, &passphrase)?;
             self.output.say(&format!(
                 "{} is now {}, and no longer {old_host}; signatures and cards stay valid",
                 machine.id, machine.host
@@ -233,9 +82,13 @@ impl SetupRun<'_> {
         self.folder.write_toml(ANSWERS_FILE, &self.answers)
     }
 
-    fn election_id(&self) -> CliResult<ElectionId> {
-        ElectionId::parse(&self.answers.election)
-            .or_fail(Exit::Usage, "the election's name cannot be used")
+    /// Whether the machine has its node. Of machines that are installed by hand, only a start shows that.
+    fn is_installed(&self, machine: &Machine) -> CliResult<bool> {
+        let is_listed = self.folder.has(HOSTING_FILE) && {
+            let hosting: HostingSettings = self.folder.read_toml(HOSTING_FILE)?;
+            hosting.installed.contains(&machine.id)
+        };
+        Ok(is_listed || !machine.is_spare && self.folder.is_done(CLUSTER_START_STEP))
     }
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
@@ -265,88 +118,16 @@ impl SetupRun<'_> {
         }
     }
 
-    /// Adds the signed election to each machine's folder.
-    pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> CliResult<()> {
-        self.machines()
-            .try_for_each(|it| self.pack_machine(&it, fingerprint))
-    }
-
-    pub(super) fn pack_machine(
-        &self,
-        machine: &Machine<'_>,
-        fingerprint: Fingerprint,
-    ) -> CliResult<()> {
-        let dir = self.folder_for(machine);
-        self.folder.copy("bundle", &dir)?;
-        let marker = MachineMarker {
-            id: machine.id.clone(),
-            host: machine.host.to_owned(),
-            is_spare: machine.is_spare,
-            time_zone: self.answers.time_zone.clone(),
-            fingerprint: fingerprint.to_string(),
-            pages: self.answers.page_addresses().cloned().collect(),
-            readers: self.answers.readers.clone(),
-        };
-        dir.write_toml(MARKER_FILE, &marker)
-    }
-
     /// The commands that bring a machine's folder there and install it.
-    pub(super) fn install_commands(&self, machine: &Machine<'_>) -> [String; 3] {
+    pub(super) fn install_commands(&self, machine: &Machine) -> [String; 3] {
         let Machine { id, host, .. } = machine;
-        let folder = shell::path(self.folder_for(machine).root());
+        let folder = shell::path(self.deployment.machine_folder(id).root());
         [
             format!("  scp -r tally_*.deb {folder} root@{}:", bracket_ipv6(host)),
             format!("  ssh root@{host} 'apt-get install -y ./tally_*.deb'"),
             format!("  ssh -t root@{host} tally election setup {id}"),
         ]
     }
-
-    fn folder_for(&self, machine: &Machine<'_>) -> Folder {
-        Folder::at(self.folder.path(MACHINES).join(&machine.id))
-    }
-}
-
-fn write_pair(
-    folder: &Folder,
-    name: &str,
-    pair: &CertificateAndKey,
-    passphrase: &Passphrase,
-) -> CliResult<()> {
-    folder.write(&format!("{name}.crt"), &pair.certificate)?;
-    let sealed = secrets::seal_pem(&pair.key, passphrase)?;
-    folder.write(&format!("{name}.key"), sealed)
-}
-
-/// A machine's files as it gets them, with a new passphrase that opens only these. So its disk opens nothing in a copy
-/// of the election's folder.
-pub(super) fn files_with_own_passphrase(
-    dir: &Folder,
-    machines_passphrase: &str,
-) -> CliResult<Vec<(String, String)>> {
-    let text = hex(&SystemRandom.seed()) + "\n";
-    let old = parse_passphrase(machines_passphrase)?;
-    let new = parse_passphrase(&text)?;
-    let mut files = vec![("passphrase".to_owned(), text)];
-    for name in per_node_file_names() {
-        let path = dir.path(name);
-        let mut text = dir.read(name)?;
-        if keyfile::is_sealed_pem(&text) {
-            let pem = secrets::open_pem(&path, &text, machines_passphrase)?;
-            text = secrets::seal_pem(&pem, &new)?;
-        } else if let Ok(file) = keyfile::KeyFile::parse(&text) {
-            let key = file.open(Some(&old));
-            text = secrets::seal(
-                &key.map_err(|error| secrets::key_file_error(&path, &error))?,
-                &new,
-            )?;
-        }
-        files.push((name.to_owned(), text));
-    }
-    Ok(files)
-}
-
-pub(super) fn parse_passphrase(text: &str) -> CliResult<Passphrase> {
-    Passphrase::parse(text).or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 
 /// Does a machine's part: installs the node and starts its service.
@@ -363,13 +144,12 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
     let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
-    if cosigner_of(&installed) != Ok(cosigner_of(dir)?) {
+    if public_key(&installed, "cosigner.key") != Ok(public_key(dir, "cosigner.key")?) {
         let passphrases = options.require_passphrase_source(output, MACHINES)?;
-        let keys = temporary_folder()?;
-        for (name, text) in files_with_own_passphrase(
-            dir,
-            &passphrases.passphrase_text(output, std::iter::empty())?,
-        )? {
+        let keys = tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")?;
+        file_io::make_private_folder(keys.path())?;
+        let passphrase = passphrases.passphrase_text(output, std::iter::empty())?;
+        for (name, text) in files_with_own_passphrase(dir, &passphrase)? {
             file_io::write_private(&keys.path().join(name), text.as_bytes())?;
         }
         Step::new("node install")
@@ -411,69 +191,4 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
         location: SETUP_COMPUTER.to_owned(),
         instructions: instructions.into(),
     })
-}
-
-fn cosigner_of(dir: &Folder) -> CliResult<VerifierKey> {
-    let file = secrets::read_without_warning(&dir.path("cosigner.key"))?;
-    Ok(file.verifier().clone())
-}
-
-/// Returns when the node has told systemd that it is ready.
-fn start_service(service: &str) -> CliResult<()> {
-    let message = format!("the node is installed, but {service} did not start");
-    let result = Command::new("systemctl")
-        .args(["enable", "--now", "--", service])
-        .output();
-    let result = result.or_fail(Exit::Failed, &message)?;
-    if result.status.success() {
-        return Ok(());
-    }
-    Err(CliError::new(Exit::Failed, message)
-        .why(String::from_utf8_lossy(&result.stderr).trim())
-        .advise(format!(
-            "`journalctl --unit {service}` says why; then run this command again"
-        )))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn with_own_passphrase_opens_only_the_files_that_it_returns() {
-        let temporary = temporary_folder().unwrap();
-        let shared_passphrase = "the words of the machines\n";
-        let dir = Folder::at(temporary.path());
-        let passphrase = parse_passphrase(shared_passphrase).unwrap();
-        let key = LogKey::new(&Origin::parse_election("tally/poll").unwrap(), &passphrase).unwrap();
-        let ca = CertificateAuthority::new(
-            &ElectionId::parse("poll").unwrap(),
-            SystemClock::start().unix(),
-        )
-        .unwrap();
-        for name in ["log.key", "cosigner.key"] {
-            dir.write(name, &key.sealed).unwrap();
-        }
-        for name in ["api", "peer"] {
-            write_pair(&dir, name, ca.pair(), &passphrase).unwrap();
-        }
-        let [one, other] = [0, 1].map(|_| {
-            std::collections::BTreeMap::from_iter(
-                files_with_own_passphrase(&dir, shared_passphrase).unwrap(),
-            )
-        });
-        let own = parse_passphrase(&one["passphrase"]).unwrap();
-        let can_decrypt = |text: &str| {
-            keyfile::KeyFile::parse(text)
-                .unwrap()
-                .open(Some(&own))
-                .is_ok()
-        };
-        assert_eq!(
-            [&one["log.key"], &other["log.key"], &key.sealed].map(|it| can_decrypt(it)),
-            [true, false, false]
-        );
-        let pem = keyfile::open_pem("api.key", &one["api.key"], &own).unwrap();
-        assert_eq!(pem, ca.pair().key);
-    }
 }

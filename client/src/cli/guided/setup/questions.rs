@@ -6,10 +6,11 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
 use files::text;
 use jiff::tz::TimeZone;
+use setup::deployment::host_of;
 use tlog::UnixSeconds;
 
 use super::answers::{
-    Answers, Holder, check_holders, check_machines, host_of, is_address_of, unused_machine_url,
+    Answers, Holder, check_holders, check_machines, is_address_of, unused_machine_url,
 };
 use crate::cli::administrator::node::install::parse_host;
 use crate::cli::authority::parse_origin;

@@ -43,7 +43,7 @@ impl Setup {
         let answers =
             self.answers
                 .resolve(self.import.dialogue(output), previous.as_ref(), is_signed)?;
-        self.hosting.check(&answers)?;
+        self.hosting.check(&answers.deployment(folder))?;
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening_time(&answers)?;
         let opening = OpeningTime::new(Some(opens), zone);

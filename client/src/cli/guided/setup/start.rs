@@ -5,9 +5,10 @@ use cluster_client::shell;
 use print::pdf;
 use receipt::Fingerprint;
 use receipt::leaf::Role;
+use setup::hosting::READ_KEY_FILE;
 
 use super::answers::MIN_SIGNERS;
-use super::holders::{READ_KEY_FILE, join_names};
+use super::holders::join_names;
 use super::machines::api_address;
 use super::next_step::{NextStep, Stage, THIS_COMPUTER};
 use super::{CLUSTER_START_STEP, SetupRun};
@@ -39,8 +40,7 @@ impl SetupRun<'_> {
         }
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
-            self.folder
-                .run_if_changed("pack", "", || self.pack_machines(cluster.fingerprint))?;
+            self.deployment.pack_machines(cluster.fingerprint)?;
             return Ok(self.missing_machines_step(&cluster, None));
         }
         let view = cluster.wait_for_view(|_| true)?;
@@ -135,7 +135,8 @@ impl SetupRun<'_> {
                 .to_owned(),
         ];
         let mut hosts = Vec::new();
-        for (index, machine) in self.machines().take(cluster.nodes.len()).enumerate() {
+        let nodes = self.deployment.machines().take(cluster.nodes.len());
+        for (index, machine) in nodes.enumerate() {
             match view.and_then(|view| view.nodes.get(index)) {
                 Some((_, Ok(_))) => continue,
                 Some((address, Err(error))) => {

@@ -1,214 +1,181 @@
-//! Makes the keys of nodes that the signed election does not name yet: for one lost node, or for a recovery.
+//! The runs after machines were lost: `--new-node`, `--recover` and `--stop-old-nodes`.
 
 use std::path::Path;
 
-use admin::members::View;
-use tlog::Origin;
+use cluster_client::shell;
+use receipt::Version;
+use receipt::leaf::Role;
+use setup::hosting::RECOVERY_FOLDER;
 
-use super::Installer;
-use crate::cli::auditor::log::read_leaves;
+use super::HostedRun;
 use crate::cli::guided::folder::Folder;
-use crate::cli::guided::setup::answers::MACHINES;
-use crate::cli::guided::setup::machines::{LogKey, Machine, parse_passphrase};
+use crate::cli::guided::setup::answers::{Holder, MIN_SIGNERS};
+use crate::cli::guided::setup::holders::key_file;
 use crate::cli::guided::setup::manifest::plan_text;
 use crate::cli::guided::setup::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, trust, warn};
+use crate::cli::shared::{CliResult, trust, warn};
 
-/// The folders of the nodes that no longer take part.
-const RETIRED_FOLDER: &str = "retired";
-
-const RECOVERY_FOLDER: &str = "recovery";
-
-impl Installer<'_> {
-    pub(super) fn add_node(&mut self, host: &str) -> CliResult<NextStep> {
-        let folder = &self.setup.folder;
+impl HostedRun<'_> {
+    pub(super) fn add_node(&mut self, host: &str, lost: Option<&str>) -> CliResult<NextStep> {
+        let setup = self.setup;
+        let folder = &setup.folder;
         self.sync_members()?;
-        self.cluster.fetch_bundle(self.setup.output)?;
-        let first_id = self.hosting.nodes.first().map_or("", String::as_str);
-        let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
-        let (passphrase_text, ca) = self.setup.unlock_machines_ca()?;
-        let machine = Machine::new_node(self.next_ordinal(), host);
-        let line = self.setup.write_machine(
-            &machine,
-            &log_key,
-            &ca,
-            &parse_passphrase(&passphrase_text)?,
-        )?;
-        folder.write("machines.txt", self.current_machine_lines()? + &line)?;
-        self.setup
-            .pack_machine(&machine, self.cluster.fingerprint)?;
-        let state = format!(
-            "The node {} on {host} has its keys, and its line in machines.txt.",
-            machine.id
-        );
-        Ok(next_step(state, "Replace a lost node"))
+        self.cluster.fetch_bundle(setup.output)?;
+        let election = trust::open_at(&folder.path("bundle"), None)?.election;
+        let manifest = election.latest().manifest();
+        let id = self
+            .installer
+            .add_node(manifest, host, lost, || setup.unlock_machines_ca())?;
+        let state = format!("The node {id} on {host} has its keys, and its line in machines.txt.");
+        let Some(lost) = lost else {
+            let mut next = signing_step(state, "Replace a lost node");
+            next.instructions
+                .push("If it replaces a lost node, run this again with --replaces ID.".to_owned());
+            return Ok(next);
+        };
+        if self.cluster.wait_for_view(|_| true)?.node(lost).is_ok() {
+            warn(&format!(
+                "{lost} still responds; if another node is lost, run this again with that node's id"
+            ));
+        }
+        let version = format!("with-{id}");
+        if !folder.has(&version) {
+            folder.mark_undone(&version)?;
+        }
+        // A repeated command keeps the text, and so the signatures that it has.
+        let inputs = election.latest().hash().to_hex() + &folder.read("machines.txt")?;
+        folder.run_if_changed(&version, &inputs, || {
+            folder.remove(&version)?;
+            Step::new("election next")
+                .option("--plan", folder.path("election.toml"))
+                .option("--bundle", folder.path("bundle"))
+                .option("--fingerprint", self.cluster.fingerprint.to_string())
+                .option("--out", folder.path(&version))
+                .run(setup.output)
+        })?;
+        let mut next = signing_step(state, "Afterwards");
+        next.state.push(format!(
+            "{} has the version in which it replaces {lost}. Two key holders must sign it.",
+            folder.quoted_path(&version)
+        ));
+        let advice = "Run these commands one by one. Any two key holders can sign; correct the paths to their keys.";
+        let commands = replacement_commands(folder, &setup.answers.holders, &id, host);
+        let commands = commands.iter().map(|command| format!("  {command}"));
+        next.instructions
+            .splice(..0, [advice.to_owned()].into_iter().chain(commands));
+        Ok(next)
     }
 
     pub(super) fn recover(&mut self, log_copy: &Path) -> CliResult<NextStep> {
         let setup = self.setup;
-        let folder = &self.setup.folder;
         let view = self.cluster.wait_for_view(|_| true)?;
-        // A leader that has lost its majority may not know that yet.
-        if let (Ok(leader), true) = (view.leader(), self.has_majority(&view)) {
-            let what = format!(
-                "the cluster still has a leader, {}; nothing was changed",
-                leader.status.node
-            );
-            return Err(CliError::usage(what).advise(
-                "replace single nodes instead; if the log itself is lost, stop all nodes first",
-            ));
-        }
-        expect_best_copy(log_copy, &view)?;
-        if let Some(warning) = unasked_nodes_warning(&view) {
-            warn(&warning);
-        }
-        let hosts = self.node_hosts()?;
-        let first_ordinal = self.next_ordinal();
-        let origin = format!("{}/r{first_ordinal}", setup.answers.origin);
-        let parsed =
-            Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
-        let (passphrase_text, ca) = setup.unlock_machines_ca()?;
-        let passphrase = parse_passphrase(&passphrase_text)?;
-        let log_key = LogKey::new(&parsed, &passphrase)?;
-        let machines: Vec<Machine<'_>> = (first_ordinal..)
-            .zip(&hosts)
-            .map(|(ordinal, host)| Machine::new_node(ordinal, host))
-            .collect();
-        folder.remove(RECOVERY_FOLDER)?;
-        let mut step = Step::new("recover manifest")
+        self.installer.check_recovery(&view, log_copy)?;
+        let (passphrase, ca) = setup.unlock_machines_ca()?;
+        let nodes = self.installer.make_recovery_nodes(&passphrase, &ca)?;
+        Step::new("recover manifest")
             .option("--from", log_copy)
-            .option("--origin", &origin)
+            .option("--origin", &nodes.origin)
             .option("--fingerprint", self.cluster.fingerprint.to_string())
-            .option("--out", folder.path(RECOVERY_FOLDER));
-        let mut lines = String::new();
-        for machine in &machines {
-            let file = format!("{MACHINES}/{}/line", machine.id);
-            let line = setup.write_machine(machine, &log_key, &ca, &passphrase)?;
-            folder.write(&file, &line)?;
-            step = step.option("--line", folder.path(&file));
-            lines += &line;
-        }
-        step.run(setup.output)?;
-        // Until here the old nodes' folders are untouched.
-        machines
-            .iter()
-            .try_for_each(|it| setup.pack_machine(it, self.cluster.fingerprint))?;
-        self.hosting.nodes = machines.iter().map(|it| it.id.clone()).collect();
-        self.save()?;
-        folder.write("machines.txt", lines)?;
-        folder.write("election.toml", plan_text(&setup.answers, &origin))?;
-        let old = folder.list(MACHINES).into_iter();
-        old.filter(|id| !self.hosting.nodes.contains(id))
-            .try_for_each(|id| self.retire(&id))?;
+            .option("--out", setup.folder.path(RECOVERY_FOLDER))
+            .options("--line", &nodes.line_files)
+            .run(setup.output)?;
+        let plan = plan_text(&setup.answers, &nodes.origin);
+        let ids = self.installer.adopt_recovery_nodes(&nodes, &plan)?;
         let state = format!(
             "The new nodes {} have their keys. {} has the version that names them, which is not signed yet.",
-            self.hosting.nodes.join(", "),
-            folder.quoted_path(RECOVERY_FOLDER)
+            ids.join(", "),
+            setup.folder.quoted_path(RECOVERY_FOLDER)
         );
-        Ok(next_step(state, "Go on from a backup"))
+        Ok(signing_step(state, "Go on from a backup"))
     }
 
-    /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
-    fn current_machine_lines(&self) -> CliResult<String> {
-        let folder = &self.setup.folder;
-        let election = trust::open_at(&folder.path("bundle"), None)?.election;
-        let manifest = election.latest().manifest();
-        let nodes = manifest.nodes.iter().map(|it| ("node", it));
-        let all = nodes.chain(manifest.spares.iter().map(|it| ("spare", it)));
-        let lines = all.map(|(keyword, it)| {
-            format!(
-                "{keyword} {} {} {} {}",
-                it.ordinal, it.id, it.log_key, it.cosigner
-            )
-        });
-        let old_lines = folder.read("machines.txt")?;
-        let witnesses = old_lines
-            .lines()
-            .filter(|it| it.starts_with("witness "))
-            .map(str::to_owned);
-        Ok(lines.chain(witnesses).map(|line| line + "\n").collect())
-    }
-
-    /// Moves a node's folder aside, so that it is not installed again.
-    pub(super) fn retire(&self, id: &str) -> CliResult<()> {
-        let folder = &self.setup.folder;
-        Folder::at(folder.path(RETIRED_FOLDER)).create()?;
-        let [from, to] = [MACHINES, RETIRED_FOLDER].map(|name| folder.path(name).join(id));
-        std::fs::rename(from, to).or_unwritable(folder.root())
-    }
-
-    /// An ordinal is never used twice.
-    fn next_ordinal(&self) -> u64 {
-        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.setup.folder.list(name));
-        let ordinals = ids
-            .iter()
-            .flatten()
-            .filter_map(|id| id.strip_prefix('n')?.parse::<u64>().ok());
-        ordinals.max().unwrap_or_default().saturating_add(1)
+    pub(super) fn stop_old_nodes(&self) -> CliResult<NextStep> {
+        let election = trust::open_at(&self.setup.folder.path("bundle"), None)?.election;
+        let versions: Vec<_> = election.versions().iter().map(Version::manifest).collect();
+        let report = self.installer.stop_old_nodes(&versions)?;
+        let stopped = report.stopped.iter();
+        let mut state: Vec<String> = stopped
+            .map(|(id, host)| {
+                format!("The old node {id} on {host} is stopped, and does not start again.")
+            })
+            .collect();
+        if state.is_empty() {
+            state.push("No machine that was reached has an old node.".to_owned());
+        }
+        state.extend(report.unreached.iter().map(|(host, why)| {
+            format!("✗ {host} was not reached: {why}. If that machine comes back, run this again.")
+        }));
+        Ok(NextStep {
+            state,
+            stage: Stage::Machines,
+            who: "the administrator, with the machines' passphrase".to_owned(),
+            location: THIS_COMPUTER.to_owned(),
+            instructions: vec![
+                "Install the new nodes:".to_owned(),
+                format!("  {}", self.setup.resume_command()),
+                manual_reference("Start the new nodes"),
+            ],
+        })
     }
 }
 
-fn expect_best_copy(log_copy: &Path, survivors: &View) -> CliResult<()> {
-    let copy_size = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
-    let Some(better) = survivors
-        .statuses()
-        .find(|it| it.checkpoint_size > copy_size)
-    else {
-        return Ok(());
+/// The commands that bring in the node `id`, whose version is drafted. They name the first holders of each role.
+fn replacement_commands(folder: &Folder, holders: &[Holder], id: &str, host: &str) -> Vec<String> {
+    let keys = |role: Role| {
+        let holders = holders.iter().filter(move |it| it.roles.contains(&role));
+        holders.map(move |it| folder.quoted_path(&format!("holders/{}/{}", it.id, key_file(role))))
     };
-    let node = &better.node;
-    let size = better.checkpoint_size;
-    let what = format!(
-        "{node} still has {size} leaves, and the copy only {copy_size}; nothing was changed"
-    );
-    Err(CliError::usage(what).advise(
-        "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",
-    ))
+    let version = folder.quoted_path(&format!("with-{id}"));
+    let bundle = folder.quoted_path("bundle");
+    let setup = format!("tally election setup {}", shell::path(folder.root()));
+    let address = shell::word(&format!("{host}:443"));
+    let admin_key = keys(Role::Admin).next().unwrap_or_default();
+    let mut commands = vec![format!(". {}", folder.quoted_path("tally.env"))];
+    commands.extend(keys(Role::Authority).take(MIN_SIGNERS).map(|key| {
+        format!("tally election sign {version}/manifest.txt --bundle {bundle} --key {key}")
+    }));
+    commands.extend([
+        format!("tally election assemble {version}/manifest.*-authority.note --bundle {bundle} --out-bundle {bundle}"),
+        format!("tally cluster succeed {version}"),
+        setup.clone(),
+        format!("tally cluster add {id} --at {address} --key {admin_key}"),
+        setup,
+    ]);
+    commands
 }
 
-/// A node that does not answer may be lost, or may have more than the copy. Only the organiser knows which.
-fn unasked_nodes_warning(view: &View) -> Option<String> {
-    let nodes = view.silent().map(|(at, why)| format!("{at}: {why}"));
-    let nodes = nodes.reduce(|all, next| format!("{all}; {next}"))?;
-    Some(format!(
-        "not checked whether these nodes have more than the copy: {nodes}. If one of them still has its disk, \
-         stop here, start that node, and run setup without --recover"
-    ))
-}
-
-fn next_step(state: String, section: &str) -> NextStep {
+fn signing_step(state: String, section: &str) -> NextStep {
     NextStep {
         state: vec![state],
         stage: Stage::Signatures,
         who: "two key holders".to_owned(),
         location: THIS_COMPUTER.to_owned(),
-        instructions: vec![format!(
-            "Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally)."
-        )],
+        instructions: vec![manual_reference(section)],
     }
+}
+
+fn manual_reference(section: &str) -> String {
+    format!("Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally).")
 }
 
 #[cfg(test)]
 mod tests {
-    use cluster_client::answer::NodeFailure;
-    use cluster_client::connection::NodeAddress;
-    use proto::v1::NodeStatus;
-
     use super::*;
 
+    const MANUAL: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/recovery.md"));
+
+    /// The tests on machines run the manual's block.
     #[test]
-    fn unasked_nodes_warning_names_only_nodes_without_an_answer() {
-        let node = |address, answer| (NodeAddress::parse(address).unwrap(), answer);
-        let mut view = View {
-            nodes: vec![node("n1.example:443", Ok(NodeStatus::default()))],
-        };
-        assert_eq!(unasked_nodes_warning(&view), None);
-        for address in ["n2.example:443", "n3.example:443"] {
-            view.nodes.push(node(address, Err(NodeFailure::TimedOut)));
-        }
-        let warning = unasked_nodes_warning(&view).unwrap();
-        let nodes = "copy: n2.example:443: no answer in time; n3.example:443: no answer in time.";
-        assert!(warning.contains(nodes), "{warning}");
+    fn replacement_commands_are_those_of_the_manual() {
+        let holders: [Holder; 4] =
+            ["Dan=observer", "Ana", "Ben", "Cleo"].map(|it| it.parse().unwrap());
+        let commands = replacement_commands(&Folder::at("."), &holders, "n5", "n5.example.org");
+        assert_eq!(commands[0], ". ./tally.env");
+        let block = commands[1..].join("\n").replace(" ./", " ");
+        assert!(
+            MANUAL.contains(&format!("```sh desk\n{block}\n```")),
+            "{block}"
+        );
     }
 }

@@ -5,11 +5,9 @@ use std::time::{Duration, Instant};
 use cluster_client::clock::{Clock as _, SystemClock};
 use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
+use setup::hosting::{Inspection, NTFY_URL, Ssh};
 
-use super::Installer;
-use super::inspection::Inspection;
-use super::settings::NTFY_URL;
-use super::ssh::Ssh;
+use super::HostedRun;
 use crate::cli::administrator::doctor::checklist;
 use crate::cli::block_on;
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
@@ -46,10 +44,10 @@ impl Watcher<'_> {
     }
 }
 
-impl Installer<'_> {
+impl HostedRun<'_> {
     pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> CliResult<Readiness> {
-        let server_of = |host: &String| inspection.servers.iter().find(|it| it.name.text == *host);
-        let watchers = self.hosting.watchers.iter().filter_map(server_of);
+        let server_of = |host: &String| inspection.servers.iter().find(|it| it.host() == host);
+        let watchers = self.installer.hosting.watchers.iter().filter_map(server_of);
         let watchers: Vec<Watcher<'_>> = watchers
             .filter_map(|it| {
                 Some(Watcher {
@@ -62,7 +60,7 @@ impl Installer<'_> {
         let leader = view.leader().ok();
         let is_frozen = leader.map(|it| !it.status.allowed_builds.is_empty());
         let mut readiness = self.checklist(&watchers, self.doctor_step())?;
-        if is_frozen.is_some() && inspection.faults(|it| it.is_required).is_empty() {
+        if is_frozen.is_some() && inspection.required_faults().is_empty() {
             readiness = self.wait_for_services(&watchers, readiness)?;
             if state_of(&readiness, Topic::Alerts) == Some(State::NotChecked) {
                 self.test_alerts(&watchers)?;
@@ -103,7 +101,7 @@ impl Installer<'_> {
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
     fn signed_doctor_step(&self) -> CliResult<Step> {
-        if self.hosting.desk_networks.is_empty() {
+        if self.installer.hosting.desk_networks.is_empty() {
             return Ok(self.doctor_step());
         }
         let doctor = self.doctor_step();
@@ -119,7 +117,12 @@ impl Installer<'_> {
         };
         let with_code = |step: Step| {
             let has_tunnel = step.has_option("--prometheus");
-            let codes = self.hosting.alert_codes.iter().filter(|_| has_tunnel);
+            let codes = self
+                .installer
+                .hosting
+                .alert_codes
+                .iter()
+                .filter(|_| has_tunnel);
             step.options("--alert-code", codes.map(u32::to_string))
         };
         let mut readiness = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
@@ -167,7 +170,7 @@ impl Installer<'_> {
     }
 
     pub(super) fn alerts_destination_text(&self) -> String {
-        match self.hosting.alerts.strip_prefix(NTFY_URL) {
+        match self.installer.hosting.alerts.strip_prefix(NTFY_URL) {
             Some(topic) => {
                 format!("Alerts go to the secret topic {topic}; subscribe to it in the app ntfy")
             }
@@ -179,7 +182,7 @@ impl Installer<'_> {
         let output = self.setup.output;
         let destination = self.alerts_destination_text();
         output.say(&format!("{destination}. Warn the person on call."));
-        let is_wanted = self.options().alert_codes.is_empty()
+        let is_wanted = self.setup.options.hosting.alert_codes.is_empty()
             && (self.setup.options.import.yes
                 || output.ask_with_default("Send a test alert now?", true)?);
         if !is_wanted {
@@ -209,8 +212,8 @@ impl Installer<'_> {
             code.map_err(|_| "write only the six digits".to_owned())
         };
         while let Some(code) = ask_or_parse(None, &question, parse)? {
-            self.hosting.alert_codes.insert(code);
-            self.save()?;
+            self.installer.hosting.alert_codes.insert(code);
+            self.installer.save()?;
             let readiness = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
             match check_of(&readiness, Topic::Alerts).filter(|it| it.state != State::Proven) {
                 Some(check) => warn(&check.says),

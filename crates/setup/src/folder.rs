@@ -5,12 +5,10 @@ use std::io::ErrorKind;
 use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
-use cluster_client::shell;
+use cluster_client::{CliError, CliResult, OrFail, file_io, shell};
 use files::whole::{self, Access};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-
-use crate::cli::shared::{CliError, CliResult, OrFail, file_io};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
 const DONE_FOLDER: &str = ".done";
@@ -20,32 +18,32 @@ const NON_OWNER_BITS: u32 = 0o077;
 
 /// A folder, and the record of the steps that were finished in it.
 #[derive(Debug, Clone)]
-pub(super) struct Folder(PathBuf);
+pub struct Folder(PathBuf);
 
 impl Folder {
-    pub(super) fn at(path: impl Into<PathBuf>) -> Self {
+    pub fn at(path: impl Into<PathBuf>) -> Self {
         Self(path.into())
     }
 
-    pub(super) fn root(&self) -> &Path {
+    pub fn root(&self) -> &Path {
         &self.0
     }
 
-    pub(super) fn path(&self, name: &str) -> PathBuf {
+    pub fn path(&self, name: &str) -> PathBuf {
         self.0.join(name)
     }
 
     /// A file's path as a word of a command.
-    pub(super) fn quoted_path(&self, name: &str) -> String {
+    pub fn quoted_path(&self, name: &str) -> String {
         shell::path(self.path(name))
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
+    pub fn has(&self, name: &str) -> bool {
         self.path(name).exists()
     }
 
     /// Creates the folder for its owner alone, unless it exists.
-    pub(super) fn create(&self) -> CliResult<()> {
+    pub fn create(&self) -> CliResult<()> {
         let created = fs::DirBuilder::new()
             .recursive(true)
             .mode(0o700)
@@ -54,12 +52,12 @@ impl Folder {
     }
 
     /// Fills the folder, which must be new or empty, whole or not at all.
-    pub(super) fn fill<T>(&self, work: impl FnOnce(&Self) -> CliResult<T>) -> CliResult<T> {
+    pub fn fill<T>(&self, work: impl FnOnce(&Self) -> CliResult<T>) -> CliResult<T> {
         file_io::write_folder(&self.0, Access::Owner, |hidden| work(&Self::at(hidden)))
     }
 
     /// Fails if other users could read a secret file here, as on a Windows drive under WSL. The folder need not exist.
-    pub(super) fn expect_private(&self) -> CliResult<()> {
+    pub fn expect_private(&self) -> CliResult<()> {
         let path = std::path::absolute(&self.0).or_unwritable(&self.0)?;
         let parent = path.ancestors().find(|it| it.is_dir()).unwrap_or(&path);
         let probe = tempfile::NamedTempFile::new_in(parent).and_then(|it| it.as_file().metadata());
@@ -75,31 +73,31 @@ impl Folder {
     }
 
     /// Keeps a second command out until the result is dropped.
-    pub(super) fn lock(&self) -> CliResult<File> {
+    pub fn lock(&self) -> CliResult<File> {
         file_io::lock_folder(&self.0)
     }
 
-    pub(super) fn read(&self, name: &str) -> CliResult<String> {
+    pub fn read(&self, name: &str) -> CliResult<String> {
         file_io::read_text(&self.path(name))
     }
 
-    pub(super) fn read_toml<T: DeserializeOwned>(&self, name: &str) -> CliResult<T> {
+    pub fn read_toml<T: DeserializeOwned>(&self, name: &str) -> CliResult<T> {
         toml::from_str(&self.read(name)?).or_unreadable(&self.path(name))
     }
 
     /// Writes or replaces a whole file, which only its owner can read.
-    pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> CliResult<()> {
+    pub fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> CliResult<()> {
         let path = self.path(name);
         whole::replace(&path, bytes.as_ref(), Access::Owner).map_err(file_io::unwritten(&path))
     }
 
-    pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> CliResult<()> {
+    pub fn write_toml(&self, name: &str, value: &impl Serialize) -> CliResult<()> {
         let text = toml::to_string(value).or_unwritable(&self.path(name))?;
         self.write(name, text)
     }
 
     /// Removes a file or a folder, if it exists.
-    pub(super) fn remove(&self, name: &str) -> CliResult<()> {
+    pub fn remove(&self, name: &str) -> CliResult<()> {
         let path = self.path(name);
         let removed = if path.is_dir() {
             fs::remove_dir_all(&path)
@@ -113,7 +111,7 @@ impl Folder {
     }
 
     /// The names in an inner folder, sorted. There are none if it does not exist.
-    pub(super) fn list(&self, name: &str) -> Vec<String> {
+    pub fn list(&self, name: &str) -> Vec<String> {
         let entries = fs::read_dir(self.path(name)).into_iter().flatten();
         let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
         let mut names: Vec<String> = names
@@ -124,7 +122,7 @@ impl Folder {
     }
 
     /// Copies an inner file or folder to the same name in another folder.
-    pub(super) fn copy(&self, name: &str, to: &Folder) -> CliResult<()> {
+    pub fn copy(&self, name: &str, to: &Folder) -> CliResult<()> {
         if !self.path(name).is_dir() {
             return to.write(name, file_io::read(&self.path(name))?);
         }
@@ -135,7 +133,7 @@ impl Folder {
 
     /// Does the work, unless it was finished before with the same inputs. The work may find the remains of an
     /// interrupted run.
-    pub(super) fn run_if_changed(
+    pub fn run_if_changed(
         &self,
         step: &str,
         inputs: &str,
@@ -151,20 +149,21 @@ impl Folder {
         self.write(&marker, hash)
     }
 
-    pub(super) fn is_done(&self, step: &str) -> bool {
+    pub fn is_done(&self, step: &str) -> bool {
         self.has(&format!("{DONE_FOLDER}/{step}"))
     }
 
     /// Lets [`Folder::run_if_changed`] do a step again.
-    pub(super) fn mark_undone(&self, step: &str) -> CliResult<()> {
+    pub fn mark_undone(&self, step: &str) -> CliResult<()> {
         self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use cluster_client::Exit;
+
     use super::*;
-    use crate::cli::shared::Exit;
 
     #[test]
     fn once_repeats_work_after_a_failure_or_with_other_inputs() {

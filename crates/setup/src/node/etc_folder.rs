@@ -6,27 +6,25 @@ use std::io;
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 
-use cluster_client::shell;
+use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, file_io, shell};
 use files::whole::{self, Access, Unfinished};
-
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, file_io};
 
 const FOLDER_MODE: u32 = 0o750;
 const FILE_MODE: u32 = 0o640;
 
 /// A new file: its name and its content.
-pub(crate) type NewFile = (&'static str, Vec<u8>);
+pub(super) type NewFile = (&'static str, Vec<u8>);
 
 /// The folder `/etc/tally` of this machine, or below another root folder.
 #[derive(Debug)]
-pub(crate) struct EtcFolder {
+pub struct EtcFolder {
     folder: PathBuf,
     user: u32,
     group: u32,
 }
 
 impl EtcFolder {
-    pub(crate) fn open(root: &Path) -> CliResult<Self> {
+    pub fn open(root: &Path) -> CliResult<Self> {
         let folder = root.join("etc/tally");
         let path = folder.display();
         let metadata = std::fs::metadata(&folder)
@@ -47,11 +45,11 @@ impl EtcFolder {
         })
     }
 
-    pub(crate) fn path(&self, name: &str) -> PathBuf {
+    pub fn path(&self, name: &str) -> PathBuf {
         self.folder.join(name)
     }
 
-    pub(crate) fn require_absent(&self, name: &str) -> CliResult<()> {
+    pub fn require_absent(&self, name: &str) -> CliResult<()> {
         let path = self.path(name);
         if !path.exists() {
             return Ok(());
@@ -65,7 +63,7 @@ impl EtcFolder {
     }
 
     /// Adds a folder with all its files, or nothing.
-    pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> CliResult<PathBuf> {
+    pub(super) fn add_folder(&self, name: &str, files: &[NewFile]) -> CliResult<PathBuf> {
         self.require_absent(name)?;
         let path = self.path(name);
         let add = || {
@@ -83,7 +81,7 @@ impl EtcFolder {
     }
 
     /// Adds all these files, or none.
-    pub(crate) fn add(&self, files: &[(&str, Vec<u8>)]) -> CliResult<()> {
+    pub(super) fn add(&self, files: &[(&str, Vec<u8>)]) -> CliResult<()> {
         let begin = |(name, bytes): &(&str, Vec<u8>)| {
             self.require_absent(name)?;
             self.begin(&self.path(name), bytes)
@@ -92,7 +90,7 @@ impl EtcFolder {
     }
 
     /// Replaces files when all new ones are written, so that a full disk does not part a key from its certificate.
-    pub(crate) fn replace(&self, files: &[(PathBuf, String)]) -> CliResult<()> {
+    pub(super) fn replace(&self, files: &[(PathBuf, String)]) -> CliResult<()> {
         let begun = files
             .iter()
             .map(|(path, text)| self.begin(path, text.as_bytes()));

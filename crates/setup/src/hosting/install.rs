@@ -1,35 +1,25 @@
 //! Gives each machine its files and settings, and runs `prepare-machine` with them.
 
-use cluster_client::shell;
+use cluster_client::{CliError, CliResult, Exit, Narrator, file_io, shell};
 
-use super::Installer;
-use super::inspection::Inspection;
+use super::inspection::{Inspection, recheck_ports};
 use super::server::Server;
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
-use crate::cli::guided::folder::Folder;
-use crate::cli::guided::setup::answers::MACHINES;
-use crate::cli::guided::setup::holders::READ_KEY_FILE;
-use crate::cli::guided::setup::machines::files_with_own_passphrase;
-use crate::cli::shared::{CliError, CliResult, Exit, file_io};
+use super::{Installer, READ_KEY_FILE};
+use crate::deployment::files_with_own_passphrase;
 
-const TERMS_URL: &str = "https://letsencrypt.org/repository/";
-
-impl Installer<'_> {
-    /// Prepares every machine that answers. A new machine with a fault is left out.
-    pub(super) fn install(
+impl<N: Narrator> Installer<'_, N> {
+    /// Prepares every usable machine, and tries its ports again. New machines need the machines' `passphrase`. The
+    /// others get another version of the package only with `is_upgrade`.
+    pub fn install(
         &mut self,
         inspection: &mut Inspection,
         package: &Package,
+        passphrase: Option<&str>,
+        is_upgrade: bool,
     ) -> CliResult<()> {
-        let is_usable =
-            |it: &Server| it.session.is_some() && (!it.is_new() || it.faults.is_empty());
-        let usable = inspection.servers.iter().filter(|it| is_usable(it));
-        let new: Vec<&Server> = usable.clone().filter(|it| it.is_new()).collect();
-        let passphrase = (!new.is_empty())
-            .then(|| self.confirm_install(&new))
-            .transpose()?;
-        for server in usable {
+        for server in inspection.servers.iter().filter(|it| it.is_usable()) {
             let sources = server.facts().into_iter().flat_map(|it| &it.sources);
             let host = server.name.text.clone();
             self.hosting
@@ -38,35 +28,36 @@ impl Installer<'_> {
         }
         self.save()?;
         for index in 0..inspection.servers.len() {
-            let Some(server) = inspection.servers.get(index).filter(|it| is_usable(it)) else {
+            let Some(server) = inspection.servers.get(index).filter(|it| it.is_usable()) else {
                 continue;
             };
             if server.is_new() {
                 let message = format!("installing {}, which takes a few minutes", server.label());
-                self.setup.output.say(&message);
+                self.narrator.say(&message);
             }
             let mut files = self.common_files(server, inspection)?;
             let is_other_version = server.facts().is_some_and(|it| {
                 it.version != package.version && it.unmet_dependencies.is_empty()
             });
-            if is_other_version && (server.is_new() || self.options().package.is_some()) {
+            if is_other_version && (server.is_new() || is_upgrade) {
                 files.push(self.read_file(PACKAGE, PACKAGE)?);
             }
             if let (Some(id), Some(passphrase), true) =
-                (&server.node_id, &passphrase, server.is_new())
+                (&server.node_id, passphrase, server.is_new())
             {
-                let dir = Folder::at(self.setup.folder.path(MACHINES).join(id));
+                let dir = self.deployment.machine_folder(id);
                 let keys = files_with_own_passphrase(&dir, passphrase)?.into_iter();
                 files.extend(keys.map(|(name, text)| (name, text.into_bytes())));
             }
             self.prepare(inspection, index, &files)?;
         }
+        recheck_ports(&mut inspection.servers, package);
         Ok(())
     }
 
     /// Starts the alerts, which would have fired while the cluster had not begun.
-    pub(super) fn start_monitoring(&mut self, inspection: &mut Inspection) -> CliResult<()> {
-        self.setup.output.say("adding backups and alerts");
+    pub fn start_monitoring(&mut self, inspection: &mut Inspection) -> CliResult<()> {
+        self.narrator.say("adding backups and alerts");
         for index in 0..inspection.servers.len() {
             if let Some(server) = inspection.servers.get(index)
                 && server.is_prepared
@@ -76,43 +67,6 @@ impl Installer<'_> {
             }
         }
         Ok(())
-    }
-
-    /// Asks before the first change. Returns the machines' passphrase.
-    fn confirm_install(&mut self, servers: &[&Server]) -> CliResult<String> {
-        let setup = self.setup;
-        let output = self.setup.output;
-        if !self.has_cluster_started() {
-            output.say(&format!(
-                "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
-                setup.folder.quoted_path("staff.csv")
-            ));
-        }
-        let terms = if self.hosting.accepts_terms {
-            String::new()
-        } else {
-            format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
-        };
-        let labels = |is_wanted: fn(&Server) -> bool| {
-            let wanted = servers.iter().filter(|it| is_wanted(it));
-            wanted.map(|it| it.label()).collect::<Vec<_>>().join(", ")
-        };
-        let drill_machines = labels(|it| it.has_other_election);
-        if !drill_machines.is_empty() {
-            output.say(&format!(
-                "A drill runs on {drill_machines}. Installing deletes it, with its reports and photographs. Score it first."
-            ));
-        }
-        let question = format!("Install Tally on {}{terms}?", labels(|_| true));
-        if !setup.options.import.yes && !output.ask(&question)? {
-            let advice = "without a terminal, installing needs --yes";
-            return Err(output.declined_failure("no machine was changed", advice));
-        }
-        self.hosting.accepts_terms = true;
-        self.save()?;
-        setup
-            .unlock_machines_ca()
-            .map(|(passphrase_text, _)| passphrase_text)
     }
 
     /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.
@@ -140,7 +94,7 @@ impl Installer<'_> {
                 .filter_map(|(is_installed, part)| is_installed.then_some(part))
                 .collect();
             let message = format!("✓ {}: {}", server.label(), parts.join(", "));
-            self.setup.output.say(&message);
+            self.narrator.say(&message);
             self.hosting.installed.extend(server.node_id.clone());
             self.hosting.installed.sort();
             self.hosting.installed.dedup();
@@ -177,20 +131,17 @@ impl Installer<'_> {
     }
 
     fn read_file(&self, name: &str, path: &str) -> CliResult<SentFile> {
-        Ok((
-            name.to_owned(),
-            file_io::read(&self.setup.folder.path(path))?,
-        ))
+        Ok((name.to_owned(), file_io::read(&self.folder().path(path))?))
     }
 
     fn common_files(&self, server: &Server, inspection: &Inspection) -> CliResult<Vec<SentFile>> {
-        let folder = &self.setup.folder;
+        let folder = self.folder();
         let is_watcher = self.is_watcher(server);
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
         names.extend(is_watcher.then(|| "canary.key".to_owned()));
         names.extend((is_watcher && folder.has(READ_KEY_FILE)).then(|| READ_KEY_FILE.to_owned()));
-        let settings = self.settings(server, inspection).into_bytes();
+        let settings = self.settings(server, inspection)?.into_bytes();
         let settings = ("settings".to_owned(), settings);
         let files = names.iter().map(|name| self.read_file(name, name));
         files
@@ -199,8 +150,8 @@ impl Installer<'_> {
     }
 
     /// The variables that `prepare-machine` lists.
-    fn settings(&self, server: &Server, inspection: &Inspection) -> String {
-        let answers = &self.setup.answers;
+    fn settings(&self, server: &Server, inspection: &Inspection) -> CliResult<String> {
+        let deployment = self.deployment;
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
         let watch_mode = if self.is_watcher(server) {
@@ -208,20 +159,20 @@ impl Installer<'_> {
         } else {
             ""
         };
-        let second_pages = answers.second_pages.clone().unwrap_or_default();
+        let page = |index: usize| deployment.pages.get(index).cloned().unwrap_or_default();
         let names = certificate_names(server, inspection).join(" ");
         let variables = [
-            ("FINGERPRINT", self.cluster.fingerprint.to_string()),
+            ("FINGERPRINT", self.fingerprint().to_string()),
             (
                 "KIND",
-                if answers.is_drill { "drill" } else { "" }.to_owned(),
+                if deployment.is_drill { "drill" } else { "" }.to_owned(),
             ),
-            ("NODES", self.cluster.nodes.join(",")),
+            ("NODES", self.node_addresses()?.join(",")),
             ("MACHINES", hosts.join(" ")),
             ("SOURCES", self.source_addresses(inspection).join(" ")),
-            ("READERS", answers.readers.clone().unwrap_or_default()),
-            ("PAGES", answers.pages.clone()),
-            ("SECOND_PAGES", second_pages),
+            ("READERS", deployment.readers.clone().unwrap_or_default()),
+            ("PAGES", page(0)),
+            ("SECOND_PAGES", page(1)),
             ("ID", server.node_id.clone().unwrap_or_default()),
             ("HOST", server.name.text.clone()),
             ("NODE_OPTIONS", self.node_options(inspection)),
@@ -230,9 +181,8 @@ impl Installer<'_> {
             ("WATCHERS", self.watchers().join(" ")),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
-        variables
-            .map(|(name, value)| format!("{name}={}\n", shell::word(&value)))
-            .concat()
+        let lines = variables.map(|(name, value)| format!("{name}={}\n", shell::word(&value)));
+        Ok(lines.concat())
     }
 
     /// The addresses from which the machines call, also those that do not answer now.
@@ -253,7 +203,7 @@ impl Installer<'_> {
                     .chain(self.source_addresses(inspection)),
             );
         }
-        let zone = format!("--time-zone {}", self.setup.answers.time_zone);
+        let zone = format!("--time-zone {}", self.deployment.time_zone);
         let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);
         let networks = networks.iter().map(|it| format!("--desk-network {it}"));
         let options = [zone, round_trip].into_iter().chain(networks);

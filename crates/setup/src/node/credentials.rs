@@ -4,15 +4,14 @@ use std::path::{Path, PathBuf};
 
 use admin::certificate;
 use admin::certificate::{Chain, ChainError, NodeName, peer_host, peer_uri};
+use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
 use files::keyfile;
 use files::keyfile::{KeyFile, Passphrase};
 use receipt::{Election, NodeId, NodeLine, Version};
 use tlog::{UnixSeconds, VerifierKey};
 
-use crate::cli::administrator::etc_folder::NewFile;
-use crate::cli::shared::output::{self, Output};
-use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, file_io};
+use super::etc_folder::NewFile;
+use crate::secrets;
 
 const KEYGEN_HINT: &str = "`tally node keygen` writes it, on this machine";
 const ISSUE_HINT: &str = "`tally cert issue` writes it";
@@ -36,7 +35,6 @@ pub(crate) fn per_node_file_names() -> impl Iterator<Item = &'static str> {
 #[derive(Debug)]
 pub(super) struct Credentials {
     files: Vec<NodeFile>,
-    folders: Vec<PathBuf>,
 }
 
 #[derive(Debug)]
@@ -66,7 +64,11 @@ impl Problems {
 
 impl Credentials {
     /// Reads the files from the folders; the failure lists all that are missing.
-    pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> CliResult<Self> {
+    pub(super) fn find(
+        narrator: impl Narrator,
+        folders: &[PathBuf],
+        id: &NodeId,
+    ) -> CliResult<Self> {
         let mut problems = Problems::default();
         let mut files = Vec::new();
         for (name, hint) in FILES {
@@ -76,7 +78,7 @@ impl Credentials {
                 continue;
             };
             let text = if path.extension().is_some_and(|it| it == "key") {
-                secrets::read_text(&path)?
+                secrets::read_text(&path, |it| narrator.warn(it))?
             } else {
                 file_io::read_text(&path)?
             };
@@ -88,21 +90,19 @@ impl Credentials {
             problems.add(&what, "give other folders with --from DIR");
             problems.fail_if_any(id)?;
         }
-        let folders = folders.to_vec();
-        Ok(Self { files, folders })
+        Ok(Self { files })
     }
 
     /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one
     /// was needed.
     pub(super) fn decrypt(
         &mut self,
-        output: Output,
-        passphrases: &Passphrases,
+        ask_passphrase: impl FnOnce() -> CliResult<String>,
     ) -> CliResult<Option<String>> {
         if !self.files.iter().any(|it| keyfile::is_sealed_pem(&it.text)) {
             return Ok(None);
         }
-        let typed_passphrase = self.ask_passphrase(output, passphrases)?;
+        let typed_passphrase = ask_passphrase()?;
         for file in &mut self.files {
             if keyfile::is_sealed_pem(&file.text) {
                 file.text = secrets::open_pem(&file.path, &file.text, &typed_passphrase)?;
@@ -122,9 +122,7 @@ impl Credentials {
         let mut problems = Problems::default();
         self.check_keys(id, election, &mut problems)?;
         self.check_certificates(id, election, host, now, &mut problems);
-        problems.fail_if_any(id)?;
-        self.warn_of_expiry(election);
-        Ok(())
+        problems.fail_if_any(id)
     }
 
     pub(super) fn into_files(self) -> Vec<NewFile> {
@@ -135,8 +133,7 @@ impl Credentials {
     /// The passphrase of the keys, if they are encrypted. It must open both.
     pub(super) fn passphrase(
         &self,
-        output: Output,
-        passphrases: &Passphrases,
+        ask_passphrase: impl FnOnce() -> CliResult<String>,
         typed_passphrase: Option<String>,
     ) -> CliResult<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
@@ -144,7 +141,7 @@ impl Credentials {
         if sealed.is_empty() {
             return Ok(None);
         }
-        let text = typed_passphrase.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
+        let text = typed_passphrase.map_or_else(ask_passphrase, Ok)?;
         for key in sealed {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
@@ -154,11 +151,6 @@ impl Credentials {
                 )?;
         }
         Ok(Some(text))
-    }
-
-    fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> CliResult<String> {
-        let candidates = self.folders.iter().map(|folder| folder.join("passphrase"));
-        passphrases.passphrase_text(output, candidates.filter(|path| path.exists()))
     }
 
     fn file(&self, name: &str) -> Option<&NodeFile> {
@@ -257,12 +249,12 @@ impl Credentials {
 
     /// Warns about certificates that expire before the election closes. Public certificates are short-lived and can be
     /// renewed, so this is not an error.
-    fn warn_of_expiry(&self, election: &Election) {
+    pub(super) fn warn_of_expiry(&self, narrator: impl Narrator, election: &Election) {
         let closes = election.latest().manifest().closes;
         for name in ["api.crt", "peer.crt"] {
             let expiry = certificate::pem_expiry(self.text(name));
             if expiry.is_ok_and(|expiry| expiry < closes) {
-                output::warn(&format!(
+                narrator.warn(&format!(
                     "`{name}` expires before the election closes: renew it in time (`tally cert show`)"
                 ));
             }

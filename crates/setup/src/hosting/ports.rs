@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use super::server::Server;
 use super::ssh::Prober;
-use crate::cli::administrator::node::install::SLOWEST_ROUND_TRIP_MS;
+use crate::SLOWEST_ROUND_TRIP_MS;
 
 const PUBLIC_PORTS: [u16; 2] = [80, 443];
 

@@ -4,7 +4,8 @@ use super::dns::DnsName;
 use super::machine_facts::MachineFacts;
 use super::ssh::Ssh;
 
-pub(super) struct Server {
+#[derive(Debug)]
+pub struct Server {
     /// Its node; `None` for the machine that only watches.
     pub(super) node_id: Option<String>,
     /// False for a spare, and for a new node that does not vote yet.
@@ -12,18 +13,17 @@ pub(super) struct Server {
     pub(super) name: DnsName,
     /// `None` until it has answered.
     pub(super) session: Option<(Ssh, MachineFacts)>,
-    pub(super) has_other_election: bool,
+    pub has_other_election: bool,
     pub(super) is_prepared: bool,
     pub(super) faults: Vec<String>,
 }
 
 impl Server {
     pub(super) fn new(id: Option<String>, host: &str, is_required: bool) -> Self {
-        let name = DnsName::resolve(host);
         Self {
             node_id: id,
             is_required,
-            name,
+            name: DnsName::resolve(host),
             session: None,
             has_other_election: false,
             is_prepared: false,
@@ -31,16 +31,30 @@ impl Server {
         }
     }
 
-    pub(super) fn label(&self) -> &str {
+    pub fn host(&self) -> &str {
+        &self.name.text
+    }
+
+    pub fn label(&self) -> &str {
         self.node_id.as_deref().unwrap_or(&self.name.text)
     }
 
-    pub(super) fn ssh(&self) -> Option<&Ssh> {
+    pub fn ssh(&self) -> Option<&Ssh> {
         self.session.as_ref().map(|(ssh, _)| ssh)
     }
 
     pub(super) fn facts(&self) -> Option<&MachineFacts> {
         self.session.as_ref().map(|(_, facts)| facts)
+    }
+
+    /// Whether a run prepares it. A new machine with a fault is left out.
+    pub(super) fn is_usable(&self) -> bool {
+        self.session.is_some() && (!self.is_new() || self.faults.is_empty())
+    }
+
+    /// Whether this run gives it its node or its firewall.
+    pub fn awaits_install(&self) -> bool {
+        self.is_usable() && self.is_new()
     }
 
     /// Whether it has answered, and lacks this election's node or its firewall.

@@ -18,7 +18,8 @@ const ANSWER_MARK: &str = "# answer\n";
 pub(super) type SentFile = (String, Vec<u8>);
 
 /// One connection, which all commands share. It ends when it is dropped.
-pub(super) struct Ssh {
+#[derive(Debug)]
+pub struct Ssh {
     destination: String,
     is_root: bool,
     is_interactive: bool,
@@ -27,7 +28,7 @@ pub(super) struct Ssh {
 
 /// Why a command has failed, with the last lines that it printed.
 #[derive(Debug, derive_more::Display)]
-pub(super) enum SshError {
+pub enum SshError {
     Connection(String),
     Command(String),
 }
@@ -103,7 +104,7 @@ impl Ssh {
     }
 
     /// Forwards a free port of this computer to a port that only the machine itself can reach.
-    pub(super) fn tunnel(&self, port: u16) -> Result<SocketAddr, SshError> {
+    pub fn tunnel(&self, port: u16) -> Result<SocketAddr, SshError> {
         // The shared connection may have ended during a question.
         wait_for(self.start("true")?)?;
         let local = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;

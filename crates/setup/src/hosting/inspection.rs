@@ -1,6 +1,7 @@
 //! Looks at all machines, and lists all their faults at once. It changes nothing.
 
 use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::{CliError, CliResult, Exit, Narrator};
 
 use super::Installer;
 use super::dns::{DnsName, PageServer, card_host_faults};
@@ -9,26 +10,91 @@ use super::ports::{self, Phase};
 use super::server::Server;
 use super::settings::Package;
 use super::ssh::{Prober, Ssh, SshError};
+use crate::deployment::MACHINES;
 
 /// All machines and the names on the cards.
-pub(super) struct Inspection {
-    pub(super) servers: Vec<Server>,
+#[derive(Debug)]
+pub struct Inspection {
+    pub servers: Vec<Server>,
     pub(super) card_hosts: Vec<DnsName>,
-    /// The slowest between two machines.
-    pub(super) round_trip_ms: u64,
 }
 
-impl Installer<'_> {
-    pub(super) fn inspect_all(
-        &self,
-        mut servers: Vec<Server>,
-        card_hosts: Vec<DnsName>,
-        package: &Package,
-    ) -> Inspection {
-        let arguments = inspect_arguments(&servers, package);
+impl<N: Narrator> Installer<'_, N> {
+    /// Checks all machines. Before the start, any fault ends the run.
+    pub fn inspect_machines(&mut self, package: &Package) -> CliResult<Inspection> {
+        self.narrator.say("checking the machines");
+        let card_hosts = self.deployment.page_hosts();
+        let mut inspection = Inspection {
+            card_hosts: card_hosts.iter().map(|it| DnsName::resolve(it)).collect(),
+            servers: self.servers()?,
+        };
+        let round_trip_ms = self.inspect_all(&mut inspection.servers, package);
+        if self.has_cluster_started() {
+            self.mark_lost_nodes(&mut inspection);
+        } else {
+            let mut faults = inspection.required_faults();
+            let port_fault = self.deployment.port_fault();
+            faults.extend(port_fault.map(|it| format!("{it}; install by hand")));
+            if !faults.is_empty() {
+                let what = "the machines are not ready; nothing was changed on them";
+                return Err(CliError::new(Exit::Unhealthy, what).why_each(faults));
+            }
+        }
+        let was_installed = |id| self.hosting.installed.contains(id);
+        let is_uninstalled = |it: &Server| it.session.is_none() || it.is_new();
+        if !self.hosting.nodes.iter().any(was_installed)
+            && inspection.servers.iter().all(is_uninstalled)
+        {
+            self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(round_trip_ms);
+            self.narrator.say(&format!(
+                "the slowest round trip between two machines takes {} ms",
+                self.hosting.round_trip_ms
+            ));
+        }
+        Ok(inspection)
+    }
+
+    /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
+    fn mark_lost_nodes(&self, inspection: &mut Inspection) {
+        for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
+            let id = server.node_id.as_ref();
+            let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
+            if was_installed && server.has_other_election {
+                server
+                    .faults
+                    .push("another election has replaced this one there".to_owned());
+            } else if was_installed && server.is_new() {
+                let fault = "its node's files are gone; replace the node, as /usr/share/doc/tally/recovery.md says";
+                server.faults.push(fault.to_owned());
+            } else if was_installed && server.session.is_none() {
+                let fault = "if it stays down, follow \"A machine is down\" in /usr/share/doc/tally/recovery.md";
+                server.faults.push(fault.to_owned());
+            }
+        }
+    }
+
+    /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
+    fn servers(&self) -> CliResult<Vec<Server>> {
+        let mut servers = Vec::new();
+        for id in self.folder().list(MACHINES) {
+            if let Some(host) = self.deployment.read_host(&id)? {
+                let is_required = self.hosting.nodes.contains(&id);
+                servers.push(Server::new(Some(id), &host, is_required));
+            }
+        }
+        let monitor = self.hosting.monitor.as_ref();
+        servers.extend(monitor.map(|host| Server::new(None, host, true)));
+        servers.retain(|it| it.is_required || !it.name.ipv4.is_empty());
+        servers.sort_by_key(|it| !it.is_required);
+        Ok(servers)
+    }
+
+    /// Returns the slowest round trip between two machines, in milliseconds.
+    fn inspect_all(&self, servers: &mut [Server], package: &Package) -> u64 {
+        let arguments = inspect_arguments(servers, package);
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
-        for server in &mut servers {
+        for server in &mut *servers {
             let duplicate = names.iter().find(|it| it.same_machine(&server.name));
             let duplicate = duplicate.map(|it| {
                 format!(
@@ -45,12 +111,7 @@ impl Installer<'_> {
                 .then(|| self.inspect(server, package, &arguments));
             probers.push(prober.flatten());
         }
-        let round_trip_ms = ports::check(&mut servers, probers, Phase::BeforeInstall);
-        Inspection {
-            servers,
-            card_hosts,
-            round_trip_ms,
-        }
+        ports::check(servers, probers, Phase::BeforeInstall)
     }
 
     fn inspect(
@@ -61,7 +122,7 @@ impl Installer<'_> {
     ) -> Option<Prober> {
         let user = &self.hosting.ssh_user;
         let host = &server.name.text;
-        let login = Ssh::new(user, host, self.setup.output.can_ask()).and_then(|ssh| {
+        let login = Ssh::new(user, host, self.is_interactive).and_then(|ssh| {
             let (text, prober) = ssh.inspect(arguments)?;
             let facts =
                 toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
@@ -111,8 +172,13 @@ fn inspect_arguments(servers: &[Server], package: &Package) -> Vec<String> {
 }
 
 impl Inspection {
+    /// The faults that keep the cluster from starting.
+    pub fn required_faults(&self) -> Vec<String> {
+        self.faults(|it| it.is_required)
+    }
+
     /// The faults of the machines that `is_wanted` accepts, and of the names on the cards.
-    pub(super) fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
+    pub fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
         let servers = self.servers.iter().filter(|it| is_wanted(it));
         let server_faults = servers.flat_map(|it| {
             let faults = it.faults.iter();
@@ -120,6 +186,18 @@ impl Inspection {
         });
         let name_faults = card_host_faults(&self.card_hosts, &self.page_servers());
         server_faults.chain(name_faults).collect()
+    }
+
+    /// A sentence for each machine that lacks security updates.
+    pub fn update_reminders(&self) -> impl Iterator<Item = String> {
+        self.servers.iter().filter_map(|server| {
+            let packages = &server.facts()?.security_updates;
+            (!packages.is_empty()).then(|| format!(
+                "{} lacks security updates for {}. Install them by the eve: `sudo apt-get dist-upgrade`.",
+                server.label(),
+                packages.join(", ")
+            ))
+        })
     }
 
     pub(super) fn page_servers(&self) -> Vec<PageServer<'_>> {
@@ -133,7 +211,7 @@ impl Inspection {
     }
 }
 
-fn login_fault(error: &SshError, user: &str, host: &str) -> String {
+pub(super) fn login_fault(error: &SshError, user: &str, host: &str) -> String {
     let message = error.to_string();
     let last_line = message.trim().lines().last().unwrap_or_default();
     let cause = last_line.trim_end_matches('.');

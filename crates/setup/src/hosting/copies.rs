@@ -1,22 +1,19 @@
 //! Keeps on this computer what the loss of the machines would take: the log, the photographs and the journals.
 
-use admin::auditor;
-use admin::auditor::backup::{FileRetention, Inventory};
+use std::path::Path;
+
+use admin::auditor::backup::{self, FileRetention, Inventory};
+use admin::members::View;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::shell;
+use cluster_client::{CliResult, Exit, Narrator, OrFail, file_io, shell};
 
 use super::Installer;
 use super::inspection::Inspection;
 use super::server::Server;
 use super::ssh::Ssh;
-use crate::cli::administrator::backup::{unused_name, verify_file};
-use crate::cli::guided::folder::Folder;
-use crate::cli::guided::setup::holders::READ_KEY_FILE;
-use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliResult, Exit, OrFail, file_io, warn};
+use crate::folder::Folder;
 
-/// Has only verified backups, each with more of the log than those before it. So a recovery takes the last
-/// that is not damaged.
+/// Has only verified backups, each with more of the log than those before it.
 const BACKUPS: &str = "backups";
 
 const UNVERIFIED_BACKUP: &str = "backup.unverified";
@@ -40,14 +37,24 @@ struct Backup {
     inventory: Inventory,
 }
 
-impl Installer<'_> {
+impl<N: Narrator> Installer<'_, N> {
     /// Warns of each copy that fails. Returns a sentence about the backup that a recovery would use.
-    pub(super) fn fetch_copies(&self, inspection: &Inspection) -> CliResult<String> {
-        let folder = &self.setup.folder;
-        let mut best = best_backup(folder);
-        let is_saved = warn_unless_copied("the nodes' log", self.save_backup(&mut best));
+    /// `save_backup` writes the nodes' log into a new file.
+    pub fn fetch_copies(
+        &self,
+        inspection: &Inspection,
+        save_backup: impl FnOnce(&Path) -> CliResult<()>,
+        fetch_view: impl FnOnce() -> CliResult<View>,
+    ) -> CliResult<String> {
+        let folder = self.folder();
+        let mut best = best_backup(folder, |it| self.narrator.warn(it));
+        let saved = folder
+            .remove(UNVERIFIED_BACKUP)
+            .and_then(|()| save_backup(&folder.path(UNVERIFIED_BACKUP)))
+            .and_then(|()| self.keep_if_better(&mut best));
+        let is_saved = self.warn_unless_copied("the nodes' log", saved);
         // Without a majority, the nodes that are left may be behind a backup on a machine.
-        let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
+        let needs_files = !is_saved || !self.has_majority(&fetch_view()?);
         let servers = inspection.servers.iter();
         let mut journal_count = 0_u64;
         for server in servers.filter(|it| !it.is_new()) {
@@ -55,20 +62,16 @@ impl Installer<'_> {
                 continue;
             };
             if needs_files && self.hosting.watchers.contains(&server.name.text) {
-                let backup = self.fetch_backup(ssh, &mut best);
-                warn_unless_copied(&format!("the backup of {label}"), backup);
+                let fetched = self.fetch_backup(ssh, &mut best);
+                self.warn_unless_copied(&format!("the backup of {label}"), fetched);
             }
             if let Some(id) = &server.node_id {
-                warn_unless_copied(
-                    &format!("a photograph of {label}"),
-                    self.fetch_images(ssh, id),
-                );
+                let images = self.fetch_images(ssh, id);
+                self.warn_unless_copied(&format!("a photograph of {label}"), images);
             }
             let journal = self.fetch_journal(ssh, server);
-            journal_count += u64::from(warn_unless_copied(
-                &format!("the journal of {label}"),
-                journal,
-            ));
+            let is_copied = self.warn_unless_copied(&format!("the journal of {label}"), journal);
+            journal_count += u64::from(is_copied);
         }
         folder.remove(UNVERIFIED_BACKUP)?;
         let Some(best) = best else {
@@ -87,50 +90,40 @@ impl Installer<'_> {
         ))
     }
 
-    fn save_backup(&self, best: &mut Option<Backup>) -> CliResult<()> {
-        let folder = &self.setup.folder;
-        folder.remove(UNVERIFIED_BACKUP)?;
-        let step = self.cluster.step("backup save");
-        step.option("--out", folder.path(UNVERIFIED_BACKUP))
-            .options(
-                "--read-key",
-                folder
-                    .has(READ_KEY_FILE)
-                    .then(|| folder.path(READ_KEY_FILE)),
-            )
-            .run(self.setup.output)?;
-        self.keep_if_better(best)
+    fn warn_unless_copied(&self, what: &str, result: CliResult<()>) -> bool {
+        let Err(failure) = result else {
+            return true;
+        };
+        let reasons = [vec![failure.what], failure.why].concat().join(": ");
+        self.narrator.warn(&format!(
+            "{what} was not copied to this computer: {reasons}"
+        ));
+        false
     }
 
     fn fetch_backup(&self, ssh: &Ssh, best: &mut Option<Backup>) -> CliResult<()> {
-        self.setup
-            .folder
+        self.folder()
             .write(UNVERIFIED_BACKUP, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
         self.keep_if_better(best)
     }
 
     fn keep_if_better(&self, best: &mut Option<Backup>) -> CliResult<()> {
-        let folder = &self.setup.folder;
-        let trust = BundleFlags {
-            bundle: None,
-            fingerprint: Some(self.cluster.fingerprint),
-        };
-        let (inventory, _) = verify_file(&folder.path(UNVERIFIED_BACKUP), &trust)?;
-        // A recovered log has a later manifest, and may be shorter than the one that it continues.
-        let rank = |it: &Inventory| (it.manifest_version, it.size);
-        if best.as_ref().map(|it| rank(&it.inventory)) >= Some(rank(&inventory)) {
+        let folder = self.folder();
+        let file = folder.path(UNVERIFIED_BACKUP);
+        let inventory = backup::verify(&file, Some(self.fingerprint()))?.inventory;
+        if best.as_ref().map(|it| it.inventory.rank()) >= Some(inventory.rank()) {
             return Ok(());
         }
-        let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
+        let name = backup::unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
         let name = format!("{BACKUPS}/{name}");
-        folder.write(&name, file_io::read(&folder.path(UNVERIFIED_BACKUP))?)?;
+        folder.write(&name, file_io::read(&file)?)?;
         *best = Some(Backup { name, inventory });
         Ok(())
     }
 
     /// A photograph's name is its hash.
     fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
-        let folder = &self.setup.folder;
+        let folder = self.folder();
         let cd_command = format!(
             "cd /var/lib/tally/{}/images 2>/dev/null || exit 0",
             shell::word(id)
@@ -158,7 +151,9 @@ impl Installer<'_> {
                     Some(image) if tlog::sha256(image).to_hex() == *name => {
                         folder.write(&format!("{IMAGES}/{name}"), image)?;
                     }
-                    Some(_) | None => warn(&format!("the photograph {name} is damaged on {id}")),
+                    Some(_) | None => self
+                        .narrator
+                        .warn(&format!("the photograph {name} is damaged on {id}")),
                 }
             }
         }
@@ -167,7 +162,7 @@ impl Installer<'_> {
 
     /// Each run adds a file that is named by its time, so that no machine can change what was fetched.
     fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> CliResult<()> {
-        let folder = &self.setup.folder;
+        let folder = self.folder();
         let now = SystemClock::start().unix();
         let journal_folder = format!("{JOURNALS}/{}", server.name.text);
         let times = folder.list(&journal_folder).into_iter();
@@ -188,11 +183,11 @@ impl Installer<'_> {
 }
 
 /// The last backup that can be read. Warns of each later one, because it may have had more of the log.
-fn best_backup(folder: &Folder) -> Option<Backup> {
+fn best_backup(folder: &Folder, warn: impl Fn(&str)) -> Option<Backup> {
     let files = folder.list(BACKUPS).into_iter().rev();
     for file in files.filter(|it| it.starts_with("tally-")) {
         let name = format!("{BACKUPS}/{file}");
-        match auditor::backup::read(&folder.path(&name), FileRetention::Discard) {
+        match backup::read(&folder.path(&name), FileRetention::Discard) {
             Ok(inventory) => return Some(Backup { name, inventory }),
             Err(error) => warn(&format!("the backup `{name}` cannot be used: {error}")),
         }
@@ -205,23 +200,13 @@ fn run(ssh: &Ssh, script: &str) -> CliResult<Vec<u8>> {
         .or_fail(Exit::Failed, "the machine did not send it")
 }
 
-fn warn_unless_copied(what: &str, result: CliResult<()>) -> bool {
-    let outcome = result.map_err(|failure| {
-        let reasons = [vec![failure.what], failure.why].concat().join(": ");
-        warn(&format!(
-            "{what} was not copied to this computer: {reasons}"
-        ));
-    });
-    outcome.is_ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     const BACKUP: &str = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/../tests/released/data/7db3854a/certified/backup.tar"
+        "/../../tests/released/data/7db3854a/certified/backup.tar"
     );
 
     #[test]
@@ -232,9 +217,12 @@ mod tests {
         let whole = std::fs::read(BACKUP).unwrap();
         let cut_off = &whole[..whole.len() / 2];
         folder.write("backups/tally-3.tar", cut_off).unwrap();
-        assert!(best_backup(&folder).is_none());
+        assert!(best_backup(&folder, |_| {}).is_none());
         folder.write("backups/tally-1.tar", &whole).unwrap();
         folder.write("backups/tally-2.tar", &whole).unwrap();
-        assert_eq!(best_backup(&folder).unwrap().name, "backups/tally-2.tar");
+        assert_eq!(
+            best_backup(&folder, |_| {}).unwrap().name,
+            "backups/tally-2.tar"
+        );
     }
 }
