@@ -27,6 +27,11 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
     party.send_test_report();
+    let output = party.setup(". --stop-old-nodes");
+    assert!(
+        output.contains("n1.example was not reached") && !output.contains("is stopped"),
+        "{output}"
+    );
     let output = party.setup(".");
     assert!(!output.contains("a recent backup"), "{output}");
     assert!(
@@ -46,10 +51,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
 fn the_manual_recovers_all_that_the_one_survivor_has() {
     let mut party = Party::rent();
     party.install();
-    run_in_shell(
-        &party.laptop,
-        "tally backup restore $(ls backups/*.tar | tail --lines 1) --out eve",
-    );
+    run_in_shell(&party.laptop, "tally backup restore backups --out eve");
     party.machines["n1"].run(
         "echo 'echo Welcome' > ~admin/.bashrc; cd /var/lib/tally/n1/images
         for text in one two; do echo $text > $(echo $text | sha256sum | head --bytes 64); done
@@ -71,10 +73,13 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         code == Some(2) && output.contains("n1 still has"),
         "{output}"
     );
+    assert_eq!(party.try_setup(". --stop-old-nodes").0, Some(2));
+    party.machines["n1"].run("systemctl is-active tally-node@n1");
 
     party.run_blocks(RECOVERY_PAGE, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
+    party.machines["n1"].run("! systemctl is-enabled tally-node@n1 && test -d /var/lib/tally/n1");
     assert!(party.send_test_report() > last_leaf);
     run_in_shell(
         &party.laptop,
