@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! view             the status of every node, and which of them leads
+//! contact          each node once, and the members that were not asked
 //! lookup           finds a node by its id in the manifest
 //! faults           the checks that a node has not passed, as data
 //! health           which of these faults are causes, and what they mean for the cluster
@@ -10,7 +11,7 @@
 //! slow_leader      a leader that gives receipts, but holds up its followers
 //! links            which node or link is to blame for failing probes
 //! signing          which of these faults keep a node from signing
-//! checkup          the faults as a list of checks, with what to do
+//! checkup          which nodes may be restarted now
 //! majority         whether the healthy voters stay a majority without one of them
 //! phones           whether browsers accept the certificates of the pages
 //! orders           one order: based on the status, signed, sent to the node that it is for
@@ -23,6 +24,7 @@
 
 pub mod builds;
 pub mod checkup;
+pub mod contact;
 mod failure;
 pub mod faults;
 pub mod health;

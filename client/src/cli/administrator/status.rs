@@ -1,21 +1,19 @@
 //! `tally status`: shows all nodes, and whether they agree.
 
-use std::borrow::Borrow;
-
-use admin::health::Verdict;
+use admin::health::{CheckName, Verdict};
+use admin::members::contact::{self, Contact, Reach};
 use admin::members::outage::Outage;
-use admin::members::{View, checkup, faults, health, links};
+use admin::members::{View, checkup, health};
 use clap::Args;
-use cluster_client::answer::NodeFailure;
-use cluster_client::connection::NodeAddress;
+use proto::health::Severity;
 use proto::v1::NodeStatus;
-use serde_json::{Value, json};
+use serde::Serialize;
 
-use super::verdict;
+use super::verdict::{self, health_exit, with_local_paths};
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Exit, Output, hex, table, without_nulls};
+use crate::cli::shared::{CliResult, Output, table};
 
-/// Show whether chairs get receipts, and the progress of every node.
+/// Show whether chairs get receipts, and the state of every node.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Each node first tests the path of a report and opens new connections to the others. The test adds
@@ -23,7 +21,8 @@ nothing to the public log. With the variables of the election's tally.env, the c
 the chairs' page, and compares the log with what this computer has seen.
 
 Exit codes: 0 if every node responds without problems, one leads with a majority, and all agree and
-cosign; 5 if any of this is not true; 3 if no node responds.
+sign; 5 if any of this is not true; 3 if no node responds. A node whose address is not given is
+\"not checked\", unless another node cannot reach it.
 
 Example:
   tally status --json | jq '.healthy, .health.headline, .problems'")]
@@ -32,199 +31,139 @@ pub(crate) struct ShowStatus {
     network: NetworkFlags,
 }
 
-pub(super) struct StatusReport {
-    view: View,
-    verdict: Verdict,
-    /// Nodes that were asked and have no vote, and voters that were not asked and are down.
-    member_lines: Vec<String>,
+/// `H` is the verdict, alone or with the lines of the health page.
+#[derive(Serialize)]
+pub(super) struct StatusReport<H> {
+    healthy: bool,
+    health: H,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outage: Option<OutageSummary>,
+    not_checked: Vec<String>,
+    problems: Vec<String>,
+    restartable: Vec<String>,
+    /// One for each address.
+    nodes: Vec<NodeAnswer>,
+}
+
+#[derive(Serialize)]
+struct OutageSummary {
+    seconds: u64,
+    stop: Option<String>,
+    verdict: String,
+}
+
+#[derive(Serialize)]
+struct NodeAnswer {
+    address: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    trouble: Option<String>,
+    #[serde(flatten)]
+    status: Option<NodeStatus>,
 }
 
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::fetch(&self.network, Vec::new()).await?;
-        let report = StatusReport::new(view, verdict);
-        output.result("tally.status/v1", &report.json(), || report.text())?;
-        Ok(health_exit(report.problems().is_empty(), &report.view))
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), None).await?;
+        let report = StatusReport::new(&view, &verdict, &verdict);
+        output.result("tally.status/v1", &report, || report.text(&view))?;
+        Ok(health_exit(report.healthy, &view))
     }
 }
 
-impl StatusReport {
-    pub(super) fn of_nodes(view: View) -> Self {
-        let verdict = Verdict::of_nodes(&view);
-        Self::new(view, verdict)
-    }
-
-    fn new(view: View, verdict: Verdict) -> Self {
-        let voters = health::voters(&view);
-        let is_non_voter = |it: &&NodeStatus| !voters.is_empty() && !voters.contains(&it.ordinal);
-        let non_voters = view.statuses().filter(is_non_voter);
-        let non_voters = non_voters.map(|it| format!("{} is {} and has no vote", it.node, it.role));
-        let unasked = health::unasked_voters(&view).into_iter();
-        let down = unasked.filter(|(_, is_down)| *is_down).map(|(node, _)| {
-            format!("{node} does not respond to the leader, and none of the given addresses is that of {node}")
+impl<H> StatusReport<H> {
+    pub(super) fn new(view: &View, verdict: &Verdict, health: H) -> Self {
+        let problems = [verdict.faults(), verdict.findings(CheckName::NoVote)].concat();
+        let nodes = view.nodes.iter().map(|(address, answer)| NodeAnswer {
+            address: address.to_string(),
+            trouble: answer.as_ref().err().map(ToString::to_string),
+            status: answer.as_ref().ok().cloned().map(with_failures_first),
         });
         Self {
-            member_lines: non_voters.chain(down).collect(),
-            verdict,
-            view,
+            healthy: problems.is_empty(),
+            health,
+            outage: Outage::detect(view).map(|outage| OutageSummary {
+                seconds: outage.seconds(),
+                stop: outage.node_to_stop().map(str::to_owned),
+                verdict: outage.to_string(),
+            }),
+            not_checked: health::unchecked_nodes(view),
+            problems,
+            restartable: checkup::restartable(view),
+            nodes: nodes.collect(),
         }
     }
+}
 
-    fn problems(&self) -> Vec<String> {
-        [self.verdict.faults(), self.member_lines.clone()].concat()
-    }
-
-    fn unasked_nodes(&self) -> Vec<&str> {
-        let unasked = health::unasked_voters(&self.view).into_iter();
-        unasked.map(|(node, _)| node).collect()
-    }
-
-    pub(super) fn json(&self) -> Value {
-        let nodes = self.view.nodes.iter();
-        let nodes = nodes.map(|(address, answer)| match answer {
-            Ok(status) => node_json(address, status),
-            Err(error) => {
-                json!({ "address": address.to_string(), "trouble": error.to_string() })
-            }
-        });
-        let outage = Outage::detect(&self.view).map(|it| {
-            json!({ "seconds": it.seconds(), "stop": it.node_to_stop(), "verdict": it.to_string() })
-        });
-        without_nulls(json!({
-            "healthy": self.problems().is_empty(),
-            "health": self.verdict,
-            "outage": outage,
-            "not_checked": ([health::untested_nodes(&self.view), self.unasked_nodes()].concat()),
-            "problems": self.problems(),
-            "restartable": checkup::restartable(&self.view),
-            "nodes": nodes.collect::<Vec<_>>(),
-        }))
-    }
-
-    fn text(&self) -> String {
-        let header = [
-            "node",
-            "address",
-            "role",
-            "term",
-            "applied",
-            "flushed",
-            "leaves",
-            "checkpoint",
-            "root",
-        ];
-        let placeholder = NodeStatus {
-            node: "?".to_owned(),
-            role: "no answer".to_owned(),
-            ..NodeStatus::default()
+impl StatusReport<&Verdict> {
+    fn text(&self, view: &View) -> String {
+        let header = ["node", "address", "role", "state"];
+        let mut lines = vec![table(header, contact::list(view).iter().map(row))];
+        let non_voters = self.health.findings(CheckName::NoVote);
+        lines.extend(non_voters.iter().map(|it| format!("! {it}")));
+        lines.push(with_local_paths(&self.health.to_string()));
+        let summary = if self.not_checked.is_empty() {
+            "healthy: every node answers, one leads, all agree and sign"
+        } else {
+            "no fault found, but not every node was checked"
         };
-        let row = |(address, answer): &(NodeAddress, Result<NodeStatus, NodeFailure>)| {
-            let status = answer.as_ref().unwrap_or(&placeholder);
-            let name = links::name_at(&self.view, address).filter(|_| answer.is_err());
-            let cell = |figure: u64| match answer {
-                Ok(_) => figure.to_string(),
-                Err(_) => String::new(),
-            };
-            [
-                name.unwrap_or(&status.node).to_owned(),
-                address.to_string(),
-                role_text(status).to_owned(),
-                cell(status.term),
-                cell(status.applied_index),
-                cell(status.flushed_index),
-                cell(status.tree_size),
-                cell(status.checkpoint_size),
-                hex(&status.root).chars().take(12).collect(),
-            ]
-        };
-        let not_checked = not_checked_line(&health::untested_nodes(&self.view));
-        let health_word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
-        let healthy = match self.unasked_nodes().join(", ").as_str() {
-            "" => format!("{health_word}: every node answers, one leads, all agree and cosign"),
-            nodes => {
-                format!("no fault found, but not checked: {nodes}; give the addresses of all nodes")
-            }
-        };
-        let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
-        lines.extend(self.member_lines.iter().map(|it| format!("! {it}")));
-        lines.push(verdict::text(&self.verdict));
-        lines.extend(self.problems().is_empty().then_some(healthy));
-        lines.extend(not_checked);
-        lines.push(restartable_line(&checkup::restartable(&self.view)));
+        lines.extend(self.healthy.then(|| summary.to_owned()));
+        let not_asked = contact::not_asked(view).collect::<Vec<_>>().join(", ");
+        if !not_asked.is_empty() {
+            let advice = "give the addresses of all nodes";
+            lines.push(format!("not checked: {not_asked}; {advice}"));
+        }
+        lines.extend(untested_line(view));
+        lines.push(restartable_line(&self.restartable));
         lines.join("\n")
     }
 }
 
-/// The exit of commands that check the cluster.
-pub(crate) fn health_exit(healthy: bool, view: &View) -> Exit {
-    match (healthy, view.responding().next()) {
-        (true, _) => Exit::Done,
-        (false, None) => Exit::NoAnswer,
-        (false, Some(_)) => Exit::Unhealthy,
+fn with_failures_first(mut status: NodeStatus) -> NodeStatus {
+    let failed = Severity::Failed.as_str();
+    status.checks.sort_by_key(|it| it.severity != failed);
+    status
+}
+
+fn row(contact: &Contact<'_>) -> [String; 4] {
+    let state = match contact.reach {
+        Reach::Responds(node) if node.status.draining => "drained",
+        Reach::Responds(node) if node.status.ready => "ready",
+        Reach::Responds(_) => "not ready",
+        Reach::Fails(_) => "no answer",
+        Reach::UnreachableFrom(_) => "unreachable",
+        Reach::NotAsked => "not asked",
+    };
+    let role = contact.status().map_or("?", role_text);
+    [contact.id.unwrap_or("?"), contact.address, role, state].map(str::to_owned)
+}
+
+/// A leader that has lost its majority still reports that it leads. To volunteers, a candidate is a person.
+fn role_text(status: &NodeStatus) -> &str {
+    match (status.role.as_str(), status.has_leader) {
+        ("leader", Some(false)) => "was leader",
+        ("candidate", _) => "tries to lead",
+        (role, _) => role,
     }
 }
 
-pub(crate) fn restartable_line(nodes: &[String]) -> String {
+pub(super) fn restartable_line(nodes: &[String]) -> String {
     if nodes.is_empty() {
         return "no node that responds may be restarted now".to_owned();
     }
     format!("may be restarted now, one at a time: {}", nodes.join(", "))
 }
 
-pub(super) fn not_checked_line(nodes: &[impl Borrow<str>]) -> Option<String> {
-    let names = nodes.join(", ");
-    (!nodes.is_empty()).then(|| {
+pub(super) fn untested_line(view: &View) -> Option<String> {
+    let names = health::untested_nodes(view).join(", ");
+    (!names.is_empty()).then(|| {
         format!("not checked: {names} did not test the path of a report; retired nodes cannot")
     })
 }
 
-/// The node's role. A leader that has lost its majority still reports that it leads.
-fn role_text(status: &NodeStatus) -> &str {
-    match (status.role.as_str(), status.has_leader) {
-        ("leader", Some(false)) => "was leader",
-        (role, _) => role,
-    }
-}
-
-fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
-    let checks = faults::list(status).into_iter().map(|it| {
-        let cause = it.cause.as_str();
-let severity = it.severity.as_str();
-        json!({ "name": it.name, "cause": cause, "severity": severity, "node": it.node, "sentence": it.sentence })
-    });
-    without_nulls(json!({
-        "address": address.to_string(),
-        "node": status.node,
-        "ordinal": status.ordinal,
-        "election": status.election,
-        "rehearsal": status.rehearsal,
-        "role": status.role,
-        "leader": status.leader,
-        "has_leader": status.has_leader,
-        "term": status.term,
-        "last_log_index": status.last_log_index,
-        "committed_index": status.committed_index,
-        "applied_index": status.applied_index,
-        "flushed_index": status.flushed_index,
-        "tree_size": status.tree_size,
-        "root": hex(&status.root),
-        "leaf_digest": hex(&status.leaf_digest),
-        "side_digest": hex(&status.side_digest),
-        "checkpoint_size": status.checkpoint_size,
-        "receipts_pending": status.receipts_pending,
-        "cosigning_stopped": status.cosigning_stopped,
-        "version": status.version,
-        "ready": status.ready,
-        "problems": status.problems,
-        "warnings": status.warnings,
-        "checks": checks.collect::<Vec<_>>(),
-        "path_works": status.path_works,
-        "waited_ms": status.waited_ms,
-    }))
-}
-
 #[cfg(test)]
 mod tests {
+    use cluster_client::answer::NodeFailure;
+
     use super::*;
 
     fn status(ordinal: u64, root: u8) -> NodeStatus {
@@ -240,12 +179,23 @@ mod tests {
         }
     }
 
-    fn cluster(statuses: [Result<NodeStatus, NodeFailure>; 3]) -> StatusReport {
-        let address = NodeAddress::parse("127.0.0.1:1").unwrap();
-        let nodes = statuses.map(|status| (address.clone(), status));
-        StatusReport::of_nodes(View {
-            nodes: nodes.into(),
-        })
+    struct Cluster(View);
+
+    fn cluster(statuses: [Result<NodeStatus, NodeFailure>; 3]) -> Cluster {
+        let address = |port: u16| format!("h:{port}").parse().unwrap();
+        let nodes = (1..).map(address).zip(statuses).collect();
+        Cluster(View { nodes })
+    }
+
+    impl Cluster {
+        fn problems(&self) -> Vec<String> {
+            StatusReport::new(&self.0, &Verdict::of_nodes(&self.0), ()).problems
+        }
+
+        fn text(&self) -> String {
+            let verdict = Verdict::of_nodes(&self.0);
+            StatusReport::new(&self.0, &verdict, &verdict).text(&self.0)
+        }
     }
 
     #[test]
@@ -277,19 +227,12 @@ mod tests {
                 })
             }))
         };
-        let problems = with_n3_answering(None).problems().join("\n");
-        assert!(
-            problems.contains("n3 does not respond to the leader"),
-            "{problems}"
-        );
-        let running = with_n3_answering(Some(0));
-        assert!(!running.text().contains("healthy"), "{}", running.text());
-        assert!(
-            running.json()["not_checked"]
-                .as_array()
-                .unwrap()
-                .contains(&json!("n3"))
-        );
+        let problems = with_n3_answering(None).problems();
+        assert_eq!(problems, ["n3 does not respond to n1."]);
+        let text = with_n3_answering(Some(0)).text();
+        assert!(!text.contains("healthy"), "{text}");
+        assert!(text.contains("not checked: n3;"), "{text}");
+        assert!(!text.contains("h:2"), "{text}");
     }
 
     #[test]

@@ -3,14 +3,14 @@
 use std::io::IsTerminal as _;
 use std::time::Duration;
 
+use admin::health::Verdict;
 use admin::members::View;
 use clap::Args;
-use serde_json::{Value, json};
 
 use super::status::StatusReport;
+use super::verdict::with_local_paths;
 use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{CliResult, Exit, Output};
 
 /// Watch the night: whether chairs get receipts, the nodes, and each problem with its runbook.
@@ -56,24 +56,22 @@ impl Top {
             .await?;
         let page_address = self.watch_flags.listen;
         let max_seconds = page_address.map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
-        let program = std::env::current_exe().unwrap_or_default();
         for update in 0..self.max_updates.unwrap_or(u64::MAX) {
             if update > 0 {
                 tokio::time::sleep(Duration::from_secs(self.every.min(max_seconds))).await;
             }
             let health = monitor.poll(None).await;
-            let mut status = Value::Null;
+            let mut status = None;
             if output.json {
+                // Which nodes may be restarted must rest on a fresh test.
                 let view = View::fetch_with_self_test(&connections).await;
-                status = StatusReport::of_nodes(view).json();
+                let verdict = Verdict::of_nodes(&view);
+                status = Some(StatusReport::new(&view, &verdict, &*health));
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }
-            if let Some(fields) = status.as_object_mut() {
-                fields.insert("health".to_owned(), json!(*health));
-            }
             output.result("tally.status/v1", &status, || {
-                with_doc_paths(&health.to_string(), &program)
+                with_local_paths(&health.to_string())
             })?;
         }
         Ok(Exit::Done)

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use crate::members::View;
 use crate::members::phones::{CertificateReader, machines_behind};
-use assets::runbooks::limits;
 use cluster_client::cause;
 use cluster_client::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
@@ -20,17 +19,6 @@ use crate::health::site::WebSite;
 use crate::health::wording;
 
 const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
-
-/// Checks that readers get current results at this address. The error says what they get instead.
-pub async fn check_results(site: &WebSite, ca_pem: &[u8]) -> Result<(), String> {
-    match Browser::new(ca_pem).results_age(site).await {
-        Ok(age) if age > limits::RESULTS_AGE_SECONDS => Err(format!(
-            "the results are {} old",
-            wording::duration_text(age)
-        )),
-        other => other.map(drop),
-    }
-}
 
 /// A browser without a cache, which opens a new connection each time.
 #[derive(Debug)]

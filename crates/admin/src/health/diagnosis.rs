@@ -1,64 +1,86 @@
-//! Judges an observation. The faults of nodes are those that the nodes report themselves. The other limits are in
-//! `assets::runbooks::limits`.
+//! Applies the table of checks to an observation. The faults of nodes are those that the nodes report
+//! themselves. The other limits are in `assets::runbooks::limits`.
 
 mod activity;
 mod addresses;
+mod cluster;
+mod machines;
 mod nodes;
 mod services;
 #[cfg(test)]
 mod tests;
 
-use crate::members::View;
-use crate::members::health::awaits_init;
 use assets::runbooks;
 
+use crate::health::checks::{self, Check, CheckName, Impact, Severity};
 use crate::health::history::{CHART_MINUTES, History};
 use crate::health::observation::Observation;
 use crate::health::summary::{ChartData, Health, Progress};
 use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE, Verdict};
 use crate::health::wording;
+use crate::members::View;
+use crate::members::health::awaits_init;
 
-/// The problems so far, and the worst effect on chairs.
+/// What the checks have found so far, and the worst effect on chairs.
 #[derive(Debug, Default)]
-struct Diagnosis {
-    problems: Vec<Problem>,
-    /// So many of the first problems are faults of the nodes or of what they serve.
-    fault_count: usize,
+pub(super) struct Diagnosis {
+    /// Causes come before their effects.
+    pub(super) findings: Vec<Finding>,
     impact: Impact,
 }
 
-/// What chairs meet, from the best to the worst.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Impact {
-    #[default]
-    Unaffected,
-    Stalled,
-    SomeCannotOpen,
-    NoMargin,
-    Slow,
-    Unknown,
-    SomeUnanswered,
-    TestsFail,
-    Refused,
-    NoPage,
-    NoReceipts,
-    NoAnswer,
-    FalseTotals,
-    ChangedScripts,
-    LogLost,
+#[derive(Debug)]
+pub(super) struct Finding {
+    pub(super) check: Check,
+    pub(super) message: String,
+    node: Option<String>,
+    /// Whether another finding explains it. Its runbook would lead elsewhere, so the verdict leaves it out.
+    is_symptom: bool,
+}
+
+impl Finding {
+    /// Its entry in the verdict, if it has one.
+    pub(super) fn problem(&self) -> Option<Problem> {
+        Some(Problem {
+            runbook: self.check.runbook.filter(|_| !self.is_symptom)?,
+            message: wording::as_sentence(&self.message),
+            node: self.node.clone(),
+        })
+    }
 }
 
 impl Diagnosis {
-    fn add(&mut self, runbook: &'static str, message: &str) {
-        self.add_for_node(None, runbook, message);
+    pub(super) fn add(&mut self, check: Check, message: impl Into<String>) {
+        self.add_for_node(None, check, message);
     }
 
-    fn add_for_node(&mut self, node: Option<&str>, runbook: &'static str, message: &str) {
-        self.problems.push(Problem {
-            message: wording::as_sentence(message),
-            runbook,
+    fn add_for_node(&mut self, node: Option<&str>, check: Check, message: impl Into<String>) {
+        self.raise_impact(check.impact);
+        self.findings.push(Finding {
+            check,
+            message: message.into(),
             node: node.filter(|it| runbooks::is_id(it)).map(str::to_owned),
+            is_symptom: false,
         });
+    }
+
+    /// What the doctor says if no check with this name finds a problem.
+    pub(super) fn pass(&mut self, name: CheckName, message: impl Into<String>) {
+        self.add(checks::check(name, Severity::Passed), message);
+    }
+
+    /// Runs checks. If `is_explained`, their findings follow from an earlier one.
+    fn add_symptoms<T>(&mut self, is_explained: bool, run: impl FnOnce(&mut Self) -> T) -> T {
+        let earlier_count = self.findings.len();
+        let result = run(self);
+        for finding in self.findings.iter_mut().skip(earlier_count) {
+            finding.is_symptom |= is_explained;
+        }
+        result
+    }
+
+    fn problems(&self) -> Vec<Problem> {
+        self.findings.iter().filter_map(Finding::problem).collect()
     }
 
     fn raise_impact(&mut self, impact: Impact) {
@@ -69,7 +91,9 @@ impl Diagnosis {
         let warning = State::Warning;
         let failed = State::Failed;
         match self.impact {
-            Impact::Unaffected if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
+            Impact::Unaffected if self.problems().is_empty() => {
+                (State::Good, "Chairs get receipts")
+            }
             Impact::Unaffected => (
                 warning,
                 "Chairs get receipts, but something needs attention",
@@ -108,16 +132,17 @@ impl Diagnosis {
 impl Verdict {
     /// Judges the nodes' answers alone.
     pub fn of_nodes(view: &View) -> Self {
-        let observation = Observation::of_nodes(view.clone(), Vec::new());
+        let observation = Observation::of_nodes(view.clone());
         evaluate(&observation, &History::default()).verdict
     }
 }
 
 pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
-    let diagnosis = &mut Diagnosis::default();
+    let mut all_findings = Diagnosis::default();
+    let diagnosis = &mut all_findings;
     let [log, scripts, totals] = services::comparison_rows(&observation.comparisons, diagnosis);
-    let nodes = nodes::diagnose(observation, history, diagnosis);
-    let mut services = addresses::diagnose(&observation.external, diagnosis);
+    let nodes = cluster::diagnose(observation, history, diagnosis);
+    let mut services = addresses::diagnose(observation, diagnosis);
     addresses::check_expiry(observation, diagnosis);
     services.extend([
         scripts,
@@ -142,13 +167,13 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
         verdict: Verdict {
             state,
             headline,
-            problems: std::mem::take(&mut diagnosis.problems),
-            fault_count: diagnosis.fault_count,
+            problems: all_findings.problems(),
+            diagnosis: all_findings,
         },
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
         time: time(observation.now, "%-I:%M:%S %p %Z"),
-        leader: nodes::leader_text(&observation.view),
+        leader: cluster::leader_text(&observation.view),
         nodes,
         progress: observation.newest_activity().map(|it| Progress {
             reported: it.reported,

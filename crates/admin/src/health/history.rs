@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use crate::members::contact::Reach;
 use crate::members::outage::Outage;
 use jiff::tz::TimeZone;
 
@@ -63,21 +64,23 @@ impl History {
     /// Returns the nodes that have stopped answering since the last poll.
     fn record_answers(&mut self, observation: &Observation) -> Vec<String> {
         let mut stopped = Vec::new();
-        for (node, (_, status)) in observation.nodes.iter().zip(&observation.view.nodes) {
-            if let Ok(status) = status {
-                let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
-                let previous = self.last_answers.get(&node.name);
+        for contact in observation.contacts() {
+            let name = contact.name();
+            if let Reach::Responds(node) = contact.reach {
+                let activity = observation.activities.get(node.index);
+                let flush = activity.and_then(|it| Some(it.as_ref()?.flush_microseconds));
+                let previous = self.last_answers.get(name);
                 let last_flush = previous.and_then(|it| it.flush_microseconds);
                 let last_answer = LastAnswer {
                     unix_seconds: observation.now,
-                    was_leader: status.role == "leader",
+                    was_leader: node.status.role == "leader",
                     missed_polls: 0,
                     flush_microseconds: flush.filter(|it| *it > 0).or(last_flush),
                 };
-                self.last_answers.insert(node.name.clone(), last_answer);
-            } else if let Some(last_answer) = self.last_answers.get_mut(&node.name) {
+                self.last_answers.insert(name.to_owned(), last_answer);
+            } else if let Some(last_answer) = self.last_answers.get_mut(name) {
                 last_answer.missed_polls = last_answer.missed_polls.saturating_add(1);
-                stopped.extend((last_answer.missed_polls == 1).then(|| node.name.clone()));
+                stopped.extend((last_answer.missed_polls == 1).then(|| name.to_owned()));
             }
         }
         stopped

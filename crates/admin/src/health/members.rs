@@ -50,15 +50,11 @@ impl Members {
             self.connections
                 .ask_all(STATUS_TIMEOUT, &GetActivityRequest {})
         );
-        let activities = activities.into_iter().map(|(_, it)| it.ok());
-        let mut observation = Observation::of_nodes(view, activities.collect());
-        // A node that only has its address as a name may have told its id earlier.
-        for node in &mut observation.nodes {
-            if let Some(name) = self.names.get(&node.name) {
-                node.name.clone_from(name);
-            }
+        Observation {
+            activities: activities.into_iter().map(|(_, it)| it.ok()).collect(),
+            earlier_ids: self.names.clone(),
+            ..Observation::of_nodes(view)
         }
-        observation
     }
 
     /// The addresses of the voters; empty if no node knows them. A given address is preferred to the one in the member

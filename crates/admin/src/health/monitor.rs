@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
+use crate::auditor::log_monitor::LogMonitor;
 use crate::members::View;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::connection::{Error, NodeAddress};
+use cluster_client::connection::{Connections, Error, NodeAddress};
 use futures::future::OptionFuture;
 use tokio::sync::watch;
 
@@ -17,6 +18,7 @@ use crate::health::members::Members;
 use crate::health::observation::{
     BackupState, CanaryState, Comparison, Comparisons, ExternalChecks,
 };
+use crate::health::scripts::compare_once;
 use crate::health::server::LatestHealth;
 use crate::health::site::WebSite;
 use crate::health::summary::Health;
@@ -107,19 +109,31 @@ impl Monitor {
         self.latest.replace(health, metrics)
     }
 
-    /// Asks only the given addresses, once and with a fresh self-test, while the caller makes its comparisons.
+    /// Asks only the given addresses, once and with a fresh self-test. It also compares the scripts at the cards'
+    /// addresses, and the log with what `log_monitor` remembers.
     pub async fn check_once(
         mut self,
-        comparing: impl Future<Output = Comparisons>,
+        connections: &Connections,
+        mut log_monitor: Option<LogMonitor>,
     ) -> (View, Verdict) {
-        let observing = async {
+        let targets = &self.targets;
+        let sites: Vec<WebSite> = targets.card_sites.iter().flatten().cloned().collect();
+        let log = log_monitor.as_mut().map(|it| Box::pin(it.check()));
+        let scripts = (!sites.is_empty())
+            .then(|| Box::pin(compare_once(&sites, &targets.ca_pem, connections)));
+        let observing = Box::pin(async {
             let mut observation = self.members.fetch_known(1).await;
             self.browser.expect_election_of(&observation.view);
-            observation.external = probe_external(&self.browser, &self.targets).await;
+            observation.external = probe_external(&self.browser, targets).await;
             observation
-        };
-        let (mut observation, comparisons) = futures::join!(Box::pin(observing), comparing);
-        observation.comparisons = comparisons;
+        });
+        let (mut observation, log, scripts) = futures::join!(
+            observing,
+            OptionFuture::from(log),
+            OptionFuture::from(scripts)
+        );
+        observation.comparisons.log = log;
+        observation.comparisons.scripts = scripts;
         let health = diagnosis::evaluate(&observation, &self.history);
         (observation.view, health.verdict)
     }

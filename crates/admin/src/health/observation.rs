@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use crate::members::View;
-use crate::members::links::name_at;
+use crate::members::contact::{self, Contact};
 use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::{NodeActivity, NodeStatus};
 
@@ -16,8 +16,10 @@ pub(crate) struct Observation {
     /// In Unix seconds, by this machine's clock.
     pub(crate) now: u64,
     pub(crate) view: View,
-    /// In the order of the view.
-    pub(crate) nodes: Vec<NodeObservation>,
+    /// In the order of the view. Some may be missing.
+    pub(crate) activities: Vec<Option<NodeActivity>>,
+    /// The id of the node that has last answered at each address.
+    pub(crate) earlier_ids: BTreeMap<String, String>,
     pub(crate) external: ExternalChecks,
     pub(crate) canary: Option<CanaryState>,
     pub(crate) comparisons: Comparisons,
@@ -49,13 +51,6 @@ impl Comparison {
     pub const fn differs(&self) -> bool {
         matches!(self, Self::Differs(_))
     }
-}
-
-#[derive(Debug)]
-pub(crate) struct NodeObservation {
-    /// Its id, or its address if no node has told the id.
-    pub(crate) name: String,
-    pub(crate) activity: Option<NodeActivity>,
 }
 
 /// The answers from outside the nodes. Each is `None` if it was not asked for.
@@ -118,34 +113,29 @@ pub struct CanaryState {
 }
 
 impl Observation {
-    /// The nodes' answers, and nothing from around them. `activities` are in the order of the view, and may be missing.
-    pub(crate) fn of_nodes(view: View, activities: Vec<Option<NodeActivity>>) -> Self {
-        let mut activities = activities.into_iter();
-        let nodes = view.nodes.iter().map(|(address, status)| {
-            let name = status.as_ref().ok().map(|status| status.node.as_str());
-            let name = name.or_else(|| name_at(&view, address));
-            NodeObservation {
-                name: name.unwrap_or(address.as_str()).to_owned(),
-                activity: activities.next().flatten(),
-            }
-        });
+    /// The nodes' statuses, and nothing from around them.
+    pub(crate) fn of_nodes(view: View) -> Self {
         Self {
             now: SystemClock::start().unix().get(),
-            nodes: nodes.collect(),
             view,
+            activities: Vec::new(),
+            earlier_ids: BTreeMap::new(),
             external: ExternalChecks::default(),
             canary: None,
             comparisons: Comparisons::default(),
         }
     }
 
+    pub(crate) fn contacts(&self) -> Vec<Contact<'_>> {
+        contact::list_with_earlier_ids(&self.view, |address| {
+            self.earlier_ids.get(address.as_str()).map(String::as_str)
+        })
+    }
+
     /// The nodes that have sent both their status and their activity.
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
-        let nodes = self.view.responding();
-        nodes.filter_map(|node| {
-            let activity = self.nodes.get(node.index)?.activity.as_ref()?;
-            Some((node.status, activity))
-        })
+        let nodes = self.view.distinct();
+        nodes.filter_map(|node| Some((node.status, self.activities.get(node.index)?.as_ref()?)))
     }
 
     /// The activity of the node with the newest state. The leader is preferred, because only it calls the witnesses.

@@ -4,6 +4,9 @@ use std::fmt;
 
 use serde::Serialize;
 
+use crate::health::checks::{CheckName, Severity};
+use crate::health::diagnosis::Diagnosis;
+
 pub(crate) const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
 
 /// Whether chairs get receipts, and all that needs attention.
@@ -14,9 +17,8 @@ pub struct Verdict {
     pub headline: &'static str,
     /// Causes come before their effects.
     pub(crate) problems: Vec<Problem>,
-    /// So many of the first problems are faults of the nodes or of what they serve.
     #[serde(skip)]
-    pub(crate) fault_count: usize,
+    pub(super) diagnosis: Diagnosis,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -53,8 +55,18 @@ impl State {
 impl Verdict {
     /// The faults that make the cluster unhealthy. Early warnings and problems around the nodes are not among them.
     pub fn faults(&self) -> Vec<String> {
-        let faults = self.problems.iter().take(self.fault_count);
-        faults.map(|it| it.message.clone()).collect()
+        let findings = self.diagnosis.findings.iter();
+        let faults = findings.filter(|it| it.check.severity == Severity::Fault);
+        faults
+            .filter_map(|it| Some(it.problem()?.message))
+            .collect()
+    }
+
+    /// What the checks with this name have found.
+    pub fn findings(&self, name: CheckName) -> Vec<String> {
+        let findings = self.diagnosis.findings.iter();
+        let selected = findings.filter(|it| it.check.name == name);
+        selected.map(|it| it.message.clone()).collect()
     }
 }
 

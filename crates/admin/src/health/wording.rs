@@ -24,6 +24,10 @@ pub(crate) fn format_time(unix_seconds: u64, zone: &TimeZone, format: &str) -> S
     zoned.strftime(format).to_string()
 }
 
+pub(crate) fn format_day(unix_seconds: u64) -> String {
+    format_time(unix_seconds, &TimeZone::UTC, "%Y-%m-%d")
+}
+
 /// Adds a capital letter and a full stop. An id such as `n1` keeps its case.
 pub(crate) fn as_sentence(text: &str) -> String {
     let (first_word, _) = text.split_once(' ').unwrap_or_default();

@@ -1,17 +1,17 @@
 //! The faults of a cluster, as its nodes report them. Each node judges itself once, in its readiness.
 //! This module combines their faults for every command that shows them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use cluster_client::answer::NodeFailure;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
+use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
-use super::links;
 use super::outage::Outage;
 pub use super::receipt_wait::named_leader;
 use super::view::{self, View};
+use super::{contact, links};
 
 /// The faults that follow on a node that has no leader or no link to it.
 const NO_LEADER_CAUSES: [Cause; 5] = [
@@ -30,25 +30,23 @@ pub fn untested_nodes(view: &View) -> Vec<&str> {
     untested.map(|it| it.node.as_str()).collect()
 }
 
+/// The [`untested_nodes`], and the voters that were not asked.
+pub fn unchecked_nodes(view: &View) -> Vec<String> {
+    let untested = untested_nodes(view).into_iter();
+    let unchecked = untested.chain(contact::not_asked(view));
+    unchecked.map(str::to_owned).collect()
+}
+
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
 pub fn voters(view: &View) -> BTreeSet<u64> {
     view.with_newest_members().map_or_default(view::voters)
 }
 
-/// The voters to which no given address leads, each with whether the leader says that it does not respond. While an
-/// address does not answer, it may be that of any of them.
-pub fn unasked_voters(view: &View) -> Vec<(&str, bool)> {
-    let newest = view.with_newest_members();
+/// The leader's member list, or else the newest.
+pub fn members(view: &View) -> &[Member] {
     let leader = view.leader().ok().map(|leader| leader.status);
-    let source = leader.or(newest).filter(|_| view.silent().next().is_none());
-    let members = source.into_iter().flat_map(|status| &status.members);
-    members
-        .filter(|member| member.voter && view.statuses().all(|it| it.ordinal != member.ordinal))
-        .map(|member| {
-            let is_down = leader.is_some_and(|leader| !view::is_responding(leader, member));
-            (member.name.as_str(), is_down)
-        })
-        .collect()
+    let source = leader.or_else(|| view.with_newest_members());
+    source.map_or_default(|status| status.members.as_slice())
 }
 
 /// Whether a leader with a majority has answered this node recently.
@@ -70,16 +68,6 @@ pub fn why_leaderless(view: &View) -> Option<String> {
     let no_majority = statuses.find_map(|status| faults::find(status, &[Cause::NoMajority]));
     let why = no_majority.map_or("no node leads: nothing can be recorded", |it| it.reason());
     Some(why.to_owned())
-}
-
-/// Says that nothing can be recorded although a leader is known, if every node that answers fails a check.
-pub fn all_failing_message(view: &View) -> Option<String> {
-    let is_failure = |it: &Fault<'_>| it.severity == Severity::Failed && it.cause != Cause::Drained;
-    let fails = |status: &NodeStatus| faults::list(status).iter().any(is_failure);
-    let knows_leader = view.statuses().any(has_leader);
-    let is_majority = |it: &NodeStatus| view.statuses().count() > view::voters(it).len() / 2;
-    let all_fail = view.statuses().all(|it| fails(it) && is_majority(it));
-    (knows_leader && all_fail).then(|| "no node can record: chairs get no receipts".to_owned())
 }
 
 /// The id of a leader that the other nodes follow, and that does not answer at its public address.
@@ -123,21 +111,6 @@ pub fn awaits_init(view: &View) -> bool {
     !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(is_waiting))
 }
 
-/// One sentence for each address at which no node answers, with the node's id if the others know it.
-pub fn unreachable_messages(view: &View) -> impl Iterator<Item = String> {
-    view.silent().map(|(address, error)| {
-        let problem = if matches!(error, NodeFailure::Misbehaved(_)) {
-            error.to_string()
-        } else {
-            format!("does not respond: {error}")
-        };
-        match links::name_at(view, address) {
-            Some(name) => format!("{name} at {address} {problem}"),
-            None => format!("{address} {problem}"),
-        }
-    })
-}
-
 /// The faults that a node reports about itself, without those that [`why_leaderless`] covers or that follow from broken
 /// links.
 pub fn primary_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
@@ -165,39 +138,6 @@ pub fn local_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item
     faults.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
 }
 
-/// The contradictions between nodes, one sentence each.
-pub fn disagreements(view: &View) -> Vec<String> {
-    let mut sentences = Vec::new();
-    // A node without a majority names itself or the last leader, so it does not count.
-    let with_leader = view.statuses().filter(|it| has_leader(it));
-    let leaders: BTreeSet<u64> = with_leader.map(|it| it.leader).collect();
-    if leaders.len() > 1 {
-        let count = leaders.len();
-        sentences.push(format!("the nodes name {count} different leaders"));
-    }
-    sentences.extend(state_mismatches(view));
-    let elections: BTreeSet<&str> = view.statuses().map(|it| it.election.as_str()).collect();
-    if elections.len() > 1 {
-        sentences.push("the addresses lead to different elections".to_owned());
-    }
-    sentences
-}
-
-/// The sizes at which nodes have different trees or states, one sentence each.
-pub fn state_mismatches(view: &View) -> Vec<String> {
-    let mut states: BTreeMap<u64, BTreeSet<_>> = BTreeMap::new();
-    for status in view.statuses() {
-        let at_size = states.entry(status.tree_size).or_default();
-        at_size.insert((&status.root, &status.leaf_digest));
-    }
-    states.retain(|_, states| states.len() > 1);
-    let sentences = states.iter().map(|(size, states)| {
-        let states = states.len();
-        format!("CONTRADICTION: {states} different states of {size} leaves")
-    });
-    sentences.collect()
-}
-
 #[cfg(test)]
 mod tests {
     use cluster_client::connection::NodeAddress;
@@ -207,9 +147,8 @@ mod tests {
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();
-        let nodes = nodes
-            .into_iter()
-            .map(|status| (address.clone(), Ok(status)));
+        let nodes = (1..).zip(nodes);
+        let nodes = nodes.map(|(run, status)| (address.clone(), Ok(NodeStatus { run, ..status })));
         View {
             nodes: nodes.collect(),
         }
@@ -251,20 +190,6 @@ mod tests {
             reason.as_deref(),
             Some("no node leads: nothing can be recorded")
         );
-    }
-
-    #[test]
-    fn blackout_needs_a_leader_and_a_fault_on_every_node() {
-        let stuck = || node(true, &[(Cause::Uncommitted, "commits: 2 entries wait")]);
-        assert!(all_failing_message(&view(vec![stuck(), stuck()])).is_some());
-        for other in [&[][..], &[(Cause::Drained, "taking_submissions: drained")]] {
-            assert_eq!(
-                all_failing_message(&view(vec![stuck(), node(true, other)])),
-                None
-            );
-        }
-        let leaderless = node(false, &[(Cause::NoLeader, "leader: none")]);
-        assert_eq!(all_failing_message(&view(vec![leaderless])), None);
     }
 
     #[test]

@@ -10,9 +10,6 @@ use proto::v1::node_status::Member;
 
 use super::{View, faults};
 
-pub const REMEDY: &str = "check the firewall for the peer port (usually 7101), and the MTU between these machines; \
-                          ops/runbooks/TallyLinkBroken.md has the commands";
-
 /// The broken links, one sentence for each node that is cut off and for each node that reports one.
 pub fn faults(view: &View) -> Vec<String> {
     let cut_off = members(view).filter(|member| member.cut_off);

@@ -49,7 +49,12 @@ impl Voters {
     pub(super) fn without_leader(view: &View, wait: &ReceiptWait<'_>) -> Self {
         Self::classify(view, wait.status, |member| {
             let Ok(node) = view.node(&member.name) else {
-                return Some(NOT_RESPONDING);
+                let may_be_silent = view.silent().next().is_some();
+                return Some(if may_be_silent {
+                    NOT_RESPONDING
+                } else {
+                    "was not asked"
+                });
             };
             let is_leader = wait.leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);

@@ -6,8 +6,6 @@ use super::View;
 use super::majority::Voters;
 use super::receipt_wait::ReceiptWait;
 
-pub const RUNBOOK: &str = "TallyReceiptsPending";
-
 /// A time without receipts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outage {
@@ -58,9 +56,9 @@ mod tests {
     use cluster_client::answer::NodeFailure;
     use proto::v1::NodeStatus;
     use proto::v1::node_status::Member;
-    use tlog::UnixSeconds;
 
     use super::*;
+    use crate::health::Verdict;
     use crate::members::{checkup, health};
 
     const STOP: &str = "No receipt for 32 s. n2 leads and gets no work done. Stop n2.";
@@ -111,10 +109,7 @@ mod tests {
             assert_eq!(verdict(&view).as_deref(), Some(STOP));
             assert_eq!(health::silent_leader_message(&view), None);
             assert_eq!(checkup::restartable(&view), ["n2"]);
-            assert_eq!(
-                checkup::run(&view, UnixSeconds::new(0), None)[0].message,
-                STOP
-            );
+            assert_eq!(Verdict::of_nodes(&view).faults(), [STOP]);
         }
     }
 

@@ -18,14 +18,15 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::checkup::{Check, Verdict};
-
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
 /// which no phone opens, and servers that do not answer. With `are_page_servers` they were given as
-/// those of the pages, and it leaves out none.
-pub async fn check_pages(servers: &[NodeAddress], are_page_servers: bool) -> Option<Check> {
+/// those of the pages, and it leaves out none. Returns the problems, or `None` if no server is left.
+pub(crate) async fn check_pages(
+    servers: &[NodeAddress],
+    are_page_servers: bool,
+) -> Option<Vec<String>> {
     let mut servers = servers.to_vec();
     servers.retain(|it| are_page_servers || is_public(it));
     if servers.is_empty() {
@@ -35,7 +36,6 @@ pub async fn check_pages(servers: &[NodeAddress], are_page_servers: bool) -> Opt
         Ok(config) => {
             let checks = servers.iter().map(|it| check_machines(it, &config));
             let results = join_all(checks).await;
-            let shared = shared_machine_faults(&results).filter(|_| are_page_servers);
             let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
                 machines.iter().map(move |(address, result)| match address {
                     Some(it) if machines.len() > 1 => {
@@ -44,21 +44,14 @@ pub async fn check_pages(servers: &[NodeAddress], are_page_servers: bool) -> Opt
                     Some(_) | None => (format!("https://{server}"), result),
                 })
             });
-            let refusals = refusals(machines, are_page_servers);
-            refusals.into_iter().chain(shared).collect()
+            refusals(machines, are_page_servers)
         }
         Err(_) => vec![format!(
             "cannot check what phones accept: {}",
             ChainError::NoAuthorities
         )],
     };
-    let passed = if are_page_servers {
-        "phones accept the certificates of the pages"
-    } else {
-        "phones accept the certificates of the nodes that respond; --page checks an address on the cards"
-    };
-    let remedy = "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how";
-    Some(Check::passed("phones", passed).unless_problems(Verdict::Warning, problems, remedy))
+    Some(problems)
 }
 
 /// Reads when the certificates of servers end.
@@ -103,18 +96,6 @@ fn refusals<'s>(
 
 /// The check of each machine behind a name. A name without a machine has one entry without an address.
 type MachineChecks = Vec<(Option<SocketAddr>, PhoneCheck)>;
-
-/// A sentence for each machine that is behind all of several names.
-fn shared_machine_faults(names: &[MachineChecks]) -> impl Iterator<Item = String> {
-    let first_name = names.first().filter(|_| names.len() > 1);
-    let first_machines = first_name.into_iter().flatten();
-    let leads_to = |name: &MachineChecks, address| name.iter().any(|(it, _)| *it == Some(address));
-    first_machines
-        .filter_map(|(address, _)| *address)
-        .filter(move |address| names.iter().all(|name| leads_to(name, *address)))
-        .map(|address| address.ip())
-        .map(|ip| format!("every address leads to {ip}, so its failure would block them all"))
-}
 
 enum PhoneCheck {
     /// With the last second in which its chain is valid.

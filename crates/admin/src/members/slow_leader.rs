@@ -36,8 +36,3 @@ pub fn detect(view: &View) -> Option<&str> {
     let is_majority = links::largest_linked_set(view, &followers).len() > voters.len() / 2;
     (is_majority && Outage::detect(view).is_none()).then_some(&leader.node)
 }
-
-/// What every screen says about it.
-pub fn sentence(leader: &str) -> String {
-    format!("{leader} leads and is slow. Move the lead to another node.")
-}

@@ -1,5 +1,6 @@
 //! The status that every node reports, and which of them leads.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
@@ -115,8 +116,17 @@ impl View {
         silent.any(|(address, _)| address.as_str() == member.api_address)
     }
 
+    /// A process that answers at several addresses counts once. Two machines with one id stay two.
+    pub(crate) fn distinct(&self) -> impl Iterator<Item = RespondingNode<'_>> {
+        let mut processes = BTreeSet::new();
+        self.responding().filter(move |node| {
+            let status = node.status;
+            processes.insert((&status.node, &status.incarnation, status.run))
+        })
+    }
+
     pub fn statuses(&self) -> impl Iterator<Item = &NodeStatus> {
-        self.responding().map(|node| node.status)
+        self.distinct().map(|node| node.status)
     }
 
     pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {

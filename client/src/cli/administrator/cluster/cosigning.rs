@@ -1,12 +1,12 @@
 //! `tally cluster cosigning`: shows which nodes sign the log, and why a node does not.
 
+use admin::members::contact::{self, Contact, Reach};
 use admin::members::outage::Outage;
 use admin::members::{View, signing};
 use clap::Args;
-use proto::v1;
 use serde::Serialize;
 
-use crate::cli::administrator::status::health_exit;
+use crate::cli::administrator::verdict::health_exit;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{CliResult, Output};
 
@@ -17,8 +17,8 @@ A node stops signing if its data or its keys may be wrong, and does not start ag
 With a fast clock, a stalled disk or no connection it signs nothing until the cause is gone.
 Receipts need a majority of the nodes.
 
-Exit codes: 0 if every node signs, 5 if a node does not sign or does not respond or if no receipts
-come, 3 if no node responds.
+Exit codes: 0 if every node signs, 5 if a node does not sign, does not respond or was not asked, or
+if no receipts come, 3 if no node responds.
 
 Example:
   tally cluster cosigning")]
@@ -38,12 +38,12 @@ struct CosigningSummary {
 #[derive(Serialize)]
 struct SigningNode {
     address: String,
-    /// Empty if the node does not respond.
+    /// Empty if the address was asked and does not respond.
     node: String,
-    /// `None` if the node does not respond.
+    /// `None` without an answer of the node.
     cosigns: Option<bool>,
     #[serde(skip)]
-    has_stopped: bool,
+    sentence: String,
     /// Empty if the node has not stopped for good.
     #[serde(skip_serializing_if = "String::is_empty")]
     kind: String,
@@ -67,38 +67,16 @@ impl ShowCosigning {
 
 impl CosigningSummary {
     fn new(view: &View) -> Self {
-        let empty_status = v1::NodeStatus::default();
-        let nodes = view.nodes.iter().map(|(address, answer)| {
-            let status = answer.as_ref().unwrap_or(&empty_status);
-            let why = signing::not_signing(status);
-            let error = answer.as_ref().err().map(ToString::to_string);
-            SigningNode {
-                address: address.to_string(),
-                node: status.node.clone(),
-                cosigns: error.is_none().then_some(why.is_none()),
-                has_stopped: why.is_some_and(|why| why.has_stopped),
-                kind: status.cosigning_stop_kind.clone(),
-                reason: error.unwrap_or_else(|| why.map_or("", |why| why.reason).to_owned()),
-                advice: why.map_or("", |why| why.advice).to_owned(),
-            }
-        });
         Self {
             verdict: Outage::detect(view).map(|outage| outage.to_string()),
-            nodes: nodes.collect(),
+            nodes: contact::list(view).iter().map(SigningNode::new).collect(),
         }
     }
 
     fn text(&self) -> String {
         let mut lines = Vec::from_iter(self.verdict.clone());
         for node in &self.nodes {
-            let id = &node.node;
-            let reason = &node.reason;
-            lines.push(match node.cosigns {
-                Some(true) => format!("{id} signs"),
-                Some(false) if node.has_stopped => format!("{id} has stopped signing: {reason}"),
-                Some(false) => format!("{id} does not sign: {reason}"),
-                None => format!("{} does not respond: {reason}", node.address),
-            });
+            lines.push(node.sentence.clone());
             if !node.advice.is_empty() {
                 lines.push(format!("  what to do: {}", node.advice));
             }
@@ -107,11 +85,65 @@ impl CosigningSummary {
     }
 }
 
+impl SigningNode {
+    fn new(contact: &Contact<'_>) -> Self {
+        let status = contact.status();
+        let why = status.and_then(signing::not_signing);
+        let (state, reason) = match (contact.reach, why) {
+            (_, Some(why)) if why.has_stopped => ("has stopped signing: ", why.reason.to_owned()),
+            (_, Some(why)) => ("does not sign: ", why.reason.to_owned()),
+            (Reach::Responds(_), None) => ("signs", String::new()),
+            (Reach::Fails(failure), None) => ("does not respond: ", failure.to_string()),
+            (Reach::UnreachableFrom(other), None) => {
+                ("does not respond: ", format!("{other} cannot reach it"))
+            }
+            (Reach::NotAsked, None) => ("was not asked: ", "its address was not given".to_owned()),
+        };
+        let has_failed = matches!(contact.reach, Reach::Fails(_));
+        Self {
+            address: contact.address.to_owned(),
+            node: contact
+                .id
+                .filter(|_| !has_failed)
+                .map_or_default(str::to_owned),
+            cosigns: status.map(|_| why.is_none()),
+            sentence: format!("{} {state}{reason}", contact.name()),
+            kind: status.map_or_default(|it| it.cosigning_stop_kind.clone()),
+            reason,
+            advice: why.map_or_default(|why| why.advice.to_owned()),
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use cluster_client::answer::NodeFailure;
     use cluster_client::connection::NodeAddress;
+    use proto::v1;
+
+    #[test]
+    fn summary_lists_a_node_once_and_a_voter_that_was_not_asked() {
+        let member = |ordinal| v1::node_status::Member {
+            ordinal,
+            name: format!("n{ordinal}"),
+            voter: true,
+            ..Default::default()
+        };
+        let status = v1::NodeStatus {
+            node: "n1".to_owned(),
+            tree_size: 1,
+            members: vec![member(1), member(2)],
+            ..v1::NodeStatus::default()
+        };
+        let nodes = ["a:1", "b:1"].map(|it| (it.parse().unwrap(), Ok(status.clone())));
+        let summary = CosigningSummary::new(&View {
+            nodes: nodes.into(),
+        });
+        let expected = "n1 signs\nn2 was not asked: its address was not given";
+        assert_eq!(summary.text(), expected);
+        assert_eq!(summary.nodes[1].cosigns, None);
+    }
 
     #[test]
     fn a_stopped_node_is_shown_with_its_reason_and_what_to_do() {

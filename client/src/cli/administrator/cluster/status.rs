@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use admin::health::Verdict;
-use admin::members::{View, health, links, view};
+use admin::health::{CheckName, Verdict};
+use admin::members::contact::{self, Contact, Reach};
+use admin::members::{View, health, view};
 use clap::Args;
-use proto::v1::{self, NodeStatus};
+use proto::v1::NodeStatus;
 use serde::Serialize;
 
-use crate::cli::administrator::status::health_exit;
-use crate::cli::administrator::verdict;
+use crate::cli::administrator::verdict::{self, health_exit, with_local_paths};
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{CliResult, Output, table};
 
@@ -19,8 +19,8 @@ use crate::cli::shared::{CliResult, Output, table};
 Give the addresses of the spares too. A spare with an empty directory is shown as waiting, which
 is not a problem.
 
-Exit codes: 0 if every voter is healthy and one of them may fail, 5 if there is a problem, 3 if no
-node responds.
+Exit codes: 0 if every voter is healthy and one of them may fail, 5 if there is a problem or a
+voter was not asked, 3 if no node responds.
 
 Example:
   tally cluster status --json | jq '.members[] | {node, role, behind, ready}'")]
@@ -82,7 +82,7 @@ struct MemberRow {
 
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::fetch(&self.network, Vec::new()).await?;
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), None).await?;
         let summary = ClusterSummary::new(&view, verdict);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
@@ -90,25 +90,45 @@ impl ClusterStatus {
 }
 
 impl MemberRow {
-    fn new(address: &str, mut status: NodeStatus, leader: Option<&NodeStatus>) -> MemberRow {
-        let membership =
-            leader.and_then(|leader| Some((leader, view::member(leader, status.ordinal)?)));
-        let member = membership.map(|(_, member)| member);
+    /// `None` for an address that is no member's and does not respond.
+    fn new(view: &View, contact: Contact<'_>) -> Option<MemberRow> {
+        let mut members = health::members(view).iter();
+        let member = members.find(|member| Some(member.name.as_str()) == contact.id);
+        let (role, problem) = match contact.reach {
+            Reach::NotAsked => ("not asked", "was not asked"),
+            Reach::Responds(_) | Reach::Fails(_) | Reach::UnreachableFrom(_) => {
+                ("silent", "does not respond")
+            }
+        };
+        let mut status = match contact.status() {
+            Some(status) => status.clone(),
+            None => NodeStatus {
+                node: member?.name.clone(),
+                ordinal: member?.ordinal,
+                role: role.to_owned(),
+                problems: vec![problem.to_owned()],
+                ..NodeStatus::default()
+            },
+        };
+        let leader = view.leader().ok().map(|node| node.status);
         if status.role == "uninitialized" {
             "waiting".clone_into(&mut status.role);
         }
         let warnings = std::mem::take(&mut status.warnings);
         status.problems.extend(warnings);
-        MemberRow {
-            address: address.to_owned(),
+        Some(MemberRow {
+            address: contact.address.to_owned(),
             manifest_role: member.map_or_else(String::new, |member| member.line.clone()),
             is_voter: member.is_some_and(|member| member.voter),
             matched_index: member.and_then(|member| member.matched_index),
-            behind: membership.and_then(|(leader, member)| view::entries_behind(leader, member)),
+            behind: leader
+                .zip(member)
+                .and_then(|(leader, member)| view::entries_behind(leader, member)),
             answered_ms_ago: member.and_then(|member| member.answered_ms_ago),
             status,
-        }
+        })
     }
+
     fn row(&self) -> [String; 9] {
         let status = &self.status;
         let role = status.role.as_str();
@@ -118,6 +138,7 @@ impl MemberRow {
             // The members list it as a voter, but it has no log: it has lost its data directory.
             (false, false, "waiting", true) => "to be replaced",
             (false, false, "waiting", false) => "to be added",
+            (false, false, "not asked", _) => "?",
             (false, false, ..) => "not ready",
         };
         let role = match role {
@@ -140,44 +161,33 @@ impl MemberRow {
     }
 }
 
-/// The status of a member without a known address or without an answer. Only the leader reports it.
-fn unreachable_status(member: &v1::node_status::Member) -> NodeStatus {
-    NodeStatus {
-        node: member.name.clone(),
-        ordinal: member.ordinal,
-        role: "silent".to_owned(),
-        problems: vec!["does not respond".to_owned()],
-        ..NodeStatus::default()
-    }
-}
-
 impl ClusterSummary {
     fn new(view: &View, verdict: Verdict) -> ClusterSummary {
         // If the leader does not answer, a follower knows the members too.
         let silent_leader = health::silent_leader(view);
         let follower = silent_leader.and_then(|_| view.responding().find(|node| node.status.ready));
         let leader = view.leader().ok().or(follower).map(|node| node.status);
-        let nodes = view.responding();
-        let mut members: Vec<MemberRow> = nodes
-            .map(|node| MemberRow::new(node.address.as_str(), node.status.clone(), leader))
-            .collect();
-        members.sort_by_key(|member| member.status.ordinal);
-        let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
-        let others = leader.iter().flat_map(|leader| &leader.members);
-        for other in others.filter(|other| !ordinals.contains(&other.ordinal)) {
-            let status = unreachable_status(other);
-            members.push(MemberRow::new(&other.api_address, status, leader));
+        let mut contacts = contact::list(view);
+        for member in health::members(view) {
+            if contacts.iter().all(|it| it.name() != member.name) {
+                contacts.push(Contact::without_address(view, member));
+            }
         }
-        let problems = [verdict.faults(), membership_problems(view, &members)].concat();
+        let rows = contacts
+            .into_iter()
+            .filter_map(|it| MemberRow::new(view, it));
+        let mut members: Vec<MemberRow> = rows.collect();
+        members.sort_by_key(|member| member.status.ordinal);
+        let problems = [verdict.faults(), verdict.findings(CheckName::Members)].concat();
         let voters = members.iter().filter(|member| member.is_voter);
         let empty_status = NodeStatus::default();
         let status = leader.unwrap_or(&empty_status);
         ClusterSummary {
             is_healthy: problems.is_empty(),
             // A node without a majority is not the leader, even if it still reports that role.
-            leader: leader
-                .filter(|leader| health::has_leader(leader))
-                .map(|leader| silent_leader.unwrap_or(&leader.node).to_owned()),
+            leader: health::named_leader(view)
+                .filter(|_| view.statuses().any(health::has_leader))
+                .map(str::to_owned),
             term: status.term,
             manifest_version: status.manifest_version,
             membership_index: status.membership_index,
@@ -210,9 +220,9 @@ impl ClusterSummary {
         ));
         lines.push(self.builds_text());
         lines.extend(self.rules.text());
-        let member_problems = self.problems.iter().skip(self.verdict.faults().len());
-        lines.extend(member_problems.map(|problem| format!("! {problem}")));
-        lines.push(verdict::text(&self.verdict));
+        let member_problems = self.verdict.findings(CheckName::Members);
+        lines.extend(member_problems.iter().map(|problem| format!("! {problem}")));
+        lines.push(with_local_paths(&self.verdict.to_string()));
         lines.join("\n")
     }
 
@@ -251,56 +261,12 @@ impl RuleLevel {
     }
 }
 
-/// What keeps administrators from changing the members, beside the faults of the verdict.
-fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
-    let mut problems = Vec::new();
-    let level = view.statuses().map(|it| it.rule_level).max();
-    for status in view.statuses() {
-        let node = &status.node;
-        if level > Some(status.known_rule_level) && status.admitted {
-            problems.push(format!(
-                "{node}: its release applies older rules than the others: install the same release"
-            ));
-        }
-        if status.draining && health::voters(view).contains(&status.ordinal) {
-            problems.push(format!("{node}: drained by an administrator"));
-        }
-    }
-    let Ok(leader) = view.leader() else {
-        let lacks_leader_address =
-            view.statuses().any(health::has_leader) && health::silent_leader(view).is_none();
-        problems
-            .extend(lacks_leader_address.then(|| "the leader's address was not given".to_owned()));
-        return problems;
-    };
-    let has_address = |node: &str| {
-        let mut addresses = view.nodes.iter();
-        addresses.any(|(address, _)| links::name_at(view, address) == Some(node))
-    };
-    let voters = members.iter().filter(|member| member.is_voter);
-    for NodeStatus { node, role, .. } in voters.map(|member| &member.status) {
-        if role == "silent" && !has_address(node) {
-            problems.push(format!("{node} does not respond"));
-        }
-    }
-    let should_vote = |member: &&MemberRow| member.manifest_role == "node";
-    if leader.status.joint || members.iter().any(|it| it.is_voter != should_vote(&it)) {
-        let nodes = members.iter().filter(should_vote);
-        let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
-        problems.push(format!(
-            "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",
-            leader.status.manifest_version,
-            nodes.join(", ")
-        ));
-    }
-    problems
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use cluster_client::answer::NodeFailure;
     use cluster_client::connection::NodeAddress;
+    use proto::v1;
 
     fn address() -> NodeAddress {
         NodeAddress::parse("127.0.0.1:1").unwrap()
@@ -331,6 +297,20 @@ mod tests {
     fn summary_of(nodes: Vec<(NodeAddress, Result<NodeStatus, NodeFailure>)>) -> ClusterSummary {
         let view = View { nodes };
         ClusterSummary::new(&view, Verdict::of_nodes(&view))
+    }
+
+    #[test]
+    fn summary_lists_a_node_once_and_blames_no_voter_that_was_not_asked() {
+        let mut leader = status(1, "leader");
+        for member in &mut leader.members {
+            member.answered_ms_ago = Some(1);
+        }
+        let nodes = [leader.clone(), leader, status(2, "follower")];
+        let summary = summary_of(nodes.map(|it| (address(), Ok(it))).into());
+        let roles: Vec<_> = summary.members.iter().map(|it| &it.status.role).collect();
+        assert_eq!(roles, ["leader", "follower", "not asked"]);
+        let expected = "n3 was not asked, because its address was not given";
+        assert_eq!(summary.problems, [expected]);
     }
 
     #[test]

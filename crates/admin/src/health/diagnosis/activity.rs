@@ -4,7 +4,8 @@ use assets::runbooks::limits;
 use caucus::with_commas;
 use proto::v1::node_activity::{Desks, Queue};
 
-use super::{Diagnosis, Impact};
+use super::Diagnosis;
+use crate::health::checks::{self, Impact};
 use crate::health::observation::Observation;
 use crate::health::summary::{Badge, Row};
 use crate::health::verdict::State;
@@ -26,9 +27,8 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
         Some((code, _)) if refused >= limits::REFUSALS_TO_WARN && refused > answers.receipts => {
-            diagnosis.raise_impact(Impact::Refused);
             let problem = format!("{message} were refusals, most with the code \"{code}\"");
-            diagnosis.add("TallyReportsRefused", &problem);
+            diagnosis.add(checks::REPORTS_REFUSED, problem);
             State::Failed.badge("Too many").row(NAME, message)
         }
         Some(_) => Badge::GOOD.row(NAME, message),
@@ -54,14 +54,12 @@ pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) 
         return;
     }
     if mostly_fail && failing.count() > minutes().count() / 2 {
-        diagnosis.raise_impact(Impact::SomeUnanswered);
         let times = counted(answers.unanswered, "time");
         let message = format!("in the last minute the nodes could not take a report {times}");
-        diagnosis.add("TallyNoLeader", &message);
+        diagnosis.add(checks::REPORTS_UNANSWERED, message);
     } else if seconds >= limits::SLOW_RECEIPT_SECONDS {
-        diagnosis.raise_impact(Impact::Slow);
         let message = format!("in the last minute a report waited {seconds} s for its receipt");
-        diagnosis.add("TallyLeaderSlow", &message);
+        diagnosis.add(checks::RECEIPTS_SLOW, message);
     }
 }
 
@@ -77,8 +75,7 @@ pub(super) fn check_stall(observation: &Observation, diagnosis: &mut Diagnosis) 
             "reports are overdue: {missing} are missing, and none has come for at least {}",
             duration_text(activity.stalled_seconds)
         );
-        diagnosis.raise_impact(Impact::Stalled);
-        diagnosis.add("TallyReportsStopped", &message);
+        diagnosis.add(checks::REPORTS_STOPPED, message);
     }
 }
 
@@ -108,7 +105,7 @@ fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut
     let message = format!("the oldest for {oldest}");
     if queue.oldest_seconds > max_seconds {
         let problem = format!("a {noun} has waited at headquarters for {oldest}");
-        diagnosis.add("TallyQueueUnattended", &problem);
+        diagnosis.add(checks::QUEUE_UNATTENDED, problem);
         return State::Warning.badge("Add people").row(name, message);
     }
     match queue.oldest_seconds {
@@ -124,6 +121,6 @@ fn mailbox_row(desks: &Desks, diagnosis: &mut Diagnosis) -> Option<Row> {
         return Some(Badge::GOOD.row("Mailbox", message));
     }
     let problem = format!("the mailbox of photographs has been {message}");
-    diagnosis.add("TallyMailboxUnread", &problem);
+    diagnosis.add(checks::MAILBOX_UNREAD, problem);
     Some(State::Warning.badge("Unread").row("Mailbox", message))
 }

@@ -2,20 +2,21 @@
 
 use assets::runbooks::limits;
 
-use super::{Diagnosis, Impact};
-use crate::health::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
+use super::Diagnosis;
+use crate::health::checks::{self, Impact};
+use crate::health::observation::{MachineProbe, Observation, SiteProbe};
 use crate::health::summary::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::duration_text;
+use crate::members::View;
 
-const RUNBOOK: &str = "TallyAddressUnreachable";
-
-pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
+pub(super) fn diagnose(observation: &Observation, diagnosis: &mut Diagnosis) -> Vec<Row> {
+    let Observation { external, view, .. } = observation;
     let rows = ["first", "second"].into_iter().zip(&external.card_sites);
     let rows = rows.map(|(position, site_probe)| {
         let name = format!("Cards' {position} address");
         match site_probe {
-            Some(site_probe) => row(name, position, site_probe, diagnosis),
+            Some(site_probe) => row(name, position, site_probe, view, diagnosis),
             None => Badge::NOT_CHECKED.row(name, "none was given"),
         }
     });
@@ -30,9 +31,9 @@ pub(super) fn diagnose(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> 
         for shared in machines(first).filter(is_shared) {
             let message = format!(
                 "both addresses of the cards lead to {}, so its failure would block both",
-                machine_name(shared)
+                machine_name(shared, shared.node.as_deref())
             );
-            diagnosis.add(RUNBOOK, &message);
+            diagnosis.add(checks::SHARED_MACHINE, message);
         }
     }
     rows
@@ -44,21 +45,29 @@ pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis)
             let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
             if let Some(remaining @ ..limits::MIN_VALIDITY_SECONDS) = remaining {
                 let site = &site_probe.site;
-                let machine = machine_name(machine);
+                let machine = machine_name(machine, machine.node.as_deref());
                 let remaining = duration_text(remaining);
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
-                diagnosis.add("TallyCertificateExpiring", &message);
+                diagnosis.add(checks::PAGE_CERTIFICATE_ENDS, message);
             }
         }
     }
 }
 
-fn row(name: String, position: &str, site_probe: &SiteProbe, diagnosis: &mut Diagnosis) -> Row {
+fn row(
+    name: String,
+    position: &str,
+    site_probe: &SiteProbe,
+    view: &View,
+    diagnosis: &mut Diagnosis,
+) -> Row {
     let subject = format!("the cards' {position} address, {},", site_probe.site);
     if let Err(cause) = &site_probe.machines {
-        diagnosis.raise_impact(Impact::SomeCannotOpen);
-        diagnosis.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
+        diagnosis.add(
+            checks::PAGE_DOWN,
+            format!("{subject} does not open: {cause}"),
+        );
         return State::Failed
             .badge("Fix the DNS")
             .row(name, "leads to no machine");
@@ -70,10 +79,11 @@ fn row(name: String, position: &str, site_probe: &SiteProbe, diagnosis: &mut Dia
             up_count += 1;
             continue;
         };
-        diagnosis.raise_impact(Impact::SomeCannotOpen);
-        let machine = machine_name(machine);
+        // A proxy can fail while the node that has last answered through it works.
+        let node = machine.node.as_deref().filter(|id| view.node(id).is_err());
+        let machine = machine_name(machine, node);
         let message = format!("{subject} does not open on {machine}: {fault}");
-        diagnosis.add(RUNBOOK, &message);
+        diagnosis.add(checks::PAGE_DOWN, message);
     }
     match up_count {
         0 => State::Failed
@@ -93,8 +103,7 @@ fn machines(site_probe: &SiteProbe) -> impl Iterator<Item = &MachineProbe> {
     site_probe.machines.iter().flatten()
 }
 
-fn machine_name(machine: &MachineProbe) -> String {
+fn machine_name(machine: &MachineProbe, node: Option<&str>) -> String {
     let ip = machine.address.ip();
-    let node = machine.node.as_ref();
     node.map_or_else(|| ip.to_string(), |node| format!("{node} ({ip})"))
 }

@@ -2,7 +2,8 @@
 
 use assets::runbooks::limits;
 
-use super::{Diagnosis, Impact};
+use super::Diagnosis;
+use crate::health::checks::{self, CheckName, Impact};
 use crate::health::observation::{
     BackupState, Comparison, Comparisons, ExternalChecks, Observation,
 };
@@ -14,36 +15,28 @@ use crate::health::wording::{counted, duration_text};
 const CANARY_LATE_SECONDS: u64 = 120;
 
 pub(super) fn comparison_rows(comparisons: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
-    let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
-    let scripts = (
-        "Pages' scripts",
-        "TallyScriptsChanged",
-        Impact::ChangedScripts,
-        "Changed",
-    );
-    let totals = (
-        "Published totals",
-        "TallyTotalsDiffer",
-        Impact::FalseTotals,
-        "Differ",
-    );
-    let checks = [
-        (&comparisons.log, log),
-        (&comparisons.scripts, scripts),
-        (&comparisons.totals, totals),
-    ];
-    checks.map(
-        |(comparison, (name, runbook, impact, label))| match comparison {
-            None => Badge::NOT_CHECKED.row(name, "no canary checks this"),
-            Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
-            Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
-            Some(Comparison::Differs(sentence)) => {
-                diagnosis.raise_impact(impact);
-                diagnosis.add(runbook, sentence);
-                State::Failed.badge(label).row(name, "see above")
-            }
-        },
-    )
+    let mut row = |name: &str, comparison: Option<&Comparison>, check, label| match comparison {
+        None => Badge::NOT_CHECKED.row(name, "no canary checks this"),
+        Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
+        Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
+        Some(Comparison::Differs(sentence)) => {
+            diagnosis.add(check, sentence);
+            State::Failed.badge(label).row(name, "see above")
+        }
+    };
+    let log = comparisons.log.as_ref();
+    let scripts = comparisons.scripts.as_ref();
+    let totals = comparisons.totals.as_ref();
+    [
+        row("The log's entries", log, checks::LOG_LOST, "Lost"),
+        row(
+            "Pages' scripts",
+            scripts,
+            checks::SCRIPTS_CHANGED,
+            "Changed",
+        ),
+        row("Published totals", totals, checks::TOTALS_DIFFER, "Differ"),
+    ]
 }
 
 pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis) -> Row {
@@ -51,7 +44,7 @@ pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis)
     match &comparisons.watchers {
         Some(Comparison::Same(sentence)) => Badge::GOOD.row(NAME, sentence),
         Some(Comparison::Differs(sentence)) => {
-            diagnosis.add("TallyWatcherMissing", sentence);
+            diagnosis.add(checks::WATCHER_MISSING, sentence);
             State::Warning.badge("Missing").row(NAME, "see above")
         }
         Some(Comparison::Unknown(_)) | None => {
@@ -63,7 +56,6 @@ pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis)
 /// Without a canary in this process, the nodes tell when the log got the last test report.
 pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
-    const RUNBOOK: &str = "TallyNoLeader";
     let (age, interval, failure_streak) = if let Some(canary) = observation.canary {
         let age = canary
             .last_receipt
@@ -80,7 +72,7 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
         let failures = counted(failure_streak, "test report");
         let reports = failures.trim_start_matches("1 ");
         let problem = format!("the canary's last {reports} got no receipt");
-        diagnosis.add(RUNBOOK, &problem);
+        diagnosis.add(checks::TEST_REPORT_FAILS, problem);
         return State::Failed
             .badge("No receipt")
             .row(NAME, format!("{failures} failed"));
@@ -96,7 +88,7 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
     let message = format!("receipt {} ago", duration_text(age));
     if age > interval.saturating_add(CANARY_LATE_SECONDS) {
         let problem = format!("the canary got its last {message}");
-        diagnosis.add("TallyWatcherMissing", &problem);
+        diagnosis.add(checks::WATCHER_MISSING, problem);
         return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
@@ -108,22 +100,23 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
 
 pub(super) fn results_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "What readers see";
-    const RUNBOOK: &str = "TallyResultsStale";
     let site = &external.results_url;
     match &external.results_age {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= limits::RESULTS_AGE_SECONDS => {
+            let message = format!("{site} gives readers current results");
+            diagnosis.pass(CheckName::Readers, message);
             Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Ok(age)) => {
             let message = format!("{} old", duration_text(*age));
             let problem = format!("readers at {site} see results that are {message}");
-            diagnosis.add(RUNBOOK, &problem);
+            diagnosis.add(checks::RESULTS_STALE, problem);
             State::Warning.badge("Stale").row(NAME, message)
         }
         Some(Err(cause)) => {
             let problem = format!("the readers' address, {site}, gives no results: {cause}");
-            diagnosis.add(RUNBOOK, &problem);
+            diagnosis.add(checks::RESULTS_STALE, problem);
             State::Failed.badge("Does not open").row(NAME, "no results")
         }
     }
@@ -148,7 +141,7 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
             "the folder of the backups has no backup".to_owned(),
         ),
     };
-    diagnosis.add("TallyBackupStale", &problem);
+    diagnosis.add(checks::BACKUP_STALE, problem);
     State::Warning.badge("Overdue").row(NAME, message)
 }
 
@@ -166,11 +159,11 @@ pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis)
         let waited = duration_text(witness.waiting_seconds);
         if witness.conflict {
             let problem = format!("{name} may have signed another history of the log");
-            diagnosis.add("TallyWitnessConflict", &problem);
+            diagnosis.add(checks::WITNESS_CONFLICT, problem);
             State::Failed.badge("Conflict").row(name, "refuses the log")
         } else if witness.waiting_seconds > limits::WITNESS_LAG_SECONDS {
             let problem = format!("{name} has signed nothing for {waited}");
-            diagnosis.add("TallyWitnessLagging", &problem);
+            diagnosis.add(checks::WITNESS_LAGS, problem);
             State::Warning
                 .badge("Overdue")
                 .row(name, format!("waits for {waited}"))

@@ -1,6 +1,7 @@
 //! Judges invented observations of three nodes, of which n1 leads.
 
-use crate::members::View;
+mod doctor;
+
 use cluster_client::answer::NodeFailure;
 use proto::health::Cause;
 use proto::v1::node_activity::{Desks, LastMinute, Queue, Refusals};
@@ -9,8 +10,7 @@ use proto::v1::{NodeActivity, NodeStatus};
 
 use super::*;
 use crate::health::observation::{
-    BackupState, CanaryState, Comparison, Comparisons, ExternalChecks, MachineProbe,
-    NodeObservation, SiteProbe,
+    BackupState, CanaryState, Comparison, Comparisons, ExternalChecks, MachineProbe, SiteProbe,
 };
 
 const NOW: u64 = 1_800_000_000;
@@ -58,17 +58,16 @@ fn healthy() -> Observation {
         desks: Some(Desks::default()),
         ..NodeActivity::default()
     };
-    let node = |own| NodeObservation {
-        name: format!("n{own}"),
-        activity: Some(activity.clone()),
-    };
     let answer = |own| (format!("h:{own}").parse().unwrap(), Ok(status(own)));
     Observation {
         now: NOW,
         view: View {
             nodes: (1..=3).map(answer).collect(),
         },
-        nodes: (1..=3).map(node).collect(),
+        activities: vec![Some(activity); 3],
+        earlier_ids: [1, 2, 3]
+            .map(|it| (format!("h:{it}"), format!("n{it}")))
+            .into(),
         external: ExternalChecks {
             card_sites: [
                 Some(site_probe("a.example", &[1, 2])),
@@ -93,7 +92,7 @@ impl Observation {
     }
 
     fn activity(&mut self) -> &mut NodeActivity {
-        self.nodes[2].activity.as_mut().unwrap()
+        self.activities[2].as_mut().unwrap()
     }
 
     fn kill(&mut self, index: usize) {
@@ -270,14 +269,14 @@ fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
 fn health_follows_the_waits_of_chairs_and_not_the_calls_of_one_node() {
     let minutes = |counts: [(u64, u64); 3], longest_wait_ms| {
         move |it: &mut Observation| {
-            for (node, (receipts, unanswered)) in it.nodes.iter_mut().zip(counts) {
+            for (activity, (receipts, unanswered)) in it.activities.iter_mut().zip(counts) {
                 let minute = LastMinute {
                     receipts,
                     unanswered,
                     longest_wait_ms,
                     ..LastMinute::default()
                 };
-                node.activity.as_mut().unwrap().last_minute = Some(minute);
+                activity.as_mut().unwrap().last_minute = Some(minute);
             }
         }
     };
@@ -304,17 +303,10 @@ fn health_claims_no_outage_for_nodes_that_it_did_not_ask() {
 #[test]
 fn health_names_only_runbooks_that_exist() {
     let here = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
-    for file in std::fs::read_dir(here.join("src/health/diagnosis")).unwrap() {
-        let source = std::fs::read_to_string(file.unwrap().path()).unwrap();
-        for name in source
-            .split('"')
-            .filter(|it| it.starts_with("Tally") && it.len() > 5)
-        {
-            assert!(
-                here.join(format!("../../ops/runbooks/{name}.md")).exists(),
-                "{name}"
-            );
-        }
+    let words = include_str!("../checks.rs").split('"');
+    for name in words.filter(|it| it.starts_with("Tally")) {
+        let runbook = here.join(format!("../../ops/runbooks/{name}.md"));
+        assert!(runbook.exists(), "{name}");
     }
 }
 
@@ -347,7 +339,7 @@ fn health_has_nothing_green_from_nodes_that_do_not_answer() {
 #[test]
 fn health_names_the_machine_that_phones_cannot_reach() {
     let unreachable = "TallyAddressUnreachable";
-    let second = "second address, https://b.example, does not open on n3 (192.0.2.3)";
+    let second = "second address, https://b.example, does not open on 192.0.2.3";
     check(
         |it| it.hang_site(1),
         ["their card's other address", unreachable, second],
@@ -366,6 +358,16 @@ fn health_names_the_machine_that_phones_cannot_reach() {
             "Both addresses of the cards lead to n2",
         ],
     );
+}
+
+#[test]
+fn health_names_a_node_behind_a_dead_address_only_if_the_node_is_down() {
+    let mut observation = healthy();
+    observation.hang_site(1);
+    let text = |it: &Observation| evaluate(it, &History::default()).verdict.to_string();
+    assert!(!text(&observation).contains("n3"));
+    observation.kill(2);
+    assert!(text(&observation).contains("does not open on n3 (192.0.2.3)"));
 }
 
 #[test]

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use admin::auditor::backup::{Inventory, read_inventory};
-use admin::members::view::RespondingNode;
+use assets::runbooks::limits;
+use cluster_client::Exit;
 use cluster_client::answer::NodeFailure;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
@@ -13,14 +13,10 @@ use headquarters::readiness::{Check, Topic, age_in_words};
 use proto::v1::NodeStatus;
 use tlog::Hash;
 
-use super::monitoring::{ApiClient, watched_node_count};
-use crate::cli::administrator::backup::verify_file;
-use crate::cli::administrator::log_monitor::NodeLog;
-use crate::cli::shared::Exit;
-use crate::cli::shared::args::BundleFlags;
-
-/// The oldest backup that counts as recent. `TallyBackupStale` has the same limit.
-const RECENT_SECONDS: u64 = 3_600;
+use crate::auditor::backup::{Inventory, read_inventory, verify};
+use crate::auditor::log_monitor::NodeLog;
+use crate::health::monitoring::{ApiClient, watched_node_count};
+use crate::members::view::RespondingNode;
 
 /// How far the clock of the machine that saves backups may be ahead.
 const MAX_AHEAD_SECONDS: u64 = 60;
@@ -57,11 +53,7 @@ pub(super) async fn check_folder(
         Err(message) => return missing(message),
     };
     // The inventory names the cluster's genesis, and the verification compares the log with the inventory.
-    let trust = BundleFlags {
-        bundle: None,
-        fingerprint: None,
-    };
-    match verify_file(&file, &trust) {
+    match verify(&file, None) {
         Ok(_) => {}
         Err(failure) if failure.exit == Exit::Invalid => return missing(failure.what),
         Err(failure) => return unknown(failure.what, "`tally backup verify FILE` names the cause"),
@@ -125,7 +117,7 @@ fn age_if_recent(name: &str, saved_at: u64, now: u64) -> Result<String, String> 
             "{name} is dated {age} ahead of this machine's clock"
         ));
     }
-    if now.saturating_sub(saved_at) > RECENT_SECONDS {
+    if now.saturating_sub(saved_at) > limits::BACKUP_AGE_SECONDS {
         return Err(format!(
             "{name} is {age} old; one of the last hour is needed"
         ));

@@ -3,20 +3,15 @@
 
 use std::collections::BTreeMap;
 
-use admin::health;
-use admin::health::{Comparison, Download, FileResponse, WebSite};
-use admin::members::View;
-use admin::members::checkup::{Check, Verdict};
 use cluster_client::connection::{Connections, NodeAddress};
 
-use crate::cli::shared::page_files::{self, exported_file, exported_nodes};
-
-pub(super) const SCRIPTS_CHECK: &str = "scripts";
-
-const CHANGED_ADVICE: &str = "if the pages were exported by another version, export them again; otherwise take that server \
-                       out of use and replace the cards that were opened there, as docs/SECURITY.md says";
-const NOT_COMPARED_ADVICE: &str =
-    "run the `tally` of the nodes' package, from a machine that reaches this address";
+use crate::health::checks::{self, Check, CheckName};
+use crate::health::diagnosis::Diagnosis;
+use crate::health::download::{Download, FileResponse, download};
+use crate::health::observation::Comparison;
+use crate::health::site::WebSite;
+use crate::members::{View, contact};
+use crate::page_files::{exported_file, exported_nodes, uncompressed_files};
 
 /// How a machine's files differ from this program's.
 #[derive(Debug, PartialEq, Eq)]
@@ -27,44 +22,58 @@ enum Difference {
     Unknown(String),
 }
 
-/// Compares every machine behind these addresses. `None` without addresses.
-pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View) -> Option<Check> {
-    if page_hosts.is_empty() {
-        return None;
-    }
-    let sites = page_hosts
-        .iter()
-        .map(|page| (format!("https://{page}"), page.as_str().parse()));
-    let differences = differences(sites.collect(), ca_pem).await;
+/// The doctor's check of every machine behind these addresses.
+pub(super) async fn check(
+    page_hosts: &[NodeAddress],
+    ca_pem: &[u8],
+    view: &View,
+    diagnosis: &mut Diagnosis,
+) {
     // One node cannot turn a failure into a warning by naming another version.
-    let mut versions = view.statuses().map(|it| it.version.as_str());
-    let must_match = versions.any(|version| version == files::VERSION);
-    Some(to_check(&differences, must_match))
+    let must_match = view.statuses().any(|it| it.version == files::VERSION);
+    for host in page_hosts {
+        let differences = match host.as_str().parse::<WebSite>() {
+            Ok(site) => differences(&site, ca_pem).await,
+            Err(cause) => vec![(host.to_string(), Difference::Unknown(cause.to_owned()))],
+        };
+        for (server, difference) in &differences {
+            let (check, message) = difference.judge(server, must_match);
+            diagnosis.add(check, message);
+        }
+    }
+    if !page_hosts.is_empty() {
+        let message = format!("pages and scripts are those of version {}", files::VERSION);
+        diagnosis.pass(CheckName::Scripts, message);
+    }
 }
 
 /// Other scripts are expected during an upgrade.
-pub(super) async fn compare_once(
+pub async fn compare_once(
     sites: &[WebSite],
     ca_pem: &[u8],
     connections: &Connections,
 ) -> Comparison {
-    let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
-    let comparing = differences(named_sites.collect(), ca_pem);
-    let (view_before, differences) = futures::join!(View::fetch(connections), comparing);
-    let files_differ = differences
-        .iter()
-        .any(|(_, it)| matches!(it, Difference::Files(_)));
-    let must_match = files_differ
-        && must_serve_our_scripts(&view_before)
-        && must_serve_our_scripts(&View::fetch(connections).await);
-    let check = to_check(&differences, must_match);
-    match check.verdict {
-        Verdict::Passed => Comparison::Same(format!("those of version {}", files::VERSION)),
-        Verdict::Failed => Comparison::Differs(check.message),
-        Verdict::Warning if files_differ => {
-            Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
+    let comparing = async {
+        let mut all = Vec::new();
+        for site in sites {
+            all.extend(differences(site, ca_pem).await);
         }
-        Verdict::Warning => Comparison::Unknown("not every machine has sent them".to_owned()),
+        all
+    };
+    let (view_before, mut found) = futures::join!(View::fetch(connections), comparing);
+    if found.is_empty() {
+        return Comparison::Same(format!("those of version {}", files::VERSION));
+    }
+    found.retain(|(_, it)| matches!(it, Difference::Files(_)));
+    if found.is_empty() {
+        Comparison::Unknown("not every machine has sent them".to_owned())
+    } else if must_serve_our_scripts(&view_before)
+        && must_serve_our_scripts(&View::fetch(connections).await)
+    {
+        let sentences = found.iter().map(|(server, it)| it.judge(server, true).1);
+        Comparison::Differs(sentences.collect::<Vec<_>>().join("; "))
+    } else {
+        Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
     }
 }
 
@@ -74,34 +83,26 @@ fn must_serve_our_scripts(view: &View) -> bool {
     let frozen = statuses().filter(|it| it.allowed_builds == [files::VERSION]);
     let is_own_version =
         statuses().next().is_some() && statuses().all(|it| it.version == files::VERSION);
-    is_own_version || frozen.count() > view.nodes.len() / 2
+    is_own_version || frozen.count() > contact::list(view).len() / 2
 }
 
-/// The machines behind these named sites whose files differ or could not be compared.
-async fn differences(
-    sites: Vec<(String, Result<WebSite, &'static str>)>,
-    ca_pem: &[u8],
-) -> Vec<(String, Difference)> {
-    let expected: BTreeMap<String, Vec<u8>> = page_files::uncompressed_files().collect();
-    let paths: Vec<String> = expected.keys().map(|name| url_path(name)).collect();
-    let mut differences = Vec::new();
-    for (name, site) in sites {
-        let machines = match site {
-            Ok(_) if expected.is_empty() => Err("this program was built without pages".to_owned()),
-            Ok(site) => health::download(&site, ca_pem, &paths).await,
-            Err(cause) => Err(cause.to_owned()),
-        };
-        match machines {
-            Ok(machines) => {
-                differences.extend(machines.into_iter().filter_map(|(machine, files)| {
-                    let server = format!("{name} on {}", machine.ip());
-                    Some((server, compare(&expected, files)?))
-                }));
-            }
-            Err(cause) => differences.push((name, Difference::Unknown(cause))),
-        }
+/// The machines behind a site whose files differ or could not be compared.
+async fn differences(site: &WebSite, ca_pem: &[u8]) -> Vec<(String, Difference)> {
+    let unknown = |cause| vec![(site.to_string(), Difference::Unknown(cause))];
+    let expected: BTreeMap<String, Vec<u8>> = uncompressed_files().collect();
+    if expected.is_empty() {
+        return unknown("this program was built without pages".to_owned());
     }
-    differences
+    let paths: Vec<String> = expected.keys().map(|name| url_path(name)).collect();
+    let machines = match download(site, ca_pem, &paths).await {
+        Ok(machines) => machines.into_iter(),
+        Err(cause) => return unknown(cause),
+    };
+    let differences = machines.filter_map(|(machine, files)| {
+        let server = format!("{site} on {}", machine.ip());
+        Some((server, compare(&expected, files)?))
+    });
+    differences.collect()
 }
 
 fn url_path(name: &str) -> String {
@@ -134,39 +135,40 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
     (!changed.is_empty()).then_some(Difference::Files(changed))
 }
 
-/// Other files are a failure if a node runs the version of this program.
-fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
-    let version = files::VERSION;
-    let mut sentences = Vec::new();
-    let mut verdict = Verdict::Warning;
-    let mut remedy = NOT_COMPARED_ADVICE;
-    for (server, difference) in differences {
-        sentences.push(match difference {
-            Difference::Unknown(cause) => {
-                format!("the scripts of {server} were not compared: {cause}")
+impl Difference {
+    /// Other files are a failure if a node runs the version of this program.
+    fn judge(&self, server: &str, must_match: bool) -> (Check, String) {
+        let version = files::VERSION;
+        match self {
+            Self::Unknown(cause) => {
+                let message = format!("the scripts of {server} were not compared: {cause}");
+                (checks::SCRIPTS_UNKNOWN, message)
             }
-            Difference::Files(_) if !must_match => format!(
-                "{server} serves other scripts than version {version}, which no node that responds runs"
-            ),
-            Difference::Files(paths) => {
-                verdict = Verdict::Failed;
-remedy = CHANGED_ADVICE;
+            Self::Files(_) if !must_match => {
+                let message = format!(
+                    "{server} serves other scripts than version {version}, which no node that responds runs"
+                );
+                (checks::SCRIPTS_UNKNOWN, message)
+            }
+            Self::Files(paths) => {
                 let first_path = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),
                     more => format!(" and {more} more"),
                 };
-                format!("{server} serves other files than version {version}: {first_path}{more}")
+                let message = format!(
+                    "{server} serves other files than version {version}: {first_path}{more}"
+                );
+                (checks::SCRIPTS_DIFFER, message)
             }
-        });
+        }
     }
-    let passed = format!("pages and scripts are those of version {version}");
-    Check::passed(SCRIPTS_CHECK, passed).unless_problems(verdict, sentences, remedy)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::health::Severity;
 
     const HTML: &str = "<meta charset=\"utf-8\"><script src=\"/a.js\"></script>";
 
@@ -226,14 +228,16 @@ mod tests {
     #[test]
     fn runs_our_version_excuses_an_upgrade_unless_a_freeze_forbids_it() {
         let check = |versions: [&str; 3], allowed: &[&str]| {
-            let node = |version: &str| proto::v1::NodeStatus {
+            let node = |id: u8, version: &str| proto::v1::NodeStatus {
+                node: format!("n{id}"),
                 version: version.to_owned(),
                 allowed_builds: allowed.iter().map(ToString::to_string).collect(),
                 ..Default::default()
             };
-            let nodes = versions.map(|it| ("h:1".parse().unwrap(), Ok(node(it))));
+            let nodes = (1..).zip(versions);
+            let nodes = nodes.map(|(id, it)| ("h:1".parse().unwrap(), Ok(node(id, it))));
             must_serve_our_scripts(&View {
-                nodes: nodes.into(),
+                nodes: nodes.collect(),
             })
         };
         let our_version = files::VERSION;
@@ -245,11 +249,10 @@ mod tests {
 
     #[test]
     fn judge_fails_only_for_the_version_of_the_nodes() {
-        let changed = [("a".into(), Difference::Files(vec!["/a.js".into()]))];
-        let unknown = [("a".into(), Difference::Unknown("no answer".into()))];
-        assert_eq!(to_check(&changed, true).verdict, Verdict::Failed);
-        assert_eq!(to_check(&changed, false).verdict, Verdict::Warning);
-        assert_eq!(to_check(&unknown, true).verdict, Verdict::Warning);
-        assert_eq!(to_check(&[], true).verdict, Verdict::Passed);
+        let changed = Difference::Files(vec!["/a.js".into()]);
+        let unknown = Difference::Unknown("no answer".into());
+        assert_eq!(changed.judge("a", true).0.severity, Severity::Failed);
+        assert_eq!(changed.judge("a", false).0.severity, Severity::Warning);
+        assert_eq!(unknown.judge("a", true).0.severity, Severity::Warning);
     }
 }

@@ -1,19 +1,19 @@
 //! Whether alerts reach a person. The path from the nodes to Alertmanager is read from the two programs. Only a person
 //! can prove the rest: a test alert carries a code, which the person on call reads back.
 
-use admin::health;
-use clap::Args;
+use std::collections::BTreeMap;
+
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
 use headquarters::readiness::{Check, Topic};
 use proto::v1::NodeStatus;
 use reqwest::Url;
-use serde::Deserialize;
-use serde_json::{Value, json};
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
 use tlog::UnixSeconds;
 
-use super::monitoring::{ApiClient, parse_url, watched_node_count};
-use crate::cli::shared::CliResult;
+use crate::health::monitoring::{ApiClient, watched_node_count};
+use crate::health::observation::Comparison;
 
 const HOUR: u64 = 3_600;
 
@@ -26,48 +26,34 @@ const TEST_ALERT_SECONDS: u64 = 180;
 const TEST_ADVICE: &str =
     "warn the person on call, and run `tally doctor --readiness --prometheus URL --test-alert`";
 
-/// The flags for the monitoring.
-#[derive(Debug, Args)]
-pub(super) struct AlertFlags {
-    /// The address of Prometheus, to check alerts and the backup service.
-    #[arg(long, value_name = "URL", value_parser = parse_url, requires = "readiness")]
-    prometheus: Option<Url>,
-    /// The address of Alertmanager [default: the one that Prometheus uses].
-    #[arg(long, value_name = "URL", value_parser = parse_url, requires = "prometheus")]
-    alertmanager: Option<Url>,
-    /// Page the person on call with a test alert that has a code.
-    #[arg(long, requires = "prometheus", conflicts_with = "alert_codes")]
-    test_alert: bool,
-    /// The code that the person on call got within the last day. It proves that alerts arrive. You may repeat it.
-    #[arg(long = "alert-code", value_name = "CODE", requires = "prometheus")]
-    alert_codes: Vec<u32>,
-    /// A name for this Prometheus, if several send alerts. Its test alert then has a code of its own.
-    #[arg(long, value_name = "NAME", requires = "prometheus")]
-    alert_sender: Option<String>,
+#[derive(Debug)]
+pub struct AlertCheck {
+    pub prometheus: ApiClient,
+    /// Its address from this machine, if that differs from the one that Prometheus uses.
+    pub alertmanager: Option<Url>,
+    pub sends_test: bool,
+    /// The codes that the person on call has read back.
+    pub codes: Vec<u32>,
+    /// A name for this Prometheus, if several send alerts.
+    pub sender: Option<String>,
 }
 
-impl AlertFlags {
-    pub(super) fn prometheus(&self) -> CliResult<Option<ApiClient>> {
-        self.prometheus
-            .clone()
-            .map(ApiClient::prometheus)
-            .transpose()
-    }
-
-    pub(super) async fn check(&self, prometheus: &ApiClient, node: &NodeStatus) -> Check {
-        let mut check = self.check_path(prometheus, node).await.unwrap_or_else(|cause| {
+impl AlertCheck {
+    pub(super) async fn run(&self, node: &NodeStatus) -> Check {
+        let mut check = self.check_path(node).await.unwrap_or_else(|cause| {
             let remedy =
                 "start it as docs/monitoring.md says, or correct --prometheus and --alertmanager";
             Check::not_checked(Topic::Alerts, cause, remedy)
         });
-        if self.test_alert && check.is_missing_now() {
+        if self.sends_test && check.is_missing_now() {
             check.says.push_str("; no test alert was sent");
         }
         check
     }
 
     /// Follows an alert's path, and stops at the first gap.
-    async fn check_path(&self, prometheus: &ApiClient, node: &NodeStatus) -> Result<Check, String> {
+    async fn check_path(&self, node: &NodeStatus) -> Result<Check, String> {
+        let prometheus = &self.prometheus;
         if let Some(fault) = prometheus_fault(prometheus, node).await? {
             return Ok(fault);
         }
@@ -78,12 +64,12 @@ impl AlertFlags {
             return Ok(fault);
         }
         let now = SystemClock::start().unix().get();
-        let sender = self.alert_sender.as_deref();
-        if !self.test_alert {
-            return Ok(check_codes(&self.alert_codes, &node.genesis, sender, now));
+        let sender = self.sender.as_deref();
+        if !self.sends_test {
+            return Ok(check_codes(&self.codes, &node.genesis, sender, now));
         }
         let alert = test_alert(node, sender, now);
-        alertmanager.post("api/v2/alerts", &alert).await?;
+        alertmanager.post("api/v2/alerts", &[alert]).await?;
         Ok(Check::not_checked(
             Topic::Alerts,
             "Alertmanager has taken a test alert with a code for the person on call",
@@ -109,7 +95,7 @@ async fn prometheus_fault(
         let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
         return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
-    if let health::Comparison::Differs(message) = prometheus.check_watchers().await {
+    if let Comparison::Differs(message) = prometheus.check_watchers().await {
         let remedy = "follow ops/runbooks/TallyWatcherMissing.md";
         return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
@@ -122,7 +108,7 @@ async fn prometheus_fault(
 
 async fn alertmanager_fault(alertmanager: &ApiClient) -> Result<Option<Check>, String> {
     let watchdog = [("filter", "alertname=\"Watchdog\"")];
-    let alerts: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
+    let alerts: Vec<IgnoredAny> = alertmanager.json("api/v2/alerts", &watchdog).await?;
     if alerts.is_empty() {
         let message = "the alert `Watchdog`, which always fires, has not reached Alertmanager";
         return Ok(Some(not_set_up(message)));
@@ -170,19 +156,33 @@ impl Silence {
     }
 }
 
-fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Alert {
+    labels: BTreeMap<&'static str, String>,
+    annotations: BTreeMap<&'static str, String>,
+    starts_at: String,
+    ends_at: String,
+}
+
+fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Alert {
     let code = alert_code(&node.genesis, sender, now / HOUR);
     let sender_suffix = sender_suffix(sender);
-    json!([{
-        // With the same labels Alertmanager would not send a second test.
-        "labels": { "alertname": "TallyTestAlert", "severity": "page", "sent": now.to_string() },
-        "annotations": {
-            "summary": format!("A test of the alerts of {}{sender_suffix}. The code is {code}.", node.election),
-            "description": "Nothing is wrong. Give the code to the person who checks that the election is ready.",
-        },
-        "startsAt": timestamp(UnixSeconds::new(now)).to_string(),
-        "endsAt": timestamp(UnixSeconds::new(now.saturating_add(TEST_ALERT_SECONDS))).to_string(),
-    }])
+    let election = &node.election;
+    let summary = format!("A test of the alerts of {election}{sender_suffix}. The code is {code}.");
+    let description =
+        "Nothing is wrong. Give the code to the person who checks that the election is ready.";
+    Alert {
+        labels: BTreeMap::from([
+            ("alertname", "TallyTestAlert".to_owned()),
+            ("severity", "page".to_owned()),
+            // With the same labels Alertmanager would not send a second test.
+            ("sent", now.to_string()),
+        ]),
+        annotations: [("summary", summary), ("description", description.into())].into(),
+        starts_at: timestamp(UnixSeconds::new(now)).to_string(),
+        ends_at: timestamp(UnixSeconds::new(now.saturating_add(TEST_ALERT_SECONDS))).to_string(),
+    }
 }
 
 fn sender_suffix(sender: Option<&str>) -> String {
@@ -219,6 +219,7 @@ fn alert_code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
 #[cfg(test)]
 mod tests {
     use headquarters::readiness::State;
+    use serde_json::json;
 
     use super::*;
 

@@ -1,27 +1,58 @@
 //! Calls to the HTTP APIs of Prometheus and Alertmanager. Errors are sentences for the checklist.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use admin::health::Comparison;
+use cluster_client::{CliResult, Exit, OrFail};
 use proto::v1::NodeStatus;
 use reqwest::header::CONTENT_TYPE;
 use reqwest::{Client, RequestBuilder, Url};
-use serde::de::DeserializeOwned;
-use serde_json::Value;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::{Deserialize, Serialize};
 
-use crate::cli::shared::{CliResult, Exit, OrFail};
+use crate::health::observation::Comparison;
 
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
-pub(crate) struct ApiClient {
+#[derive(Debug)]
+pub struct ApiClient {
     program: &'static str,
     address: Url,
     client: Client,
 }
 
+/// The envelope of Prometheus's answers.
+#[derive(Deserialize)]
+struct Answer<T> {
+    data: T,
+}
+
+#[derive(Deserialize)]
+struct Samples {
+    result: Vec<Sample>,
+}
+
+#[derive(Deserialize)]
+struct Sample {
+    metric: BTreeMap<String, String>,
+    /// The time, and the number.
+    value: (IgnoredAny, String),
+}
+
+#[derive(Deserialize)]
+struct Alertmanagers {
+    #[serde(rename = "activeAlertmanagers")]
+    active: Vec<Alertmanager>,
+}
+
+#[derive(Deserialize)]
+struct Alertmanager {
+    url: String,
+}
+
 /// Parses `http://monitor:9090`, or the same without `http://`.
-pub(crate) fn parse_url(text: &str) -> Result<Url, &'static str> {
+pub fn parse_url(text: &str) -> Result<Url, &'static str> {
     let scheme = if text.contains("://") { "" } else { "http://" };
     let address = Url::parse(&format!("{scheme}{text}")).ok();
     let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
@@ -40,7 +71,7 @@ pub(super) async fn watched_node_count(
 }
 
 impl ApiClient {
-    pub(crate) fn prometheus(address: Url) -> CliResult<Self> {
+    pub fn prometheus(address: Url) -> CliResult<Self> {
         let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {
             program: "Prometheus",
@@ -54,9 +85,9 @@ impl ApiClient {
         &self,
         address_override: Option<&Url>,
     ) -> Result<Option<Self>, String> {
-        let answer: Value = self.json("api/v1/alertmanagers", &[]).await?;
-        let active = answer.pointer("/data/activeAlertmanagers/0/url");
-        let active = active.and_then(|url| reachable_base(url.as_str()?, &self.address));
+        let answer: Answer<Alertmanagers> = self.json("api/v1/alertmanagers", &[]).await?;
+        let active = answer.data.active.first();
+        let active = active.and_then(|it| reachable_base(&it.url, &self.address));
         Ok(active.map(|active| Self {
             program: "Alertmanager",
             address: address_override.cloned().unwrap_or(active),
@@ -65,17 +96,15 @@ impl ApiClient {
     }
 
     /// Whether this Prometheus sees every watcher work.
-    pub(crate) async fn check_watchers(&self) -> Comparison {
-        let query = [("query", "instance:tally_watcher:up == 0")];
-        let answer: Value = match self.json("api/v1/query", &query).await {
-            Ok(answer) => answer,
+    pub async fn check_watchers(&self) -> Comparison {
+        let samples = match self.query("instance:tally_watcher:up == 0").await {
+            Ok(samples) => samples,
             Err(cause) => {
                 return Comparison::Differs(format!("this watcher sends no alerts: {cause}"));
             }
         };
-        let series = answer.pointer("/data/result").and_then(Value::as_array);
-        let names = series.into_iter().flatten();
-        let names = names.filter_map(|it| it.pointer("/metric/instance")?.as_str());
+        let names = samples.iter().filter_map(|it| it.metric.get("instance"));
+        let names = names.map(String::as_str);
         match names.collect::<Vec<_>>().join(" and ") {
             names if names.is_empty() => Comparison::Same("none is missing".to_owned()),
             names => Comparison::Differs(format!("the monitoring on {names} does not work")),
@@ -84,9 +113,13 @@ impl ApiClient {
 
     /// The whole number that a query gives; `None` if it has no result.
     pub(super) async fn query_number(&self, query: &str) -> Result<Option<u64>, String> {
-        let answer: Value = self.json("api/v1/query", &[("query", query)]).await?;
-        let value = answer.pointer("/data/result/0/value/1");
-        Ok(value.and_then(|value| value.as_str()?.parse().ok()))
+        let samples = self.query(query).await?;
+        Ok(samples.first().and_then(|it| it.value.1.parse().ok()))
+    }
+
+    async fn query(&self, query: &str) -> Result<Vec<Sample>, String> {
+        let answer: Answer<Samples> = self.json("api/v1/query", &[("query", query)]).await?;
+        Ok(answer.data.result)
     }
 
     pub(super) async fn json<T: DeserializeOwned>(
@@ -105,10 +138,11 @@ impl ApiClient {
         self.send(self.client.get(address)).await
     }
 
-    pub(super) async fn post(&self, path: &str, body: &Value) -> Result<(), String> {
+    pub(super) async fn post(&self, path: &str, body: &impl Serialize) -> Result<(), String> {
+        let body = serde_json::to_string(body).map_err(|error| error.to_string())?;
         let request = self.client.post(self.url_of(path));
         let request = request.header(CONTENT_TYPE, "application/json");
-        self.send(request.body(body.to_string())).await.map(drop)
+        self.send(request.body(body)).await.map(drop)
     }
 
     fn url_of(&self, path: &str) -> Url {

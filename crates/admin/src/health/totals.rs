@@ -6,16 +6,18 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
-use admin::health::Comparison;
 use cluster_client::agreement::Comparable as _;
+use cluster_client::answer::NodeFailure;
 use cluster_client::connection::Connections;
 use proto::v1::{GetResultsRequest, ResultsSnapshot};
+
+use crate::health::observation::Comparison;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(15);
 const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Compares until it is dropped, and tells each result. One that could not be made leaves a difference standing.
-pub(super) async fn watch(connections: Connections, on_result: impl Fn(Comparison)) -> Infallible {
+pub async fn watch(connections: Connections, on_result: impl Fn(Comparison)) -> Infallible {
     let request = GetResultsRequest {
         all_contests: true,
         ..GetResultsRequest::default()
@@ -29,10 +31,9 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
             };
             (node.to_string(), Some(totals))
         });
-        let silent = poll
-            .failures
-            .iter()
-            .map(|(node, _)| (node.to_string(), None));
+        let failures = poll.failures.iter();
+        let silent = failures.filter(|(_, it)| !matches!(it, NodeFailure::SameNode(_)));
+        let silent = silent.map(|(node, _)| (node.to_string(), None));
         answers.chain(silent).collect()
     };
     let mut differs = false;
