@@ -116,16 +116,14 @@ impl Generator<'_, '_> {
 
         let unit = self.next_precinct()?;
         let key = KeyReference::from(self.replayer.keys.unit(&unit)?.a.verifier());
-        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
-        self.replayer
-            .record("a stolen key", &registrars, |header| {
-                Leaf::Revoke(Revoke {
-                    header,
-                    key,
-                    earlier: Earlier::Doubt,
-                    reason: reason("the telephone with the key was stolen"),
-                })
-            })?;
+        self.record_as_two(Role::Registrar, "a stolen key", |header| {
+            Leaf::Revoke(Revoke {
+                header,
+                key,
+                earlier: Earlier::Doubt,
+                reason: reason("the telephone with the key was stolen"),
+            })
+        })?;
         self.accept(&unit, FindingCode::KeyDoubted)
     }
 
@@ -141,8 +139,7 @@ impl Generator<'_, '_> {
         if let Some(county) = self.county_of(&unit) {
             self.publish_or_hold("a county held back", Scope::County(county), Leaf::Hold)?;
         }
-        let publishers = self.replayer.keys.two_signers(Role::Publisher)?;
-        self.replayer.record("the close", &publishers, |header| {
+        self.record_as_two(Role::Publisher, "the close", |header| {
             Leaf::Close(Close {
                 header,
                 reason: reason("all sites have reported but one"),

@@ -4,11 +4,11 @@
 use std::vec::IntoIter;
 
 use caucus::{Cell, ColumnId, CountyId, FindingCode, Roster, Slot, UnitId, UnitKind};
-use receipt::Leaf;
 use receipt::leaf::{
     Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, FindingName, Gate, KeyPurpose,
     NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
 };
+use receipt::{Header, Leaf};
 use tlog::{LeafHash, SignerKey, sha256};
 
 use super::sheets::{figures, first_report, photo, with_extra_voter};
@@ -92,6 +92,24 @@ impl<'d, 'k> Generator<'d, 'k> {
         })
     }
 
+    /// Records an act that two people of this role sign.
+    pub(super) fn record_as_two(
+        &mut self,
+        role: Role,
+        what: &'static str,
+        make_leaf: impl FnOnce(Header) -> Leaf,
+    ) -> Result<(), Error> {
+        let signers = self.replayer.keys.two_signers(role)?;
+        self.replayer.record(what, &signers, make_leaf)
+    }
+
+    /// The hash of the leaf that was recorded last.
+    fn last_hash(&self) -> Result<LeafHash, Error> {
+        let last_note = self.replayer.notes().last();
+        let hash = last_note.and_then(|it| Some(it.outcome.leaf()?.hash));
+        hash.ok_or(Error::UnsuitableNight)
+    }
+
     pub(super) fn correct(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let sheet = with_extra_voter(&self.sheet(unit)?);
         let key = &self.replayer.keys.unit(unit)?.a;
@@ -113,8 +131,7 @@ impl<'d, 'k> Generator<'d, 'k> {
                 supersedes: current_report.map(|(hash, _)| hash),
                 ..first_report(header, unit, sheet)
             })
-        })?;
-        Ok(())
+        })
     }
 
     /// Two operators take a report by telephone and check the unit's voucher.
@@ -126,15 +143,13 @@ impl<'d, 'k> Generator<'d, 'k> {
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, change)?;
         let voucher = self.replayer.keys.unit(unit)?.vouchers.first().cloned();
-        let operators = self.replayer.keys.two_signers(Role::Operator)?;
-        self.replayer.record(what, &operators, |header| {
+        self.record_as_two(Role::Operator, what, |header| {
             Leaf::from(Submission {
                 channel: Some(Channel::Phone),
                 voucher,
                 ..first_report(header, unit, sheet)
             })
-        })?;
-        Ok(())
+        })
     }
 
     /// Two operators enter other figures from the paper sheet.
@@ -144,17 +159,13 @@ impl<'d, 'k> Generator<'d, 'k> {
         unit: &UnitId,
     ) -> Result<LeafHash, Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let operators = self.replayer.keys.two_signers(Role::Operator)?;
-        let outcome = self.replayer.record(what, &operators, |header| {
+        self.record_as_two(Role::Operator, what, |header| {
             let mut report = first_report(header, unit, sheet);
             report.channel = Some(Channel::Paper);
             report.figures.evidence.extend(photo(unit));
             Leaf::from(report)
         })?;
-        outcome
-            .leaf()
-            .map(|leaf| leaf.hash)
-            .ok_or(Error::UnsuitableNight)
+        self.last_hash()
     }
 
     pub(super) fn attest(
@@ -172,8 +183,7 @@ impl<'d, 'k> Generator<'d, 'k> {
                 channel: Channel::Photo,
                 figures,
             }))
-        })?;
-        Ok(())
+        })
     }
 
     pub(super) fn accept(&mut self, unit: &UnitId, code: FindingCode) -> Result<(), Error> {
@@ -199,29 +209,26 @@ impl<'d, 'k> Generator<'d, 'k> {
                 findings,
                 reason: reason("compared with the photograph of the sheet"),
             })
-        })?;
-        Ok(())
+        })
     }
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let (report_hash, _) = self.current_report(unit)?;
-        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
-        self.replayer.record(what, &registrars, |header| {
+        self.record_as_two(Role::Registrar, what, |header| {
             Leaf::Void(Void {
                 header,
                 unit: unit.clone(),
                 of: report_hash,
                 reason: reason("the sheet shows another unit"),
             })
-        })?;
-        Ok(())
+        })
     }
 
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
         let (report_hash, _) = self.current_report(unit)?;
         let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
         let observer = self.replayer.keys.one(Role::Observer)?;
-        let outcome = self.replayer.record(what, &[observer], |header| {
+        self.replayer.record(what, &[observer], |header| {
             Leaf::Dispute(Dispute {
                 header,
                 unit: unit.clone(),
@@ -233,10 +240,7 @@ impl<'d, 'k> Generator<'d, 'k> {
                 reason: reason("our captain counted one more"),
             })
         })?;
-        outcome
-            .leaf()
-            .map(|leaf| leaf.hash)
-            .ok_or(Error::UnsuitableNight)
+        self.last_hash()
     }
 
     pub(super) fn answer(&mut self, dispute: LeafHash, upheld: YesNo) -> Result<(), Error> {
@@ -248,8 +252,7 @@ impl<'d, 'k> Generator<'d, 'k> {
                 upheld,
                 reason: reason("compared with the sign-in list"),
             })
-        })?;
-        Ok(())
+        })
     }
 
     pub(super) fn recount(
@@ -260,8 +263,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let reviewers = self.replayer.keys.two_signers(Role::Reviewer)?;
-        self.replayer.record(what, &reviewers, |header| {
+        self.record_as_two(Role::Reviewer, what, |header| {
             make_leaf(Box::new(NewCount {
                 header,
                 unit: unit.clone(),
@@ -269,26 +271,22 @@ impl<'d, 'k> Generator<'d, 'k> {
                 adopt,
                 reason: reason("counted again"),
             }))
-        })?;
-        Ok(())
+        })
     }
 
     pub(super) fn enrol(&mut self, unit: &UnitId, key: &SignerKey) -> Result<(), Error> {
-        let registrars = self.replayer.keys.two_signers(Role::Registrar)?;
-        self.replayer
-            .record("a key enrolled", &registrars, |header| {
-                Leaf::Enrol(Enrol {
-                    header,
-                    purpose: KeyPurpose::Slot {
-                        unit: unit.clone(),
-                        slot: Slot::A,
-                    },
-                    key: key.verifier().clone(),
-                    replaces: None,
-                    reason: reason("the chair called back and was known"),
-                })
-            })?;
-        Ok(())
+        self.record_as_two(Role::Registrar, "a key enrolled", |header| {
+            Leaf::Enrol(Enrol {
+                header,
+                purpose: KeyPurpose::Slot {
+                    unit: unit.clone(),
+                    slot: Slot::A,
+                },
+                key: key.verifier().clone(),
+                replaces: None,
+                reason: reason("the chair called back and was known"),
+            })
+        })
     }
 
     pub(super) fn publish_or_hold(
@@ -297,15 +295,13 @@ impl<'d, 'k> Generator<'d, 'k> {
         scope: Scope,
         make_leaf: impl Fn(Gate) -> Leaf,
     ) -> Result<(), Error> {
-        let publishers = self.replayer.keys.two_signers(Role::Publisher)?;
-        self.replayer.record(what, &publishers, |header| {
+        self.record_as_two(Role::Publisher, what, |header| {
             make_leaf(Gate {
                 header,
                 scope,
                 reason: reason("decided by the two on duty"),
             })
-        })?;
-        Ok(())
+        })
     }
 }
 

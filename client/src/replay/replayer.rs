@@ -37,9 +37,7 @@ pub struct Standings {
     pub silent: u64,
     /// Units with a head that are neither verified nor under review.
     pub received: u64,
-    /// Units that a second entry confirms.
     pub verified: u64,
-    /// Units under review.
     pub held: u64,
     /// Units under review, by reason.
     pub held_for: BTreeMap<String, u64>,
@@ -85,7 +83,7 @@ impl<'a> Replayer<'a> {
         what: &'static str,
         signers: &[&SignerKey],
         make_leaf: impl FnOnce(Header) -> Leaf,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<(), Error> {
         let header = Header {
             election: self.keys.election.clone(),
             genesis: Some(self.keys.genesis),
@@ -103,7 +101,7 @@ impl<'a> Replayer<'a> {
         what: &'static str,
         unit: Option<UnitId>,
         note: SignedNote,
-    ) -> Result<Outcome, Error> {
+    ) -> Result<(), Error> {
         let command = Command {
             at: self.now(),
             body: CommandBody::Note {
@@ -115,9 +113,9 @@ impl<'a> Replayer<'a> {
             what,
             unit,
             note,
-            outcome: outcome.clone(),
+            outcome,
         });
-        Ok(outcome)
+        Ok(())
     }
 
     pub fn head(&self, unit: &UnitId) -> Result<Option<(LeafHash, u64)>, Error> {

@@ -90,13 +90,11 @@ fn edit_roster(
     what: &'static str,
     roster_edit: RosterEdit,
 ) -> Result<(), Error> {
-    let registrars = generator.replayer.keys.two_signers(Role::Registrar)?;
-    generator.replayer.record(what, &registrars, |header| {
+    generator.record_as_two(Role::Registrar, what, |header| {
         Leaf::Roster(RosterChange {
             header,
             edit: roster_edit,
             reason: reason("decided on the night"),
         })
-    })?;
-    Ok(())
+    })
 }
