@@ -2,14 +2,13 @@
 
 mod simple_count;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use caucus::{
-    AwardRules, ElectionRules, FindingCode, ResultRow, Results, Score, Severity, SheetRules, Sum,
-};
+use caucus::{ElectionRules, FindingCode, ResultRow, Results, Score, Severity, SheetRules, Sum};
 use clap::Args;
 use files::whole::folder_of;
-use serde_json::{Value, json};
+use serde::Serialize;
 use spreadsheet::TableError;
 use spreadsheet::past_results::{
     Audit as AuditResult, Equivalents, FindingSubject, LocatedFinding, MatchRate, RosterFiles,
@@ -19,7 +18,6 @@ use spreadsheet::past_results::{
 use super::results::contest_totals;
 use crate::cli::shared::{
     CliError, CliResult, Exit, OrFail, Output, causes, describe, file_io, table, warn,
-    without_nulls,
 };
 
 /// Check a published release against the rules: contradictions, awards, totals.
@@ -63,6 +61,56 @@ pub(crate) struct Audit {
     /// Also list the units that each finding is about.
     #[arg(long)]
     units: bool,
+}
+
+#[derive(Serialize)]
+struct AuditJson<'a> {
+    any_error: usize,
+    any_error_with_satellites_beside: usize,
+    findings: BTreeMap<&'static str, u64>,
+    national_delegates: BTreeMap<String, u64>,
+    not_seen: BTreeMap<&'static str, &'static str>,
+    release: &'a str,
+    reproduction: BTreeMap<&'static str, Reproduced>,
+    satellites_beside: BTreeMap<&'static str, u64>,
+    sde_exact: BTreeMap<&'static str, Exact>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    totals: Option<Totals>,
+    units: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    units_by_finding: Option<BTreeMap<&'static str, Vec<&'a str>>>,
+    units_of: u64,
+}
+
+#[derive(Serialize)]
+struct Reproduced {
+    of: u64,
+    percent: Option<String>,
+    reproduced: u64,
+}
+
+#[derive(Serialize)]
+struct Exact {
+    exact: u64,
+    of: u64,
+}
+
+#[derive(Serialize)]
+struct Totals {
+    #[serde(flatten)]
+    by_group: DataSets<BTreeMap<String, u64>, BTreeMap<String, String>>,
+    sums: DataSets<u64, String>,
+}
+
+/// The three data sets. Equivalents are included only if the release has them.
+#[derive(Serialize)]
+struct DataSets<Count, Sde> {
+    final_alignment: Count,
+    first_alignment: Count,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sde: Option<Sde>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sde_exact: Option<Sde>,
 }
 
 impl Audit {
@@ -111,42 +159,49 @@ impl Audit {
         Ok((roster_files, Series::of(snapshots)))
     }
 
-    fn to_json(&self, audit: &AuditResult, rules: &ElectionRules) -> Value {
+    fn to_json<'a>(&self, audit: &'a AuditResult, rules: &ElectionRules) -> AuditJson<'a> {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
         let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
         let satellites = codes.map(|code| (code.as_str(), audit.satellites_outside_analysis(code)));
-        let satellites = satellites.filter(|(_, count)| *count > 0);
         let undetectable = audit.unanswerable_checks.iter();
         let undetectable = undetectable.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, findings): (&FindingCode, &Vec<LocatedFinding>)| {
-            let names = findings.iter().map(|it| it.subject.as_str());
-            (code.as_str(), names.collect::<Value>())
-        };
         let findings = audit.findings.iter();
-        let findings = findings
-            .filter(|(code, _)| occurs_in_release(**code))
-            .map(names);
-        let share = |fraction: MatchRate| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
-        let exact =
-            |fraction: MatchRate| json!({ "exact": fraction.matching, "of": fraction.total });
-        let reproduction = &audit.reproduced_awards;
-        let exact_sdes = &audit.exact_sdes;
-        without_nulls(json!({
-            "release": audit.name,
-            "units": audit.units.matching,
-            "units_of": audit.units.total,
-            "findings": counts.collect::<Value>(),
-            "satellites_beside": satellites.collect::<Value>(),
-            "not_seen": undetectable.collect::<Value>(),
-            "any_error": audit.error_units().len(),
-            "any_error_with_satellites_beside": audit.error_units_with_satellites().len(),
-            "reproduction": { "clean": share(reproduction.consistent), "all": share(reproduction.all) },
-            "sde_exact": { "precincts": exact(exact_sdes.precincts), "satellites": exact(exact_sdes.satellites) },
-            "national_delegates": national_seats(rules, audit).into_iter().collect::<Value>(),
-            "totals": totals(rules, audit),
-            "units_by_finding": self.units.then(|| findings.collect::<Value>()),
-        }))
+        let findings = findings.filter(|(code, _)| occurs_in_release(**code));
+        let subjects = findings.map(|(code, findings)| {
+            let names = findings.iter().map(|it| it.subject.as_str());
+            (code.as_str(), names.collect::<Vec<_>>())
+        });
+        let reproduced = |rate: MatchRate| Reproduced {
+            of: rate.total,
+            percent: rate.percent(),
+            reproduced: rate.matching,
+        };
+        let exact = |rate: MatchRate| Exact {
+            exact: rate.matching,
+            of: rate.total,
+        };
+        AuditJson {
+            any_error: audit.error_units().len(),
+            any_error_with_satellites_beside: audit.error_units_with_satellites().len(),
+            findings: counts.collect(),
+            national_delegates: national_seats(rules, audit).into_iter().collect(),
+            not_seen: undetectable.collect(),
+            release: &audit.name,
+            reproduction: BTreeMap::from([
+                ("all", reproduced(audit.reproduced_awards.all)),
+                ("clean", reproduced(audit.reproduced_awards.consistent)),
+            ]),
+            satellites_beside: satellites.filter(|(_, count)| *count > 0).collect(),
+            sde_exact: BTreeMap::from([
+                ("precincts", exact(audit.exact_sdes.precincts)),
+                ("satellites", exact(audit.exact_sdes.satellites)),
+            ]),
+            totals: totals(rules, audit),
+            units: audit.units.matching,
+            units_by_finding: self.units.then(|| subjects.collect()),
+            units_of: audit.units.total,
+        }
     }
 }
 
@@ -163,44 +218,38 @@ const fn occurs_in_release(code: FindingCode) -> bool {
     )
 }
 
-/// The three data sets by group, with their sums. Equivalents are included only if the release has them.
-fn totals(rules: &SheetRules, audit: &AuditResult) -> Value {
+fn totals(rules: &SheetRules, audit: &AuditResult) -> Option<Totals> {
+    let alignments = rules.award()?.inputs();
     let rows = &audit.results.statewide;
     let name = |row: &ResultRow| row.group.as_ref().map_or_default(ToString::to_string);
-    let vote_totals = |sum: &Sum| {
-        let count = |row: &ResultRow| row.sum_of(rules, sum);
-        let groups = rows.iter().map(|row| (name(row), count(row)));
-        let sum = rows.iter().map(count).fold(0, u64::saturating_add);
-        (groups.collect::<Value>(), sum)
+    let votes = |sum: &Sum| -> BTreeMap<String, u64> {
+        let counts = rows.iter().map(|row| (name(row), row.sum_of(rules, sum)));
+        counts.collect()
     };
-    let sum: Score = rows.iter().map(|row| row.sde.clone()).sum();
+    let vote_sum = |sum: &Sum| {
+        let counts = rows.iter().map(|row| row.sum_of(rules, sum));
+        counts.fold(0, u64::saturating_add)
+    };
+    let sdes = |format: fn(&Score) -> String| -> BTreeMap<String, String> {
+        let texts = rows.iter().map(|row| (name(row), format(&row.sde)));
+        texts.collect()
+    };
+    let sde_sum: Score = rows.iter().map(|row| row.sde.clone()).sum();
     let has_sdes = audit.equivalents == Equivalents::Present;
-    let equivalents = |format: fn(&Score) -> String| {
-        let groups = rows.iter().map(|row| (name(row), format(&row.sde)));
-        has_sdes
-            .then(|| (groups.collect::<Value>(), format(&sum)))
-            .unzip()
-    };
-    let Some(alignments) = rules.award().map(AwardRules::inputs) else {
-        return Value::Null;
-    };
-    let (first_votes, first_sum) = vote_totals(&alignments.first);
-    let (final_votes, final_sum) = vote_totals(&alignments.last);
-    let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
-    let (exact, exact_sum) = equivalents(Score::fraction_text);
-    let sums = json!({
-        "first_alignment": first_sum,
-        "final_alignment": final_sum,
-        "sde": sde_sum,
-        "sde_exact": exact_sum,
-    });
-    without_nulls(json!({
-        "first_alignment": first_votes,
-        "final_alignment": final_votes,
-        "sde": sde,
-        "sde_exact": exact,
-        "sums": without_nulls(sums),
-    }))
+    Some(Totals {
+        by_group: DataSets {
+            final_alignment: votes(&alignments.last),
+            first_alignment: votes(&alignments.first),
+            sde: has_sdes.then(|| sdes(|sde| sde.decimal(4))),
+            sde_exact: has_sdes.then(|| sdes(Score::fraction_text)),
+        },
+        sums: DataSets {
+            final_alignment: vote_sum(&alignments.last),
+            first_alignment: vote_sum(&alignments.first),
+            sde: has_sdes.then(|| sde_sum.decimal(4)),
+            sde_exact: has_sdes.then(|| sde_sum.fraction_text()),
+        },
+    })
 }
 
 /// The groups that win national delegates with these figures, and how many; the most first.

@@ -10,14 +10,14 @@ use cluster_client::request::ExportFile;
 use files::whole::Access;
 use proto::v1;
 use results::Download;
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::agreement;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::output::print_bytes;
+use crate::cli::shared::output::{FileList, print_bytes};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, hex, print, warn, without_nulls,
+    CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, hex, print, warn,
 };
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
@@ -54,14 +54,13 @@ pub(crate) struct ExportResults {
     reader: ReadKeyFlag,
 }
 
-/// A format of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Format {
     /// A table for people and Excel: names, precincts, counties and the total.
     Press,
     /// A table with one figure in each row.
     Csv,
-    /// A table with one unit in each row.
+    /// A table with one precinct in each row.
     CsvWide,
     /// Tally's own JSON.
     Json,
@@ -88,8 +87,8 @@ pub(crate) struct CheckExport {
 /// Fetch the changes since a position in the log, as one JSON page in each line.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Each page lists the units that changed, with their current figures and what happened to them, such
-as a correction. The `next` field of a page is the cursor of the following page.
+Each page lists the precincts that changed, with their current figures and what happened to them,
+such as a correction. The `next` field of a page is the cursor of the following page.
 
 Examples:
   tally feed
@@ -107,6 +106,28 @@ pub(crate) struct Feed {
     network: NetworkFlags,
     #[command(flatten)]
     reader: ReadKeyFlag,
+}
+
+#[derive(Serialize)]
+struct ExportedFile<'a> {
+    bytes: u64,
+    confirmed_by_majority: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<&'a str>,
+    file: String,
+    media_type: &'a str,
+    root: String,
+    sha256: String,
+    tree_size: u64,
+}
+
+#[derive(Serialize)]
+struct CheckedExport<'a> {
+    file: &'a str,
+    holds: bool,
+    problems: &'a [String],
 }
 
 impl Format {
@@ -166,9 +187,9 @@ impl ExportResults {
             return print_bytes(&bytes);
         };
         file_io::write_new(path, &bytes)?;
-        let value = file_json(path, &metadata, is_confirmed);
-        let text = || format!("{}\n{provenance}", file_text(path, &metadata));
-        output.result("tally.exported/v1", &value, text)
+        let exported = ExportedFile::new(path, &metadata, is_confirmed);
+        let text = || format!("{}\n{provenance}", exported.to_text());
+        output.result("tally.exported/v1", &exported, text)
     }
 
     fn check(&self, (metadata, bytes): &ExportFile) -> CliResult<()> {
@@ -197,8 +218,7 @@ fn save_all(
     (is_confirmed, provenance): (bool, &str),
 ) -> CliResult {
     let mut files = Vec::new();
-    let mut values = Vec::new();
-    let mut lines = Vec::new();
+    let mut exported = Vec::new();
     for (metadata, bytes) in downloads {
         // A name must not lead out of the folder.
         let name = Path::new(&metadata.file_name);
@@ -209,38 +229,38 @@ fn save_all(
         let path = folder.join(name);
         file_io::expect_absent(&path, "give another folder with --out")?;
         files.push((name, bytes, Access::Everyone));
-        values.push(file_json(&path, metadata, is_confirmed));
-        lines.push(file_text(&path, metadata));
+        exported.push(ExportedFile::new(&path, metadata, is_confirmed));
     }
     file_io::add_files(folder, files)?;
+    let lines: Vec<String> = exported.iter().map(ExportedFile::to_text).collect();
     let text = || format!("{}\n{provenance}", lines.join("\n"));
-    output.result("tally.exported-all/v1", &json!({ "files": values }), text)
+    let list = FileList { files: &exported };
+    output.result("tally.exported-all/v1", &list, text)
 }
 
-fn file_json(path: &Path, metadata: &v1::ExportHead, is_confirmed: bool) -> Value {
-    let has_contest = !metadata.contest.is_empty();
-    without_nulls(json!({
-        "file": path.display().to_string(),
-        "media_type": metadata.media_type,
-        "bytes": metadata.bytes,
-        "sha256": hex(&metadata.sha256),
-        "tree_size": metadata.tree_size,
-        "root": hex(&metadata.root),
-        "confirmed_by_majority": is_confirmed,
-        "contest": has_contest.then_some(&metadata.contest),
-        "contest_name": has_contest.then_some(&metadata.contest_name),
-    }))
-}
+impl<'a> ExportedFile<'a> {
+    fn new(path: &Path, metadata: &'a v1::ExportHead, is_confirmed: bool) -> Self {
+        let has_contest = !metadata.contest.is_empty();
+        Self {
+            bytes: metadata.bytes,
+            confirmed_by_majority: is_confirmed,
+            contest: has_contest.then_some(metadata.contest.as_str()),
+            contest_name: has_contest.then_some(metadata.contest_name.as_str()),
+            file: path.display().to_string(),
+            media_type: &metadata.media_type,
+            root: hex(&metadata.root),
+            sha256: hex(&metadata.sha256),
+            tree_size: metadata.tree_size,
+        }
+    }
 
-fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
-    let contest = match metadata.contest_name.as_str() {
-        "" => String::new(),
-        name => format!(" ({name})"),
-    };
-    let file = path.display();
-    let bytes = metadata.bytes;
-    let hash = hex(&metadata.sha256);
-    format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
+    fn to_text(&self) -> String {
+        let contest = self.contest_name.map_or_default(|it| format!(" ({it})"));
+        format!(
+            "{}{contest}: {} bytes, SHA-256 {}",
+            self.file, self.bytes, self.sha256
+        )
+    }
 }
 
 /// Fetches the files of a request, whether most nodes make the same, and a sentence that says so.
@@ -275,8 +295,12 @@ impl CheckExport {
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
         let file = self.file.display().to_string();
         let is_valid = problems.is_empty();
-        let value = json!({ "file": file, "holds": is_valid, "problems": problems });
-        output.result("tally.export-checked/v1", &value, || {
+        let checked = CheckedExport {
+            file: &file,
+            holds: is_valid,
+            problems: &problems,
+        };
+        output.result("tally.export-checked/v1", &checked, || {
             if is_valid {
                 return format!("{file}: no problems found");
             }

@@ -1,5 +1,6 @@
 //! `tally import`: replays the published releases as signed notes, in memory or on a cluster.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use admin::auditor::log::fetch;
@@ -9,16 +10,16 @@ use cluster_client::Client;
 use cluster_client::random::SeededRandom;
 use futures::StreamExt as _;
 use receipt::{Bundle, ElectionKind, Leaf};
-use serde_json::{Value, json};
+use serde::Serialize;
 use setup::{NodePlan, Plan};
 use spreadsheet::past_results::{Equivalents, RosterFiles, Series};
 use tlog::{Origin, UnixSeconds};
 
-use super::results::{contest_totals, row_json};
+use super::results::contest_totals;
 use crate::cli::block_on;
 use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, send, table, trust, warn, without_nulls,
+    Advise, CliError, CliResult, Exit, OrFail, Output, send, table, trust, warn,
 };
 use crate::replay::{self, AppliedNote, Keys, Mismatch, Replayer, Standings};
 
@@ -61,22 +62,60 @@ pub(crate) struct ReplayReleases {
     outbox: OutboxFolder,
 }
 
-struct ReplayedRelease {
-    release: String,
+#[derive(Serialize)]
+struct ReplayReport {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cluster: Option<SendSummary>,
+    generated: GeneratedRelease,
+    releases: Vec<PublishedRelease>,
+}
+
+#[derive(Serialize)]
+struct PublishedRelease {
     added: usize,
     changed: usize,
-    /// Whether the results equal the published ones; for the generated release, whether they equal those recomputed
-    /// from its leaves.
-    is_equal: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     differences: Vec<String>,
+    equal_to_published: bool,
+    release: String,
+    #[serde(flatten)]
+    state: ReplayState,
+}
+
+#[derive(Serialize)]
+struct GeneratedRelease {
+    acts: Vec<GeneratedAct>,
+    /// Whether the results equal those that are recomputed from the leaves.
+    equal_to_recomputed: bool,
+    #[serde(flatten)]
+    state: ReplayState,
+}
+
+#[derive(Serialize)]
+struct GeneratedAct {
+    outcome: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<String>,
+    what: &'static str,
+}
+
+/// The results after a release, by group.
+#[derive(Default, Serialize)]
+struct ReplayState {
+    final_alignment: BTreeMap<String, u64>,
+    first_alignment: BTreeMap<String, u64>,
+    sde: BTreeMap<String, String>,
+    #[serde(flatten)]
     standings: Standings,
+    #[serde(skip)]
     totals: Vec<ResultRow>,
 }
 
 /// The outcome of sending the same notes to a cluster.
+#[derive(Clone, Copy, Serialize)]
 struct SendSummary {
+    equal_to_memory: bool,
     receipts: usize,
-    is_equal: bool,
 }
 
 impl ReplayReleases {
@@ -101,20 +140,15 @@ impl ReplayReleases {
         let (keys, bundle) = self.keys(&roster_files, &rules)?;
         let time = genesis_time(&bundle);
         let mut replayer = Replayer::open(&keys, &bundle, self.seed, time)?;
-        let replay_result = self.replay_all(output, &mut replayer, &series, &roster_files, &rules);
-        let (releases, report_count, generated) = replay_result?;
-        let notes = replayer.notes().split_at_checked(report_count);
-        let (reports, acts) = notes.unwrap_or_default();
-        let folder = self.election.as_deref();
-        let sending = folder.map(|folder| self.send(output, folder, &replayer, reports, acts));
-        let summary = sending.map(block_on).transpose()?;
-        let json = to_json(&rules, &releases, &generated, acts, summary.as_ref());
-        output.result("tally.import/v1", &json, || {
-            to_text(&rules, &releases, &generated, acts, summary.as_ref())
-        })?;
-        let mut all_releases = releases.iter().chain([&generated]);
-        let is_equal =
-            all_releases.all(|release| release.is_equal) && summary.is_none_or(|it| it.is_equal);
+        let mut report = self.replay_all(output, &mut replayer, &series, &roster_files, &rules)?;
+        if let Some(folder) = &self.election {
+            let act_count = report.generated.acts.len();
+            report.cluster = Some(block_on(self.send(output, folder, &replayer, act_count))?);
+        }
+        output.result("tally.import/v1", &report, || report.to_text(&rules))?;
+        let is_equal = report.releases.iter().all(|it| it.equal_to_published)
+            && report.generated.equal_to_recomputed
+            && report.cluster.is_none_or(|it| it.equal_to_memory);
         Ok(Exit::Invalid.or_done_if(is_equal))
     }
 
@@ -135,7 +169,7 @@ impl ReplayReleases {
         Ok((keys, opened.bundle))
     }
 
-    /// Replays the published releases, then the generated one. Returns how many notes the published releases have.
+    /// Replays the published releases, then the generated one.
     fn replay_all(
         &self,
         output: Output,
@@ -143,28 +177,39 @@ impl ReplayReleases {
         series: &Series,
         roster_files: &RosterFiles,
         rules: &SheetRules,
-    ) -> Result<(Vec<ReplayedRelease>, usize, ReplayedRelease), replay::Error> {
+    ) -> Result<ReplayReport, replay::Error> {
         let mut releases = Vec::new();
         for step in &series.steps {
             let differences = replay::replay_release(replayer, rules, &roster_files.roster, step)?;
             let release = step.snapshot.name.clone();
             let added = step.added.len();
             output.say(&format!("{release}: {added} units"));
-            releases.push(ReplayedRelease {
+            releases.push(PublishedRelease {
                 added,
                 changed: step.changed.len(),
-                is_equal: differences.is_empty(),
                 differences: differences.iter().map(Mismatch::to_string).collect(),
-                ..ReplayedRelease::capture(release, replayer)?
+                equal_to_published: differences.is_empty(),
+                release,
+                state: ReplayState::of(replayer, rules)?,
             });
         }
         let report_count = replayer.notes().len();
         replay::record_generated_release(replayer, &roster_files.roster, self.seed)?;
-        let generated = ReplayedRelease {
-            is_equal: replayer.results()? == replayer.recomputed_results()?,
-            ..ReplayedRelease::capture("generated".to_owned(), replayer)?
-        };
-        Ok((releases, report_count, generated))
+        let acts = replayer.notes().iter().skip(report_count);
+        let acts = acts.map(|note| GeneratedAct {
+            outcome: note.outcome.name(),
+            unit: note.unit.as_ref().map(ToString::to_string),
+            what: note.what,
+        });
+        Ok(ReplayReport {
+            cluster: None,
+            generated: GeneratedRelease {
+                acts: acts.collect(),
+                equal_to_recomputed: replayer.results()? == replayer.recomputed_results()?,
+                state: ReplayState::of(replayer, rules)?,
+            },
+            releases,
+        })
     }
 
     /// Sends the notes that were applied in memory, and compares the cluster's results with those in memory.
@@ -173,9 +218,10 @@ impl ReplayReleases {
         output: Output,
         folder: &std::path::Path,
         replayer: &Replayer<'_>,
-        reports: &[AppliedNote],
-        acts: &[AppliedNote],
+        act_count: usize,
     ) -> CliResult<SendSummary> {
+        let notes = replayer.notes();
+        let (reports, acts) = notes.split_at(notes.len().saturating_sub(act_count));
         let outbox = self.outbox.open()?;
         let opened = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
@@ -196,7 +242,7 @@ impl ReplayReleases {
                 Err(failure.why(result.message))
             }
         };
-        output.say(&format!("sending {} notes", replayer.notes().len()));
+        output.say(&format!("sending {} notes", notes.len()));
         let mut in_flight =
             futures::stream::iter(reports.iter().map(send_one)).buffer_unordered(MAX_IN_FLIGHT);
         while let Some(result) = in_flight.next().await {
@@ -213,8 +259,8 @@ impl ReplayReleases {
         let cluster_results = ledger::View::new(&state).results(caucus::Basis::Reported);
         let local_results = replayer.results()?;
         Ok(SendSummary {
-            receipts: replayer.notes().len(),
-            is_equal: cluster_results.is_ok_and(|cluster_results| cluster_results == local_results),
+            equal_to_memory: cluster_results.is_ok_and(|it| it == local_results),
+            receipts: notes.len(),
         })
     }
 }
@@ -251,133 +297,75 @@ impl From<replay::Error> for CliError {
     }
 }
 
-impl ReplayedRelease {
-    fn capture(release: String, replayer: &Replayer<'_>) -> Result<Self, replay::Error> {
-        let results = replayer.results()?;
-        Ok(Self {
-            release,
-            added: 0,
-            changed: 0,
-            is_equal: true,
-            differences: Vec::new(),
+impl ReplayState {
+    fn of(replayer: &Replayer<'_>, rules: &SheetRules) -> Result<Self, replay::Error> {
+        let mut state = Self {
             standings: replayer.standings()?,
-            totals: results.map_or_default(|it| it.statewide),
-        })
-    }
-
-    /// Adds the current results to these JSON fields.
-    fn json(&self, rules: &SheetRules, mut fields: Value) -> Value {
-        let by_group = |column: &str| {
-            let rows = self.totals.iter().map(|row| row_json(rules, row));
-            let rows = rows.filter_map(|row| {
-                let group = row.get("group")?.as_str()?.to_owned();
-                Some((group, row.get(column)?.clone()))
-            });
-            rows.collect::<Value>()
+            totals: replayer.results()?.map_or_default(|it| it.statewide),
+            ..Self::default()
         };
-        if let (Some(fields), Value::Object(standings)) =
-            (fields.as_object_mut(), json!(self.standings))
-        {
-            fields.extend(standings);
-            for column in ["first_alignment", "final_alignment", "sde"] {
-                fields.insert(column.to_owned(), by_group(column));
-            }
+        for row in &state.totals {
+            let Some((group, award)) = row.group.as_ref().zip(rules.award()) else {
+                continue;
+            };
+            let first = row.sum_of(rules, &award.inputs().first);
+            let last = row.sum_of(rules, &award.inputs().last);
+            state.first_alignment.insert(group.to_string(), first);
+            state.final_alignment.insert(group.to_string(), last);
+            state.sde.insert(group.to_string(), row.sde.decimal(4));
         }
-        fields
+        Ok(state)
     }
 
-    fn row(&self) -> [String; 7] {
-        let verdict = if self.is_equal { "equal" } else { "DIFFERENT" };
+    fn row(&self, release: &str, added: usize, is_equal: bool) -> [String; 7] {
         [
-            self.release.clone(),
-            self.added.to_string(),
+            release.to_owned(),
+            added.to_string(),
             self.standings.silent.to_string(),
             self.standings.received.to_string(),
             self.standings.verified.to_string(),
             self.standings.held.to_string(),
-            verdict.to_owned(),
+            if is_equal { "equal" } else { "DIFFERENT" }.to_owned(),
         ]
     }
 }
 
-fn to_json(
-    rules: &SheetRules,
-    releases: &[ReplayedRelease],
-    generated: &ReplayedRelease,
-    acts: &[AppliedNote],
-    summary: Option<&SendSummary>,
-) -> Value {
-    let release = |it: &ReplayedRelease| {
-        let differences = (!it.is_equal).then_some(&it.differences);
-        let fields = json!({
-            "release": it.release,
-            "added": it.added,
-            "changed": it.changed,
-            "equal_to_published": it.is_equal,
-            "differences": differences,
+impl ReplayReport {
+    fn to_text(&self, rules: &SheetRules) -> String {
+        let header = "release,added,not reported,reported once,confirmed,under review,totals";
+        let state = &self.generated.state;
+        let releases = self.releases.iter();
+        let rows = releases.map(|it| it.state.row(&it.release, it.added, it.equal_to_published));
+        let last_row = state.row("generated", 0, self.generated.equal_to_recomputed);
+        let acts = self.generated.acts.iter().map(|act| {
+            let unit = act.unit.as_deref().unwrap_or("the election");
+            format!("  {:<30} {:<18} {unit}", act.what, act.outcome)
         });
-        it.json(rules, without_nulls(fields))
-    };
-    let act = |it: &AppliedNote| {
-        let unit = it.unit.as_ref().map(ToString::to_string);
-        let outcome = it.outcome.name();
-        without_nulls(json!({ "what": it.what, "unit": unit, "outcome": outcome }))
-    };
-    let acts: Value = acts.iter().map(act).collect();
-    let summary =
-        summary.map(|it| json!({ "receipts": it.receipts, "equal_to_memory": it.is_equal }));
-    without_nulls(json!({
-        "releases": releases.iter().map(release).collect::<Value>(),
-        "generated": generated.json(rules, json!({ "acts": acts, "equal_to_recomputed": generated.is_equal })),
-        "cluster": summary,
-    }))
-}
-
-fn to_text(
-    rules: &SheetRules,
-    releases: &[ReplayedRelease],
-    generated: &ReplayedRelease,
-    acts: &[AppliedNote],
-    summary: Option<&SendSummary>,
-) -> String {
-    let header = [
-        "release",
-        "added",
-        "not reported",
-        "reported once",
-        "confirmed",
-        "under review",
-        "totals",
-    ];
-    let rows = releases.iter().chain([generated]).map(ReplayedRelease::row);
-    let acts = acts.iter().map(|act| {
-        let unit = act.unit.as_ref().map(ToString::to_string);
-        let unit = unit.unwrap_or_else(|| "the election".to_owned());
-        format!("  {:<30} {:<18} {unit}", act.what, act.outcome.name())
-    });
-    let reasons = generated.standings.held_for.iter();
-    let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
-    let acts = acts.collect::<Vec<_>>().join("\n");
-    let reasons = reasons.collect::<Vec<_>>().join("\n");
-    let totals = &generated.totals;
-    let mut sections = vec![
-        table(header, rows),
-        format!("the generated release\n{acts}"),
-        format!("under review at the end because of\n{reasons}"),
-        contest_totals(rules, totals, Equivalents::Present, ToString::to_string),
-    ];
-    let differences = releases.iter().flat_map(|release| &release.differences);
-    let differences: Vec<&str> = differences.map(String::as_str).collect();
-    if !differences.is_empty() {
-        sections.push(format!("different\n  {}", differences.join("\n  ")));
+        let reasons = state.standings.held_for.iter();
+        let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
+        let acts = acts.collect::<Vec<_>>().join("\n");
+        let reasons = reasons.collect::<Vec<_>>().join("\n");
+        let totals = &state.totals;
+        let mut sections = vec![
+            table(header.split(','), rows.chain([last_row])),
+            format!("the generated release\n{acts}"),
+            format!("under review at the end because of\n{reasons}"),
+            contest_totals(rules, totals, Equivalents::Present, ToString::to_string),
+        ];
+        let differences = self.releases.iter().flat_map(|it| &it.differences);
+        let differences: Vec<&str> = differences.map(String::as_str).collect();
+        if !differences.is_empty() {
+            sections.push(format!("different\n  {}", differences.join("\n  ")));
+        }
+        sections.extend(self.cluster.map(|summary| {
+            let receipts = summary.receipts;
+            let totals = if summary.equal_to_memory {
+                "the same totals as in memory"
+            } else {
+                "OTHER totals than in memory"
+            };
+            format!("{receipts} notes have their receipts; the cluster's log has {totals}")
+        }));
+        sections.join("\n\n")
     }
-    sections.extend(summary.map(|SendSummary { receipts, is_equal }| {
-        let totals = if *is_equal {
-            "the same totals as in memory"
-        } else {
-            "OTHER totals than in memory"
-        };
-        format!("{receipts} notes have their receipts; the cluster's log has {totals}")
-    }));
-    sections.join("\n\n")
 }

@@ -10,7 +10,6 @@ use import::comparison::Listing;
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Dispute, StatedReason};
 use serde::Serialize;
-use serde_json::{Value, json};
 use tlog::{SignedNote, leaf_hash};
 
 use super::SCHEMA;
@@ -26,10 +25,17 @@ const MAX_IN_FLIGHT: usize = 6;
 struct DisputeFacts<'a> {
     #[serde(flatten)]
     listing: &'a Listing<'a>,
-    disputes: Value,
+    disputes: Vec<DisputeJson<'a>>,
     cells_disputed_before: usize,
     cells_in_outbox: usize,
     units_changed: &'a [String],
+}
+
+#[derive(Serialize)]
+struct DisputeJson<'a> {
+    sent: Option<&'a SendResult>,
+    text: String,
+    unit: Option<&'a str>,
 }
 
 /// The disputes to sign, and the differences that get none.
@@ -80,8 +86,11 @@ pub(super) async fn raise(
         }
     };
     lines.extend(plan.remarks());
-    let disputes = plan.disputes.iter().enumerate().map(|(index, leaf)| {
-        json!({ "unit": leaf.unit().map(UnitId::as_str), "text": leaf.text(), "sent": results.get(index) })
+    let disputes = plan.disputes.iter().enumerate();
+    let disputes = disputes.map(|(index, leaf)| DisputeJson {
+        sent: results.get(index),
+        text: leaf.text(),
+        unit: leaf.unit().map(UnitId::as_str),
     });
     let facts = DisputeFacts {
         listing,

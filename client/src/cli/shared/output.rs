@@ -3,13 +3,14 @@
 //! Output can contain names and reasons that other people wrote. Every control character in them is printed as its
 //! number, so that it cannot control the terminal.
 
+use std::fmt::Display;
 use std::io::{self, IsTerminal, Write};
 
 pub(crate) use caucus::counted;
 use files::printable;
 use files::printable::journal::{self, Priority};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::{CliError, CliResult, Exit, Facts, OrFail};
 
@@ -34,6 +35,11 @@ struct WithSchema<'a, T> {
     value: &'a T,
 }
 
+#[derive(Serialize)]
+pub(crate) struct FileList<'a, T> {
+    pub(crate) files: &'a [T],
+}
+
 impl Output {
     /// Prints a command's result, as JSON under `schema` or as text. Returns [`Exit::Done`].
     pub(crate) fn result<T: Serialize>(
@@ -54,8 +60,7 @@ impl Output {
     }
 
     pub(crate) fn print_files(self, files: &[String]) -> CliResult {
-        let value = json!({ "files": files });
-        self.result("tally.files/v1", &value, || files.join("\n"))
+        self.result("tally.files/v1", &FileList { files }, || files.join("\n"))
     }
 
     /// Prints facts as a result; people also see the headline.
@@ -130,6 +135,20 @@ impl cluster_client::Narrator for Output {
     fn warn(self, text: &str) {
         warn(text);
     }
+}
+
+/// Asks until `parse` accepts the answer.
+pub(crate) fn ask_text<T, E: Display>(
+    question: &str,
+    parse: impl Fn(&str) -> Result<T, E>,
+) -> CliResult<T> {
+    let parse = |text: &str| parse(text.trim()).map_err(|why| why.to_string());
+    let text = dialoguer::Input::<String>::new()
+        .with_prompt(question)
+        .validate_with(|text: &String| parse(text).map(drop))
+        .interact_text()
+        .map_err(unanswered)?;
+    parse(&text).map_err(CliError::usage)
 }
 
 pub(crate) fn unanswered(error: dialoguer::Error) -> CliError {

@@ -5,8 +5,7 @@ use std::num::NonZeroUsize;
 
 use caucus::{Difference, ElectionRules, GroupId, Ranking, Score, Unit, UnitId, counted};
 use results::page::area_name;
-use serde::ser::{Serialize, SerializeMap as _, Serializer};
-use serde_json::{Value, json};
+use serde::{Serialize, Serializer};
 
 use crate::comparison::counts::LeftOut;
 use crate::comparison::differences::{Comparison, DifferingUnit};
@@ -40,31 +39,77 @@ pub struct ContestListing<'a> {
     listed_units: &'a [DifferingUnit<'a>],
 }
 
-/// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
-impl Serialize for Listing<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut map = serializer.serialize_map(None)?;
-        map.serialize_entry("tree_size", &self.tree_size)?;
-        if let [only] = self.contests.as_slice() {
-            for (name, value) in only.json_fields() {
-                map.serialize_entry(name, &value)?;
-            }
-        }
-        let is_contest = |it: &ContestListing<'_>| it.rules().contest().is_some();
-        if self.contests.iter().any(is_contest) {
-            map.serialize_entry("contests", &self.contests)?;
-        }
-        map.serialize_entry("unread_columns", &self.layout.unread_columns())?;
-        // `json!` sorts the fields by name, as the released format has them.
-        map.serialize_entry("left_out", &json!(self.left_out))?;
-        map.serialize_entry("added", &json!(self.added))?;
-        map.end()
-    }
+#[derive(Serialize)]
+struct ListingJson<'a> {
+    tree_size: u64,
+    /// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
+    #[serde(flatten)]
+    only: Option<ContestJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contests: Option<Vec<ContestJson<'a>>>,
+    unread_columns: Vec<String>,
+    left_out: &'a [LeftOut],
+    added: &'a [AddedRows],
 }
 
-impl Serialize for ContestListing<'_> {
+#[derive(Serialize)]
+struct ContestJson<'a> {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    contest_name: Option<&'a str>,
+    units_compared: usize,
+    cells_compared: usize,
+    units_differing: usize,
+    measure: &'static str,
+    lead: LeadJson,
+    claimed_lead: LeadJson,
+    delegate_moves: Option<String>,
+    differences: Vec<UnitJson<'a>>,
+    withheld: Vec<&'a str>,
+    unreported: Vec<&'a str>,
+}
+
+#[derive(Serialize)]
+struct LeadJson {
+    leaders: Vec<String>,
+    margin: String,
+}
+
+#[derive(Serialize)]
+struct UnitJson<'a> {
+    cells: Vec<CellJson<'a>>,
+    county: &'a str,
+    delegate_sums: Option<(u64, u64)>,
+    effect: String,
+    name: &'a str,
+    shifts: BTreeMap<&'a str, String>,
+    undecided: u64,
+    unit: &'a str,
+}
+
+#[derive(Serialize)]
+struct CellJson<'a> {
+    claimed: u64,
+    column: &'a str,
+    group: Option<&'a str>,
+    published: u64,
+}
+
+impl Serialize for Listing<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(self.json_fields())
+        let contests = || self.contests.iter().map(ContestListing::to_json);
+        let is_contest = |it: &ContestListing<'_>| it.rules().contest().is_some();
+        let has_contests = self.contests.iter().any(is_contest);
+        let json = ListingJson {
+            tree_size: self.tree_size,
+            only: contests().next().filter(|_| self.contests.len() == 1),
+            contests: has_contests.then(|| contests().collect()),
+            unread_columns: self.layout.unread_columns(),
+            left_out: self.left_out,
+            added: self.added,
+        };
+        json.serialize(serializer)
     }
 }
 
@@ -183,55 +228,56 @@ impl<'a> ContestListing<'a> {
         }
     }
 
-    fn json_fields(&self) -> impl Iterator<Item = (&'static str, Value)> {
-        let contest = self.rules().contest().into_iter();
-        let contest = contest.flat_map(|it| {
-            [
-                ("contest", json!(it.id.as_str())),
-                ("contest_name", json!(it.name)),
-            ]
-        });
+    fn to_json(&self) -> ContestJson<'_> {
+        let contest = self.rules().contest();
         let comparison = self.comparison;
-        let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
         let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
             let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first_place);
-            let leaders: Vec<&str> = top_lines.iter().map(|line| line.group.as_str()).collect();
-            json!({ "leaders": leaders, "margin": self.amount_text(&margin) })
+            LeadJson {
+                leaders: top_lines.iter().map(|it| it.group.to_string()).collect(),
+                margin: self.amount_text(&margin),
+            }
         });
         let differences = self.listed_units.iter().map(|it| self.unit_json(it));
-        contest.chain([
-            ("units_compared", json!(comparison.unit_count)),
-            ("cells_compared", json!(comparison.cell_count)),
-            ("units_differing", json!(comparison.differing.len())),
-            ("measure", json!(self.measure_name())),
-            ("lead", lead),
-            ("claimed_lead", claimed_lead),
-            ("delegate_moves", json!(comparison.delegate_moves())),
-            ("differences", differences.collect()),
-            ("withheld", ids(&comparison.withheld)),
-            ("unreported", ids(&comparison.unreported)),
-        ])
+        let withheld = comparison.withheld.iter().map(|it| it.id.as_str());
+        let unreported = comparison.unreported.iter().map(|it| it.id.as_str());
+        ContestJson {
+            contest: contest.map(|it| it.id.as_str()),
+            contest_name: contest.map(|it| it.name.as_str()),
+            units_compared: comparison.unit_count,
+            cells_compared: comparison.cell_count,
+            units_differing: comparison.differing.len(),
+            measure: self.measure_name(),
+            lead,
+            claimed_lead,
+            delegate_moves: comparison.delegate_moves(),
+            differences: differences.collect(),
+            withheld: withheld.collect(),
+            unreported: unreported.collect(),
+        }
     }
 
-    fn unit_json(&self, differing: &DifferingUnit<'_>) -> Value {
+    fn unit_json<'j>(&'j self, differing: &'j DifferingUnit<'_>) -> UnitJson<'j> {
         let unit = differing.unit;
         let effect = &differing.effect;
-        let cells = differing.cells.iter().map(|Difference { cell, head_figure: head, other_figure: other }| {
-            let group = cell.group.as_ref().map(GroupId::as_str);
-            json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
+        let cells = differing.cells.iter().map(|difference| CellJson {
+            claimed: difference.other_figure,
+            column: difference.cell.column.as_str(),
+            group: difference.cell.group.as_ref().map(GroupId::as_str),
+            published: difference.head_figure,
         });
         let shifts = effect.shifts.iter();
         let shifts = shifts.map(|(group, shift)| (group.as_str(), self.shift_text(shift)));
-        json!({
-            "unit": unit.id.as_str(),
-            "name": unit.name,
-            "county": area_name(&self.published.roster, self.rules(), unit),
-            "effect": self.amount_text(&effect.margin_change),
-            "shifts": shifts.collect::<Value>(),
-            "delegate_sums": effect.delegate_sums,
-            "undecided": effect.undecided_delegates,
-            "cells": cells.collect::<Value>(),
-        })
+        UnitJson {
+            cells: cells.collect(),
+            county: area_name(&self.published.roster, self.rules(), unit),
+            delegate_sums: effect.delegate_sums,
+            effect: self.amount_text(&effect.margin_change),
+            name: &unit.name,
+            shifts: shifts.collect(),
+            undecided: effect.undecided_delegates,
+            unit: unit.id.as_str(),
+        }
     }
 
     fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {

@@ -1,18 +1,16 @@
 //! Audits a simple count in published files: checks every sheet against its own sums.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{Basis, Finding, Results, Severity, Standing, UnitId, findings};
 use files::whole::folder_of;
-use serde_json::{Value, json};
+use serde::Serialize;
 use spreadsheet::past_results::{
     CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file,
 };
 
-use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail as _, Output, table, warn, without_nulls,
-};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail as _, Output, table, warn};
 
 /// Whether a file is one snapshot of a simple count.
 pub(super) fn is_count_file(file: &Path) -> bool {
@@ -50,6 +48,27 @@ struct CountAudit<'c> {
     results: Results,
     /// The findings, errors first.
     findings: Vec<(&'c UnitId, Finding)>,
+}
+
+#[derive(Serialize)]
+struct CountJson<'a> {
+    any_error: u64,
+    findings: BTreeMap<&'static str, usize>,
+    release: &'a str,
+    units: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    units_by_finding: Option<Vec<FindingJson<'a>>>,
+    units_of: usize,
+    votes: BTreeMap<String, u64>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    warnings: &'a [String],
+}
+
+#[derive(Serialize)]
+struct FindingJson<'a> {
+    code: &'static str,
+    figures: &'a str,
+    unit: &'a str,
 }
 
 impl<'c> CountAudit<'c> {
@@ -91,25 +110,27 @@ impl<'c> CountAudit<'c> {
             .collect()
     }
 
-    fn to_json(&self, show_all: bool) -> Value {
+    fn to_json(&self, show_all: bool) -> CountJson<'_> {
         let result_columns = self.count.rules.form().result_sum();
         let rows = self.results.statewide.iter().filter_map(|row| {
             let votes = row.sum_of(&self.count.rules, result_columns);
             Some((row.group.as_ref()?.to_string(), votes))
         });
-        let rows_by_unit = self.findings.iter().map(|(unit, finding)| {
-            json!({ "unit": unit.to_string(), "code": finding.code.as_str(), "figures": finding.detail })
+        let findings = self.findings.iter().map(|(unit, finding)| FindingJson {
+            code: finding.code.as_str(),
+            figures: &finding.detail,
+            unit: unit.as_str(),
         });
-        without_nulls(json!({
-            "release": self.snapshot.name,
-            "units": self.snapshot.sheets.len(),
-            "units_of": self.count.roster.unit_count(),
-            "any_error": self.units_with_errors(),
-            "findings": self.finding_counts().into_iter().collect::<Value>(),
-            "votes": rows.collect::<Value>(),
-            "warnings": Some(&self.snapshot.warnings).filter(|warnings| !warnings.is_empty()),
-            "units_by_finding": show_all.then(|| rows_by_unit.collect::<Value>()),
-        }))
+        CountJson {
+            any_error: self.units_with_errors(),
+            findings: self.finding_counts().into_iter().collect(),
+            release: &self.snapshot.name,
+            units: self.snapshot.sheets.len(),
+            units_by_finding: show_all.then(|| findings.collect()),
+            units_of: self.count.roster.unit_count(),
+            votes: rows.collect(),
+            warnings: &self.snapshot.warnings,
+        }
     }
 
     fn to_text(&self, show_all: bool) -> String {
