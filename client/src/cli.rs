@@ -19,6 +19,7 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use tokio::signal::unix::{SignalKind, signal};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
@@ -75,7 +76,7 @@ Exit codes:
   3    no node reached, or no receipt in time; the report stays in the outbox
   4    refused by the cluster, with the reason
   5    the cluster answers but is not healthy
-  6    recorded, but a report with other figures counts for the unit
+  6    recorded, but a report with other figures counts for the precinct
   10   a receipt, bundle or log is not valid
   11   data to verify it is missing; it may still be valid
   130  stopped at a question
@@ -166,13 +167,20 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         hides_progress: cli.quiet,
         is_nested_command: false,
     };
-    match dispatch(cli.command, output) {
+    match catch_file_size_signal().and_then(|()| dispatch(cli.command, output)) {
         Ok(exit) => exit.into(),
         Err(failure) => {
             output.failure(&failure);
             failure.exit.into()
         }
     }
+}
+
+/// A write beyond the limit on file size would end the program without a message. With a handler for the signal, the
+/// write fails as on a full disk. Tokio never removes a handler, so it outlives this runtime.
+fn catch_file_size_signal() -> CliResult<()> {
+    let kind = SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw());
+    block_on(async { signal(kind).map(drop).or_fail(Exit::Failed, "cannot start") })
 }
 
 fn command() -> clap::Command {

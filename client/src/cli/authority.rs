@@ -37,7 +37,7 @@ use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
     ActCommand, BundleFlags, CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, NetworkFlags,
-    OrFail, Output, Progress, contests,
+    OrFail, Output, Progress, contests, describe,
 };
 
 #[derive(Debug, Subcommand)]
@@ -117,16 +117,16 @@ pub(crate) struct NewElection {
     /// A node's addresses for clients, peers and operations. Repeat it for each node, instead of --nodes.
     #[arg(long = "node", value_name = "IP:PORT,IP:PORT,IP:PORT", value_parser = parse_addresses)]
     listed: Vec<[SocketAddr; 3]>,
-    /// The number of units in the generated roster.
+    /// The number of precincts in the generated roster.
     #[arg(long, value_name = "NUMBER", default_value_t = 24, value_parser = clap::value_parser!(u32).range(1..=9999))]
     units: u32,
     /// A roster file, instead of a generated roster; `tally election import` makes one from a list of precincts.
     #[arg(long, value_name = "FILE", conflicts_with = "units")]
     roster: Option<PathBuf>,
-    /// Published releases, instead of a generated roster: their units, and the groups that they report.
+    /// Published releases, instead of a generated roster: their precincts, and the candidates that they report.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["units", "roster"])]
     releases: Option<PathBuf>,
-    /// A rule file [default: the Iowa rules of 2020 with twelve groups].
+    /// A rule file [default: the Iowa rules of 2020 with twelve candidates].
     #[arg(long, value_name = "FILE")]
     rules: Option<PathBuf>,
     /// Add no line to the rule file, to rehearse an election of an earlier release.
@@ -142,7 +142,7 @@ pub(crate) struct NewElection {
     /// An outside witness: the manifest names it, and the nodes ask it to cosign. Repeat it for each.
     #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = parse_witness)]
     witnesses: Vec<WitnessPlan>,
-    /// The number of paper vouchers for each unit.
+    /// The number of paper vouchers for each precinct.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
     /// When the caucuses begin, such as "2028-01-31 7pm", in --time-zone or else this machine's zone [default: now].
@@ -189,7 +189,7 @@ pub(crate) struct ShowFingerprint {
 /// Show an election's manifest.
 #[derive(Debug, Args)]
 pub(crate) struct ShowElection {
-    /// Also list every unit.
+    /// Also list every precinct.
     #[arg(long)]
     units: bool,
     #[command(flatten)]
@@ -350,10 +350,10 @@ fn print_result(output: Output, created: &KeyedElection, written: &WrittenPaths)
         .with("node_configs", &written.node_configs);
     output.result("tally.election/v1", &facts, || {
         let Plan { election, kind, .. } = &created.plan;
-        let units = created.units.len();
+        let precincts = caucus::counted(created.plan.roster.real_units().count(), "precinct");
         let nodes = created.plan.nodes.len();
         let fingerprint = &created.fingerprint;
-        format!("{election} ({kind}), {units} units, {nodes} nodes\nfingerprint {fingerprint}")
+        format!("{election} ({kind}), {precincts}, {nodes} nodes\nfingerprint {fingerprint}")
     })?;
     output.say(&format!(
         "written to {folder}\nnext:\n  start each node:  tally-node --config {}\n  \
@@ -430,6 +430,7 @@ impl ShowElection {
                 .and_then(|it| election.version_of(&it));
             manifest_facts(manifest, previous.map(Version::manifest))
                 .with_nonempty("leaf", version.leaf().map(tlog::LeafIndex::get))
+                .only_in_json(&["leaf"])
         });
         let mut facts = Facts::default()
             .with("election", election.id().as_str())
@@ -445,10 +446,16 @@ impl ShowElection {
             .with("safeguards", rules.has_safeguards())
             .with_nonempty("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
+            .with_text("precincts", latest.roster().real_units().count())
+            .only_in_json(&["groups", "units", "unit_lines"])
             .with_list("versions", versions.collect());
         if self.units {
             let lines = latest.roster().units().map(caucus::Unit::to_line);
-            facts = facts.with_nonempty("unit_lines", lines.collect::<Vec<_>>());
+            let units = latest.roster().units();
+            let texts = units.map(|it| describe::roster_line(&election, it));
+            facts = facts
+                .with_nonempty("unit_lines", lines.collect::<Vec<_>>())
+                .with_text("roster", texts.collect::<Vec<_>>());
         }
         output.print_facts("tally.election-shown/v1", "", &facts)
     }

@@ -284,10 +284,7 @@ async fn fetch(
         all_contests: true,
         ..v1::GetResultsRequest::default()
     };
-    let results = connections
-        .ask_any(&request)
-        .await
-        .map_err(|error| trust::no_answer("fetch the results", &error))?;
+    let results = trust::ask(connections, "fetch the results", &request).await?;
     if results.embargoed {
         let what = "there is nothing to compare yet: the figures are under embargo";
         return Err(CliError::new(Exit::Refused, what)

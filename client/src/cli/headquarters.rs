@@ -84,6 +84,7 @@ pub(crate) fn desk_failure(what: &str, error: &DeskError) -> CliError {
 fn read_half_signed<S: Signable>(
     file: &Path,
     election: &Election,
+    genesis_of: fn(&S) -> &String,
 ) -> CliResult<(S, String, Vec<SignatureLine>)> {
     let invalid_request = || {
         let what = format!("`{}` is not a request of this kind", file.display());
@@ -92,9 +93,7 @@ fn read_half_signed<S: Signable>(
     };
     let note = SignedNote::parse(&file_io::read(file)?).map_err(|_| invalid_request())?;
     let request = parse_signed_text::<S>(note.text()).ok_or_else(invalid_request)?;
-    let genesis = tlog::b64::encode_hash(election.genesis());
-    let fields = serde_json::to_value(&request).unwrap_or_default();
-    let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
+    let is_of_election = *genesis_of(&request) == tlog::b64::encode_hash(election.genesis());
     // Only the exact text that this program would write may be signed.
     if !is_of_election || text_to_sign(&request) != note.text() {
         return Err(invalid_request());

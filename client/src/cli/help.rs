@@ -158,6 +158,42 @@ mod tests {
         }
     }
 
+    /// The commands of chairs, headquarters and campaigns, and those of organisers that need no knowledge of the log.
+    const PLAIN_COMMANDS: &str = "sheet, submit, correct, attest, outbox, receipt, results, watch, outlook, canvass, \
+        publish, hold, review, void, compare, dispute, answer, recanvass, recount, close, certify, sign, scan, roster, \
+        enrol, revoke, headquarters, key new, key cards, key replace, election import, election show, \
+        election sheets, election amend";
+
+    fn assert_plain(command: &mut Command) {
+        const INTERNAL_WORDS: &str = "unit units group groups leaf leaves note notes cosign cosigns cosigned cosigner cosigners";
+        let help = command.render_long_help().to_string();
+        let words: Vec<&str> = help.split_whitespace().collect();
+        // A party's list may have notes.
+        let help = words.join(" ").replace("headings and notes", "");
+        for word in help.split(' ') {
+            let word = word.trim_matches(['(', ')', '.', ',', ';', ':']);
+            let word = word.trim_end_matches("'s");
+            // `UNIT` is the value of `--unit`.
+            let is_placeholder = word == word.to_uppercase();
+            let mut internal_words = INTERNAL_WORDS.split(' ');
+            let is_internal = internal_words.any(|it| it.eq_ignore_ascii_case(word));
+            assert!(is_placeholder || !is_internal, "`{word}` in: {help}");
+        }
+        command.get_subcommands_mut().for_each(assert_plain);
+    }
+
+    #[test]
+    fn help_of_ordinary_commands_has_no_internal_words() {
+        let mut tally = crate::cli::command();
+        for path in PLAIN_COMMANDS.split(", ") {
+            let mut command = &mut tally;
+            for name in path.split(' ') {
+                command = command.find_subcommand_mut(name).unwrap();
+            }
+            assert_plain(command);
+        }
+    }
+
     #[test]
     fn suggest_names_commands_by_meaning() {
         for (line, expected) in [

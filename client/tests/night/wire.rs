@@ -284,6 +284,39 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     );
 }
 
+/// The first run finds a full disk, and the second one gets no answer although the node records the report.
+#[tokio::test(flavor = "multi_thread")]
+async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
+    let night = Arc::new(Mutex::new(night()));
+    let authority = certificate_authority(&night.lock().unwrap());
+    let node = start(&night, &authority, NodeBehaviour::SameReceipt(Vec::new()));
+    let folder = tempfile::tempdir().unwrap();
+    write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
+    let fingerprint = night.lock().unwrap().setup.fingerprint;
+    let options = format!(
+        "--outbox box --nodes {} --ca ca.crt --fingerprint {fingerprint} --yes",
+        node.address
+    );
+    let submit = format!("submit sheet.json --key a.key --wait 1 {options}");
+
+    let limited = testkit::Program::new("prlimit").args(["--fsize=0", env!("CARGO_BIN_EXE_tally")]);
+    let failed = limited.folder(&folder).arg_line(&submit).run().exits(1);
+    assert!(failed.stderr.contains("File too large"), "{failed:?}");
+    let files = std::fs::read_dir(folder.path().join("box")).unwrap();
+    let files = files.filter(|it| it.as_ref().unwrap().path().is_file());
+    assert_eq!(files.count(), 0);
+
+    tally().folder(&folder).arg_line(&submit).run().exits(3);
+    node.change(|responses| responses.behaviour = NodeBehaviour::Honest);
+    let send = tally().folder(&folder).arg_line("outbox send");
+    let shown = send.arg_line(&options).run().exits(0).printed();
+    assert!(shown.contains(": Received.\n  code "), "{shown}");
+    assert!(
+        !shown.contains("leaf") && !shown.contains("cosigned"),
+        "{shown}"
+    );
+}
+
 /// A chair reports from one laptop and then from another one, which has an empty outbox.
 #[tokio::test(flavor = "multi_thread")]
 async fn figures_from_another_outbox_get_the_same_answer_each_time() {

@@ -33,9 +33,10 @@ pub fn write_durably(disk: &impl Disk, name: &str, bytes: &[u8]) -> io::Result<(
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         Ok(()) | Err(_) => {}
     }
-    disk.create(&temporary, bytes)?;
-    disk.sync(&temporary)?;
-    disk.rename(&temporary, name)?;
+    disk.create(&temporary, bytes)
+        .and_then(|()| disk.sync(&temporary))
+        .and_then(|()| disk.rename(&temporary, name))
+        .inspect_err(|_| drop(disk.remove(&temporary)))?;
     // From here on the file survives. The screen then says "safe here".
     disk.sync_directory()
 }

@@ -35,6 +35,12 @@ impl Exit {
         if is_ok { Exit::Done } else { self }
     }
 
+    /// The first of `order` that is among `exits`, or else [`Exit::Done`].
+    pub fn most_urgent(order: &[Exit], exits: impl Iterator<Item = Exit>) -> Exit {
+        let exits: Vec<Exit> = exits.collect();
+        Exit::first_failure(order.iter().copied().filter(|it| exits.contains(it)))
+    }
+
     pub fn first_failure(exits: impl IntoIterator<Item = Exit>) -> Exit {
         let failure = exits.into_iter().find(|exit| *exit != Exit::Done);
         failure.unwrap_or(Exit::Done)

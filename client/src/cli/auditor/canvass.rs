@@ -87,8 +87,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> CliResult<C
         local,
         unreleased: true,
     };
-    let answer = connections.ask_any(&request).await;
-    let document = answer.map_err(|error| trust::no_answer("fetch the canvass", &error))?;
+    let document = trust::ask(connections, "fetch the canvass", &request).await?;
     serde_json::from_slice(&document.json)
         .or_fail(Exit::Invalid, "cannot read the canvass that a node sent")
         .advise("ask another node with --nodes, or update this program")

@@ -1,6 +1,7 @@
 //! `tally results`: shows the cluster's current results, three data sets side by side.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use caucus::{GroupId, ResultRow, SheetRules};
 use clap::Args;
@@ -10,7 +11,6 @@ use jiff::tz::TimeZone;
 use proto::v1;
 use results::{OfficialStatus, percent_rounded_down};
 use serde::{Serialize, Serializer};
-use serde_json::{Value, json};
 use spreadsheet::past_results::Equivalents;
 use tlog::UnixSeconds;
 
@@ -20,7 +20,7 @@ use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table, without_nulls};
+use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -271,11 +271,10 @@ impl Snapshot {
         format!(
             "{rehearsal}{}{contest}: {} of {precincts} precincts reported: {confirmed} confirmed, \
              {reported_once} reported once, {under_review} under review, {not_published} not published, \
-             {not_reported} not reported{disputed}\n{}{scope}; log of {} leaves, {confirmation}",
+             {not_reported} not reported{disputed}\n{}{scope}; {confirmation}",
             self.wire.election,
             precincts.saturating_sub(not_reported),
             self.official_text(wording),
-            self.wire.tree_size,
         )
     }
 
@@ -308,9 +307,7 @@ impl Snapshot {
     }
 
     fn units_table(&self) -> String {
-        let header = [
-            "precinct", "name", "state", "leaf", "report", "people", "remarks",
-        ];
+        let header = ["precinct", "name", "state", "report", "people", "remarks"];
         let row = |unit: &v1::UnitResult| {
             let rivals = (unit.rivals > 0).then(|| counted(unit.rivals, "other report"));
             let withheld = (!unit.released).then(|| "not published".to_owned());
@@ -320,7 +317,6 @@ impl Snapshot {
                 unit.unit.clone(),
                 unit.name.clone(),
                 describe::state_text(&unit.standing).to_owned(),
-                unit.leaf_index.to_string(),
                 unit.seq.to_string(),
                 people_count(unit).to_string(),
                 remarks.join(", "),
@@ -436,29 +432,48 @@ pub(crate) fn contest_totals<'r>(
     table(header, rows)
 }
 
-pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> Value {
+/// A row of the totals as JSON. A row without a group has the numbers of the room.
+#[derive(Debug, Serialize)]
+#[serde(untagged)]
+pub(crate) enum RowJson {
+    Award {
+        delegates: u64,
+        final_alignment: u64,
+        first_alignment: u64,
+        group: Option<String>,
+        sde: String,
+    },
+    Count {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        group: Option<String>,
+        numbers: BTreeMap<String, u64>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        result: Option<u64>,
+    },
+}
+
+pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> RowJson {
     let group = row.group.as_ref().map(ToString::to_string);
     let result = || row.sum_of(rules, rules.form().result_sum());
     if let Some(award) = rules.award() {
-        return json!({
-            "group": group,
-            "first_alignment": row.sum_of(rules, &award.inputs().first),
-            "final_alignment": row.sum_of(rules, &award.inputs().last),
-            "delegates": result(),
-            "sde": row.sde.decimal(4),
-        });
+        return RowJson::Award {
+            delegates: result(),
+            final_alignment: row.sum_of(rules, &award.inputs().last),
+            first_alignment: row.sum_of(rules, &award.inputs().first),
+            group,
+            sde: row.sde.decimal(4),
+        };
     }
     let columns = match group {
         Some(_) => rules.form().group_columns(),
         None => rules.form().room(),
     };
-    let numbers = columns.iter().zip(&row.numbers);
-    let numbers = numbers.map(|(column, number)| (column.id.as_str(), *number));
-    without_nulls(json!({
-        "group": group,
-        "numbers": numbers.collect::<Value>(),
-        "result": group.is_some().then(result),
-    }))
+    let ids = columns.iter().map(|column| column.id.to_string());
+    RowJson::Count {
+        numbers: ids.zip(row.numbers.iter().copied()).collect(),
+        result: group.is_some().then(result),
+        group,
+    }
 }
 
 #[cfg(test)]

@@ -20,7 +20,7 @@ use crate::cli::shared::{
     CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, file_io, trust, unit_name,
 };
 
-/// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
+/// Show everything that is recorded for a precinct: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 If you give a bundle, the receipt of the current report is verified; otherwise it is only fetched,
@@ -31,12 +31,12 @@ Examples:
   tally trace P-0001 --save evidence
   tally trace P-0001 --json | jq '.findings[] | select(.state == \"open\")'")]
 pub(crate) struct Trace {
-    /// The unit.
+    /// The precinct.
     unit: String,
-    /// Show only the figures of this contest, if the election has several. By default all of the unit.
+    /// Show only the figures of this contest, if the election has several. By default all of the precinct.
     #[arg(long, value_name = "ID")]
     contest: Option<String>,
-    /// Write the unit's notes and the receipt of its current report to this folder.
+    /// Write the precinct's notes and the receipt of its current report to this folder.
     #[arg(long, value_name = "DIR")]
     save: Option<PathBuf>,
     /// Ask one node, without a majority that confirms that its results are the newest.

@@ -20,7 +20,7 @@ Examples:
   tally watch
   tally watch --json | jq -c '[.units_reported, .tree_size]'")]
 pub(crate) struct Watch {
-    /// Also list every unit in each JSON object.
+    /// Also list every precinct in each JSON object.
     #[arg(long)]
     units: bool,
     /// Show all recorded figures, also those that are not published.

@@ -42,7 +42,7 @@ pub(crate) struct NextVersion {
     trust: BundleFlags,
 }
 
-/// Make the keys and vouchers of every unit, and the roll of their public keys.
+/// Make the keys and vouchers of every precinct, and the roll of their public keys.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Run this on the offline machine that prints the cards. DIR/chairs contains every chair's secret
@@ -58,7 +58,7 @@ pub(crate) struct MakeChairKeys {
     /// The roster file.
     #[arg(long, value_name = "FILE")]
     roster: PathBuf,
-    /// The number of paper vouchers for each unit.
+    /// The number of paper vouchers for each precinct.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
     /// The folder to write to; it must not contain chairs' keys yet.
@@ -151,6 +151,8 @@ impl MakeChairKeys {
         let facts = Facts::default()
             .with("election", self.election.as_str())
             .with("units", unit_keys.len())
+            .with_text("precincts", roster.real_units().count())
+            .only_in_json(&["units"])
             .with("folder", chairs)
             .with("roll", roll_file);
         output.print_facts("tally.chairs/v1", "", &facts)

@@ -54,7 +54,6 @@ pub(crate) struct PrintGuide {
     trust: BundleFlags,
 }
 
-/// The readers of a guide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Audience {
     /// The chairs of precincts.

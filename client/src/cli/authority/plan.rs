@@ -53,7 +53,7 @@ time_zone = "America/Chicago"
 # How many of the authority's keys sign each version of the manifest.
 threshold = 2
 
-# The units and the rules. The rule file gives headquarters' telephone number below its title:
+# The precincts and the rules. The rule file gives headquarters' telephone number below its title:
 #   telephone 515-555-0100
 # It may also say when the results page expects its first results:
 #   first-results 2028-01-31T20:30-06:00
@@ -61,7 +61,7 @@ threshold = 2
 roster = "roster.txt"
 rules = "rules.txt"
 
-# The public keys that may report for each unit; `tally election chairs` makes it with the chairs' keys.
+# The public keys that may report for each precinct; `tally election chairs` makes it with the chairs' keys.
 roll = "roll.txt"
 
 # One line for each person's key, including the authority's; `tally key new` prints them:

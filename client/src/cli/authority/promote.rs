@@ -56,7 +56,7 @@ pub(crate) struct PromoteRehearsal {
     closes: WrittenTime,
     #[command(flatten)]
     zone_flag: ZoneFlag,
-    /// The number of paper vouchers for each unit.
+    /// The number of paper vouchers for each precinct.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
     vouchers: u8,
     #[command(flatten)]
@@ -148,7 +148,7 @@ fn handout_list(live: &setup::KeyedElection) -> Vec<String> {
         format!("the fingerprint {}, in print", live.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),
         format!(
-            "{} units: the cards of chair, spare and secretary, and the vouchers; \
+            "{} precincts: the cards of chair, spare and secretary, and the vouchers; \
              collect and destroy those of the rehearsal",
             live.units.len()
         ),

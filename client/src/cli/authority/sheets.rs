@@ -41,7 +41,7 @@ pub(crate) struct PrintSheets {
     /// Print the precincts of this county, by name or id. Repeat it for several.
     #[arg(long, value_name = "COUNTY")]
     county: Vec<String>,
-    /// Print this unit, by id. Repeat it for several.
+    /// Print this precinct, by id. Repeat it for several.
     #[arg(long, value_name = "UNIT")]
     unit: Vec<String>,
     /// Print this many spares that name no precinct. Without --county or --unit, print only these.
@@ -88,6 +88,8 @@ impl PrintSheets {
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("units", sheets.len() - spare_count)
+            .with_text("precincts", sheets.len() - spare_count)
+            .only_in_json(&["units"])
             .with("blank", spare_count * kinds.len().max(1))
             .with("pages", document.page_count)
             .with("file", &self.out);
@@ -156,7 +158,7 @@ impl PrintSheets {
             .iter()
             .filter(|id| units.iter().all(|unit| !roster.is_in_county(unit, id)));
         let causes: Vec<String> = unknown_units
-            .map(|id| format!("unit `{id}` is not on the roster, or was closed or merged"))
+            .map(|id| format!("precinct `{id}` is not on the roster, or was closed or merged"))
             .chain(empty_counties.map(|id| format!("no precinct of county `{id}` meets")))
             .collect();
         if causes.is_empty() {

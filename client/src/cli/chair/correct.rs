@@ -8,9 +8,9 @@ use clap::Args;
 use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::signing_session::SigningSession;
-use crate::cli::shared::{CliError, CliResult, Exit, Facts, Output, signers, warn};
+use crate::cli::shared::{CliResult, Exit, Facts, Output, signers, warn};
 
-/// Correct a unit's current report with new figures.
+/// Correct a precinct's current report with new figures.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Nothing is overwritten: a correction is a new report that names the one it corrects, and the log
@@ -30,13 +30,8 @@ impl Correct {
         let mut reporter =
             ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
         let worksheet = reporter.read_worksheet()?;
-        let Some(connections) = &reporter.session.connections else {
-            return Err(
-                CliError::usage("a correction needs the report that it corrects")
-                    .why("no nodes were given")
-                    .advise("give --nodes host:port,… or set TALLY_NODES"),
-            );
-        };
+        let what = "no nodes were given to fetch the report that this corrects";
+        let connections = reporter.session.require_connections(what)?;
         let current = current_report::require(connections, &reporter.unit.id).await?;
         let changes =
             current_report::change_lines(reporter.session.rules(), &current.worksheet, &worksheet);
@@ -44,12 +39,13 @@ impl Correct {
             let facts = Facts::default()
                 .with("unit", reporter.unit.id.as_str())
                 .with("leaf_index", current.leaf_index)
-                .with("effect", "unchanged");
+                .with("effect", "unchanged")
+                .only_in_json(&["unit", "leaf_index", "effect"]);
             let headline = "The current report has the same figures; nothing was sent.";
             return output.print_facts("tally.unchanged/v1", headline, &facts);
         }
-        output.say(&format!("corrects leaf {}:", current.leaf_index));
-        output.say(&format!("  {}", changes.join("\n  ")));
+        let changes = changes.join("\n  ");
+        output.say(&format!("changes to the current report:\n  {changes}"));
         warn_if_spare_was_used(&reporter.session, &current);
         let seq = current.seq.saturating_add(1);
         let result = reporter.report(seq, Some(current.hash), &worksheet).await?;

@@ -38,7 +38,7 @@ pub(crate) enum OutboxCommand {
 /// List the saved reports and acts.
 #[derive(Debug, Args)]
 pub(crate) struct ListOutbox {
-    /// Only entries whose name begins with this: a unit, or a whole name.
+    /// Only entries whose name begins with this: a precinct, or a whole name.
     #[arg(id = "start", value_name = "START", default_value = "")]
     prefix: String,
     #[command(flatten)]
@@ -57,7 +57,7 @@ Examples:
   tally outbox send P-0001 --wait 120
   tally outbox send P-0001 --refused      # also send refused ones again")]
 pub(crate) struct Send {
-    /// Only entries whose name begins with this: a unit, or a whole name.
+    /// Only entries whose name begins with this: a precinct, or a whole name.
     #[arg(id = "start", value_name = "START", default_value = "")]
     prefix: String,
     /// Also send entries that were refused.
@@ -81,7 +81,7 @@ pub(crate) struct Send {
 pub(crate) struct ExportOutbox {
     /// The folder to write to.
     folder: PathBuf,
-    /// Only entries whose name begins with this: a unit, or a whole name.
+    /// Only entries whose name begins with this: a precinct, or a whole name.
     #[arg(id = "start", value_name = "START", default_value = "")]
     prefix: String,
     #[command(flatten)]
@@ -155,10 +155,9 @@ impl EntryRow {
     }
 
     fn to_text(&self) -> String {
-        let leaf = self.leaf_index.map_or_default(|it| format!("leaf {it}"));
         let refusal = self.refusal.as_deref().unwrap_or_default();
         let line = format!(
-            "{:<9}  {:<45} {:<11} {leaf}{refusal}",
+            "{:<9}  {:<45} {:<11} {refusal}",
             self.state, self.entry, self.act
         );
         line.trim_end().to_owned()
@@ -183,7 +182,7 @@ impl Send {
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let connections = self.reader.add_to(output, connections)?;
-        let client = Client::new(connections, Arc::clone(&opened.election));
+        let client = Client::new(connections, Arc::clone(&opened.election)).sending_waiting_notes();
         let mut results = Vec::new();
         let mut acts = Vec::new();
         for (name, note) in in_send_order(entries) {
@@ -200,7 +199,8 @@ impl Send {
         }
         effect::print_state(output, client.connections(), &acts).await;
         print_results(output, &results)?;
-        Ok(worst_exit(&results))
+        let exits = results.iter().map(|it| it.exit);
+        Ok(Exit::most_urgent(&EXITS_BY_URGENCY, exits))
     }
 
     /// Shows an act with its effect, and asks. Returns the exit if it is not to be sent.
@@ -254,7 +254,9 @@ fn in_send_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
     for Entry { name, note, .. } in entries {
         match SignedNote::parse(&note) {
             Ok(note) => notes.push((name, note)),
-            Err(_) => warn(&format!("`{name}` is not a signed note and was skipped")),
+            Err(_) => warn(&format!(
+                "`{name}` is no signed report or act, and was skipped"
+            )),
         }
     }
     notes.sort_by_cached_key(|(_, note)| {
@@ -293,18 +295,12 @@ fn print_results(output: Output, results: &[SendResult]) -> CliResult {
     })
 }
 
-/// The exit after several notes were sent: the one that needs action most urgently.
-fn worst_exit(results: &[SendResult]) -> Exit {
-    [
-        Exit::NoAnswer,
-        Exit::Refused,
-        Exit::Conflict,
-        Exit::Interrupted,
-    ]
-    .into_iter()
-    .find(|exit| results.iter().any(|result| result.exit == *exit))
-    .unwrap_or(Exit::Done)
-}
+const EXITS_BY_URGENCY: [Exit; 4] = [
+    Exit::NoAnswer,
+    Exit::Refused,
+    Exit::Conflict,
+    Exit::Interrupted,
+];
 
 impl ExportOutbox {
     fn run(self, output: Output) -> CliResult {

@@ -5,6 +5,7 @@ mod convert;
 mod current;
 mod missing;
 mod page;
+mod plain_words;
 mod qr;
 mod upgrade;
 
@@ -16,8 +17,8 @@ use cluster_client::text_repair::repair_text;
 use cluster_client::verify_receipt;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
-use serde_json::json;
 
+use self::plain_words::subject;
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{CliError, CliResult, Exit, Output, describe, file_io, trust};
@@ -41,7 +42,7 @@ pub(crate) enum ReceiptCommand {
 #[command(after_help = "\
 No network is used. A valid receipt proves that the report is in the log exactly as shown and that a
 majority of the nodes had stored it on disk. It does not prove that the report still counts for the
-unit; `tally receipt current` asks the cluster for that.
+precinct; `tally receipt current` asks the cluster for that.
 
 Marks: \u{2713} passed, \u{2717} failed, \u{2013} not checked, and why.
 
@@ -103,6 +104,9 @@ struct ReceiptVerdict {
     exit: Exit,
     #[serde(skip)]
     figure_lines: String,
+    /// The verdict on a screen, if it differs from `sentence`.
+    #[serde(skip)]
+    plain_sentence: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -111,7 +115,20 @@ struct CheckRow {
     result: &'static str,
     sentence: String,
     #[serde(skip)]
-    mark: char,
+    screen_line: String,
+}
+
+#[derive(Serialize)]
+struct ShownReceipt {
+    checkpoint: String,
+    code: String,
+    entry: String,
+    kind: String,
+    leaf_hash: String,
+    leaf_index: u64,
+    lines: usize,
+    origin: String,
+    tree_size: u64,
 }
 
 impl ReceiptCommand {
@@ -149,7 +166,8 @@ impl VerifyReceipts {
         };
         let receipts = self.files.iter().map(verify_file);
         let receipts = receipts.collect::<CliResult<Vec<_>>>()?;
-        let exit = worst_exit(&receipts);
+        let exits = receipts.iter().map(|it| it.exit);
+        let exit = Exit::most_urgent(&[Exit::Invalid, Exit::CannotVerify], exits);
         let verdicts = ReceiptVerdicts {
             has_fingerprint: self.trust.fingerprint.is_some(),
             rehearsal: election.kind() == receipt::ElectionKind::Rehearsal,
@@ -164,13 +182,6 @@ impl VerifyReceipts {
             exit
         })
     }
-}
-
-fn worst_exit(receipts: &[ReceiptVerdict]) -> Exit {
-    [Exit::Invalid, Exit::CannotVerify]
-        .into_iter()
-        .find(|exit| receipts.iter().any(|item| item.exit == *exit))
-        .unwrap_or(Exit::Done)
 }
 
 impl ReceiptVerdict {
@@ -190,15 +201,23 @@ impl ReceiptVerdict {
             Verdict::Invalid(_) => ("invalid", Exit::Invalid),
         };
         let leaf = verification.receipt().map(Receipt::leaf);
+        // If a receipt is not valid or was lost, the details of the log are what people must pass on.
+        let valid = verification.receipt();
+        let valid = valid.filter(|it| it.lost_in_recovery().is_none());
+        let check_row = |check: &receipt::Check| {
+            let plain = valid.and_then(|it| plain_words::check(check, it, election));
+            CheckRow::new(check, plain.as_deref())
+        };
         let result = ReceiptVerdict {
             file: file.display().to_string(),
             verdict,
             sentence: verification.summary(),
-            checks: verification.checks.iter().map(CheckRow::new).collect(),
+            checks: verification.checks.iter().map(check_row).collect(),
             ignored: verification.ignored_lines.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
             figure_lines: leaf.map_or_default(|leaf| figures_text(leaf, election)),
+            plain_sentence: valid.map(|it| plain_words::verdict(it, election)),
             ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
@@ -241,19 +260,22 @@ impl ReceiptVerdict {
     }
 
     fn to_text(&self) -> String {
-        let checks = self.checks.iter();
-        let checks = checks.map(|check| format!("  {} {}", check.mark, check.sentence));
+        let checks = self.checks.iter().map(|check| check.screen_line.clone());
         let ignored = self.ignored.iter().map(|line| format!("  \u{2013} {line}"));
         let figures = self.figure_lines.lines().map(|line| format!("    {line}"));
         let mut lines = vec![self.file.clone()];
         lines.extend(checks.chain(ignored).chain(figures));
-        lines.push(self.sentence.clone());
+        lines.push(self.last_line().to_owned());
         lines.join("\n")
+    }
+
+    fn last_line(&self) -> &str {
+        self.plain_sentence.as_ref().unwrap_or(&self.sentence)
     }
 }
 
 impl CheckRow {
-    fn new(check: &receipt::Check) -> CheckRow {
+    fn new(check: &receipt::Check, plain_sentence: Option<&str>) -> CheckRow {
         let (result, mark) = match check.result {
             CheckResult::Passed => ("passed", '\u{2713}'),
             CheckResult::Failed(_) => ("failed", '\u{2717}'),
@@ -263,7 +285,7 @@ impl CheckRow {
             name: check.name.to_string(),
             result,
             sentence: check.sentence.clone(),
-            mark,
+            screen_line: format!("  {mark} {}", plain_sentence.unwrap_or(&check.sentence)),
         }
     }
 }
@@ -326,7 +348,7 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
 
 fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) -> String {
     if quiet {
-        let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.sentence);
+        let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.last_line());
         let lines: Vec<String> = verdicts.receipts.iter().map(line).collect();
         return lines.join("\n");
     }
@@ -353,29 +375,28 @@ impl ShowReceipt {
         let receipt = read_whole_receipt(&self.file)?;
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());
-        let code = receipt.code().to_string();
-        let index = receipt.index();
-        let size = checkpoint.checkpoint().size;
-        let hash = receipt.leaf_hash().to_hex();
-        let origin = &checkpoint.checkpoint().origin;
-        let entry = String::from_utf8_lossy(receipt.entry());
-        let checkpoint_text = checkpoint.to_bytes();
-        let checkpoint_text = String::from_utf8_lossy(&checkpoint_text);
-        let value = json!({
-            "kind": kind.unwrap_or_else(|_| "unknown".to_owned()),
-            "leaf_index": index.get(),
-            "leaf_hash": hash,
-            "code": code,
-            "tree_size": size.get(),
-            "origin": origin.to_string(),
-            "lines": checkpoint.lines().len(),
-            "entry": entry,
-            "checkpoint": checkpoint_text,
-        });
+        let shown = ShownReceipt {
+            checkpoint: String::from_utf8_lossy(&checkpoint.to_bytes()).into_owned(),
+            code: receipt.code().to_string(),
+            entry: String::from_utf8_lossy(receipt.entry()).into_owned(),
+            kind: kind.unwrap_or_else(|_| "unknown".to_owned()),
+            leaf_hash: receipt.leaf_hash().to_hex(),
+            leaf_index: receipt.index().get(),
+            lines: checkpoint.lines().len(),
+            origin: checkpoint.checkpoint().origin.to_string(),
+            tree_size: checkpoint.checkpoint().size.get(),
+        };
         output.say("this receipt was not verified; use `tally receipt verify`");
-        output.result("tally.receipt/v1", &value, || {
+        output.result("tally.receipt/v1", &shown, || {
             format!(
-                "code   {code}\nleaf   {index} of {size} in {origin}\nhash   {hash}\n\n{entry}\n{checkpoint_text}"
+                "code   {}\nleaf   {} of {} in {}\nhash   {}\n\n{}\n{}",
+                shown.code,
+                shown.leaf_index,
+                shown.tree_size,
+                shown.origin,
+                shown.leaf_hash,
+                shown.entry,
+                shown.checkpoint
             )
         })
     }

@@ -5,12 +5,11 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Finding, RawWorksheet, Severity, Slot, Unit, Worksheet};
 use clap::Args;
-use cluster_client::answer::Head;
 use cluster_client::outbox::State;
 use cluster_client::shell;
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
 use receipt::{Election, Leaf, Manifest, VoucherCode};
-use serde_json::{Value, json};
+use serde::Serialize;
 use tlog::{LeafHash, SignedNote, SignerKey, VerifierKey};
 
 use super::draft::Draft;
@@ -51,6 +50,12 @@ pub(crate) struct ReportSession {
     evidence: Vec<Evidence>,
     raw_sheet: Option<RawWorksheet>,
     draft: Option<Draft>,
+}
+
+#[derive(Serialize)]
+struct FindingJson {
+    code: &'static str,
+    sentence: String,
 }
 
 impl ReportSession {
@@ -178,7 +183,7 @@ impl ReportSession {
         let Some((name, is_receipted)) = other_report else {
             return Ok(None);
         };
-        let unit = &self.unit.id;
+        let unit = describe::unit(&self.session.election, &self.unit.id);
         let what = format!("the outbox already has a report of {unit} with other figures");
         let advice = if is_receipted && !self.session.output.json {
             "that report has its receipt; if the new figures are right, send them with `tally correct`"
@@ -248,9 +253,11 @@ impl ReportSession {
         if let Some(draft) = self.draft.take() {
             draft.delete();
         }
-        let finding =
-            |it: &Finding| json!({ "code": it.code.as_str(), "sentence": it.for_chair() });
-        let findings: Vec<Value> = findings.iter().map(finding).collect();
+        let findings = findings.iter().map(|finding| FindingJson {
+            code: finding.code.as_str(),
+            sentence: finding.for_chair(),
+        });
+        let findings: Vec<FindingJson> = findings.collect();
         result.facts = result.facts.with_nonempty("findings", findings);
         Ok(Some(result))
     }
@@ -263,26 +270,25 @@ impl ReportSession {
         let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
         let has_error = findings.iter().any(|it| it.severity() == Severity::Error);
+        let wording = self.session.wording();
+        let finding_line = |finding: &Finding| remarks::finding_line(finding, &wording);
         let skips_question = options.yes || options.dry_run;
         if has_error && !skips_question && !output.can_ask() {
             let failure = CliError::usage("the sheet contradicts the rules; nothing was sent");
-            return Err(failure
-                .why_each(findings.iter().map(remarks::finding_line))
-                .advise(
-                    "correct the sheet; if the paper has the same figures, send it with --yes",
-                ));
+            return Err(failure.why_each(findings.iter().map(finding_line)).advise(
+                "correct the sheet; if the paper has the same figures, send it with --yes",
+            ));
         }
         // For operators the whole leaf has been shown already, and a dry run ends with it.
         if self.channel.is_none() && !options.dry_run {
             output.say(&describe::summary(rules, &self.unit, worksheet));
         }
-        let wording = self.session.wording();
         let labels = std::iter::once("worked out").chain(std::iter::repeat(""));
         for (label, award_step) in labels.zip(caucus::explain_award(rules, &self.unit, worksheet)) {
             output.say(&describe::row(label, wording.replace_ids(&award_step)));
         }
         for finding in &findings {
-            output.say(&format!("  {}", remarks::finding_line(finding)));
+            output.say(&format!("  {}", finding_line(finding)));
         }
         if self.is_settled {
             warn(current_report::SETTLED_WARNING);
@@ -300,19 +306,13 @@ impl ReportSession {
     }
 
     /// Asks whether to send a rival report again as a correction of the current one.
-    pub(crate) fn wants_correction(
-        &self,
-        result: &SendResult,
-        current_report: Head,
-    ) -> CliResult<bool> {
+    pub(crate) fn wants_correction(&self, result: &SendResult) -> CliResult<bool> {
         if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
         self.session.output.say(&result.message);
-        self.session.output.ask(&format!(
-            "Leaf {} counts for this unit. Send your figures as its correction?",
-            current_report.index
-        ))
+        let question = "Send your figures as a correction of the report that counts?";
+        self.session.output.ask(question)
     }
 }
 
@@ -366,7 +366,7 @@ pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> CliResult<Uni
 
 fn foreign_key_failure(key: &VerifierKey) -> CliError {
     let name = key.name().as_str();
-    CliError::usage("this key does not report for a unit of this election")
+    CliError::usage("this key does not report for a precinct of this election")
         .why(format!("its name is `{name}`"))
         .advise("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
 }

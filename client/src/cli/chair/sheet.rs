@@ -9,11 +9,11 @@ use crate::cli::shared::{
     current_report, trust, unit_name,
 };
 
-/// Print an empty sheet for a unit, to fill in.
+/// Print an empty sheet for a precinct, to fill in.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The sheet is TOML, with a zero for every figure that the election's rules ask for. `tally submit`
-also reads the same structure as JSON. The nodes are asked only about a unit that is not in the
+also reads the same structure as JSON. The nodes are asked only about a precinct that is not in the
 bundle, because `tally roster add` may have added it.
 
 Example:
@@ -51,7 +51,9 @@ impl BlankSheet {
     async fn fetch_added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
         let not_found = || unknown_unit(id);
         if self.remote.network.nodes.is_empty() {
-            return Err(not_found().why("a unit that was added later is found only with --nodes"));
+            return Err(
+                not_found().why("a precinct that was added later is found only with --nodes")
+            );
         }
         let connections = self.reader.connect(output, &self.remote.network)?;
         let unit = current_report::fetch_unit(&connections, id).await;
@@ -63,6 +65,6 @@ impl BlankSheet {
 }
 
 pub(crate) fn unknown_unit(unit: &UnitId) -> CliError {
-    CliError::usage(format!("there is no unit `{unit}` in this election"))
+    CliError::usage(format!("there is no precinct `{unit}` in this election"))
         .advise("check the precinct's id on the sheet; `tally election show --units` lists all")
 }

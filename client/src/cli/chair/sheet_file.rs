@@ -17,7 +17,7 @@ pub(crate) fn read(file: &Path) -> CliResult<RawWorksheet> {
 
 pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> CliResult<Unit> {
     let id = UnitId::parse(id_text)
-        .or_fail(Exit::Usage, "the sheet does not name its unit")
+        .or_fail(Exit::Usage, "the sheet does not name its precinct")
         .advise("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
     require_unit(session, Some(id)).await
 }
@@ -25,7 +25,7 @@ pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Cl
 /// The unit whose figures are asked for at the terminal.
 pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -> CliResult<Unit> {
     let id = id.ok_or_else(|| {
-        CliError::usage("neither a sheet nor a unit was given")
+        CliError::usage("neither a sheet nor a precinct was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
     let unit = session.unit(&id).await;

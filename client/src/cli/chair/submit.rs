@@ -7,13 +7,13 @@ use clap::Args;
 use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::{CliResult, Exit, Output};
 
-/// Report a unit's figures and get a receipt.
+/// Report a precinct's figures and get a receipt.
 #[derive(Debug, Args)]
 #[command(after_help = SUBMIT_HELP)]
 pub(crate) struct Submit {
     /// The sheet as TOML or JSON; `-` reads standard input. Without it, the command asks for every figure.
     sheet: Option<PathBuf>,
-    /// The unit, if operators type the figures at the questions.
+    /// The precinct, if operators type the figures at the questions.
     #[arg(
         long,
         value_name = "UNIT",
@@ -26,7 +26,7 @@ pub(crate) struct Submit {
 }
 
 const SUBMIT_HELP: &str = "\
-A chair's key names the unit. The command
+A chair's key names the precinct. The command
   1. fetches the election's bundle from a node and checks it against the fingerprint
   2. checks the sheet by the rules, calculates the award, and shows everything that does not add up
   3. signs the report and saves it in the outbox; from here on it cannot be lost
@@ -66,7 +66,7 @@ impl Submit {
             return Ok(Exit::Done);
         };
         if let Some(current_report) = result.contradicted_report
-            && reporter.wants_correction(&result, current_report)?
+            && reporter.wants_correction(&result)?
         {
             let seq = current_report.seq.saturating_add(1);
             let corrected = reporter

@@ -7,7 +7,8 @@ use clap::Args;
 use receipt::VoucherCode;
 use receipt::leaf::Channel;
 
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, secrets, unanswered};
+use crate::cli::shared::output::ask_text;
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, secrets};
 
 /// The flags for a voucher.
 #[derive(Debug, Args)]
@@ -44,7 +45,9 @@ impl Voucher {
         }
         let Some(file) = self.file else {
             let should_ask = channel == Some(Channel::Phone) && output.can_ask();
-            return should_ask.then(ask_code).transpose();
+            // The typed code is visible, because it must be compared with the chair's, and it can be used only once.
+            let ask = || ask_text("the voucher that the chair reads out", VoucherCode::parse);
+            return should_ask.then(ask).transpose();
         };
         if file == stdin && sheet == Some(stdin) {
             let what = "standard input cannot be both the sheet and the voucher";
@@ -60,15 +63,4 @@ impl Voucher {
             .or_fail(Exit::Usage, what)
             .map(Some)
     }
-}
-
-/// Asks until the code is valid. The typed code is visible, because it must be compared with the chair's, and it can be
-/// used only once.
-fn ask_code() -> CliResult<VoucherCode> {
-    let input = dialoguer::Input::<String>::new()
-        .with_prompt("the voucher that the chair reads out")
-        .validate_with(|input: &String| VoucherCode::parse(input.trim()).map(drop))
-        .interact_text()
-        .map_err(unanswered)?;
-    VoucherCode::parse(input.trim()).or_fail(Exit::Interrupted, "no answer to the question")
 }

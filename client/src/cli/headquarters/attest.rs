@@ -14,13 +14,14 @@ use crate::cli::shared::{
     ActArgs, CliError, CliResult, SigningSession, evidence, file_io, signers,
 };
 
-/// Record a unit's sheet a second time; one operator, or the unit's secretary, signs.
+/// Record a precinct's sheet a second time; one operator, or the precinct's secretary, signs.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Type what the paper, the photograph or the caller says, without looking at the reported figures: the
-nodes compare them. If the figures are equal, the unit is confirmed, otherwise it is under review.
-`tally trace UNIT` then shows why. A secretary corrects her entry by running the command again. An
-operator cannot replace her paper entry if it differs: another one types the sheet, and reviewers decide.
+nodes compare them. If the figures are equal, the precinct is confirmed, otherwise it is under
+review. `tally trace UNIT` then shows why. A secretary corrects her entry by running the command
+again. An operator cannot replace her paper entry if it differs: another one types the sheet, and
+reviewers decide.
 For a cell that cannot be read, write \"-\" in the file, or type - at the questions.
 
 Examples:
@@ -31,7 +32,7 @@ Examples:
 pub(crate) struct Attest {
     /// The sheet as TOML or JSON; `-` reads standard input. Without it, the command asks for every figure.
     sheet: Option<PathBuf>,
-    /// The unit, if the command asks for the figures.
+    /// The precinct, if the command asks for the figures.
     #[arg(long, value_name = "UNIT", conflicts_with = "sheet")]
     unit: Option<String>,
     /// The source of the figures: paper, phone, photo or room. Secretaries use room.

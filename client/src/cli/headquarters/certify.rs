@@ -4,6 +4,7 @@
 use caucus::{ContestId, ContestRules};
 use clap::Args;
 use cluster_client::connection::Connections;
+use ledger::{Fault, Tables, View};
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, TotalsRef, TotalsRow};
@@ -25,8 +26,9 @@ name, the roster or a withdrawal changes later, they show \"corrected since\" un
 are certified. With safeguards, a later report counts only if two reviewers decide so.
 
 Close the night first: `tally close` writes the totals into the log. This command verifies the whole
-log, and shows the figures and every change that cards have made, also to the second publisher. If
-the night is still open, certifying closes it for good, and the command asks first.
+log. It shows the figures, the precincts without a report, and every change that cards have made,
+also to the second publisher. If the night is still open, certifying closes it for good, and the
+command asks first.
 
 In an election with the line `level 4` in its rules, only key holders' files can certify.
 
@@ -48,10 +50,8 @@ impl ActArgs for Certify {
     const QUESTION: &'static str = "Certify these results?";
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let connections = session.connections.as_ref().ok_or_else(|| {
-            CliError::usage("no nodes were given to fetch the results from")
-                .advise("give --nodes host:port,… or set TALLY_NODES")
-        })?;
+        let what = "no nodes were given to fetch the results from";
+        let connections = session.require_connections(what)?;
         let results = fetch_results(connections, None).await?;
         let certified = newest_totals(connections, results.tree_size).await?;
         show_results(session, connections, &certified, results).await?;
@@ -146,7 +146,7 @@ async fn show_results(
     let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
     let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
-        let what = format!("leaf {} is not the totals in the note", certified.index);
+        let what = format!("entry {} is not the totals to certify", certified.index);
         CliError::invalid(what).advise("ask another node with --nodes")
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
@@ -193,6 +193,23 @@ async fn contests_text(
         texts.push(snapshot.to_text(false, &snapshot.wording(session.output, network).await));
     }
     Ok(texts.join("\n\n"))
+}
+
+/// Names the precincts that the certified results would lack.
+pub(super) fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Fault> {
+    const MAX_NAMED: usize = 30;
+    let roster = view.shared_roster()?;
+    let mut names = Vec::new();
+    for unit in roster.iter().flat_map(|it| it.real_units()) {
+        if view.head(&unit.id)?.is_none() {
+            names.push(format!("{} ({})", unit.name, unit.id));
+        }
+    }
+    let more = names.len().saturating_sub(MAX_NAMED);
+    names.truncate(MAX_NAMED);
+    names.extend((more > 0).then(|| format!("{more} more")));
+    let list = caucus::listed(&names, "and");
+    Ok((!names.is_empty()).then(|| format!("Precincts without a report: {list}.")))
 }
 
 fn no_totals_failure(what: &str) -> CliError {

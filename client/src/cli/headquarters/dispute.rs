@@ -10,7 +10,7 @@ use crate::cli::shared::current_report::CurrentReport;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSession, warn};
 
-/// Dispute figures of a unit's current report; one observer signs.
+/// Dispute figures of a precinct's current report; one observer signs.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 A cell is a candidate's id, a column (votes, first, final or delegates) and the correct number, or a
@@ -38,10 +38,10 @@ pub(crate) struct Dispute {
 #[command(after_help = "\
 Example:
   tally answer 231 --upheld no --reason 'sheet and photo say 35' --key reviewer-1.key
-  tally answer dispute.receipt --upheld yes --reason 'see leaf 240' --key reviewer-1.key")]
+  tally answer dispute.receipt --upheld yes --reason 'see the paper' --key reviewer-1.key")]
 pub(crate) struct AnswerDispute {
-    /// The dispute: its leaf's number, its hash, or its receipt.
-    #[arg(value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
+    /// The dispute: its receipt, its hash, or its number in `tally trace`.
+    #[arg(value_name = "ENTRY", value_parser = parse_leaf_name)]
     dispute: LeafName,
     /// Whether the campaign was right: yes or no.
     #[arg(long, value_name = "YES|NO", value_parser = |text: &str| YesNo::parse(text).ok_or("yes or no"))]
@@ -76,7 +76,7 @@ impl ActArgs for AnswerDispute {
                 session.explain(&session.leaf_lines(leaf).join("\n"));
             }
             Some(leaf) => {
-                return Err(CliError::usage("that leaf is not a dispute")
+                return Err(CliError::usage("that entry is not a dispute")
                     .why(format!("it is of kind {}", leaf.kind()))
                     .advise("give the dispute's number in the log, its hash or its receipt"));
             }
@@ -120,8 +120,11 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     };
     let form = rules.form();
     let mut failure = CliError::usage(format!("the sheet has no cell `{cell}`"))
-        .why(format!("each group has {}", names(form.group_columns())))
-        .advise("give a group, a column and a number; numbers of the room have no group");
+        .why(format!(
+            "each candidate has {}",
+            names(form.group_columns())
+        ))
+        .advise("give a candidate, a column and a number; numbers of the room have no candidate");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
         if !columns.is_empty() {
             failure = failure.why(format!("{row} has {}", names(columns)));
@@ -152,7 +155,7 @@ pub(super) fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Cl
 pub(super) fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
     let syntax_error = || {
         format!(
-            "`{text}` is not a cell: write a group, a column and a number, such as `biden final 12`, or `attendees 90`"
+            "`{text}` is not a cell: write a candidate, a column and a number, such as `biden final 12`, or `attendees 90`"
         )
     };
     let words: Vec<&str> = text.split_whitespace().collect();

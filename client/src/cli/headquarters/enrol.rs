@@ -5,17 +5,15 @@ use std::path::PathBuf;
 use caucus::Slot;
 use clap::Args;
 use receipt::Leaf;
-use receipt::leaf::{KeyPurpose, KeyReference, Role};
+use receipt::leaf::{KeyReference, Role};
 
-use crate::cli::shared::{
-    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, file_io, key_flags,
-};
+use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession, file_io, key_flags};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The key can sign from the next leaf on. Its holder makes it with `tally key new` and gives you the
-public key that the command prints.
+The key can sign as soon as this act is recorded. Its holder makes it with `tally key new` and gives
+you the public key that the command prints.
 
 To replace a publisher who is ill, the substitute makes a key, and two registrars enrol it. The ill
 person is not needed. `tally election show` prints the election's NAME. Other roles work alike.
@@ -29,7 +27,7 @@ Example for a chair:
   tally enrol --unit P-0001 --slot a --verifier new.pub --reason 'phone lost, seen in person' \\
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Enrol {
-    /// The unit that gets the key.
+    /// The precinct that gets the key.
     #[arg(long, requires = "slot", conflicts_with = "role")]
     unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
@@ -53,18 +51,10 @@ impl ActArgs for Enrol {
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
-        let owner = match (unit, self.slot, self.role) {
-            (Some(unit), Some(slot), _) => KeyPurpose::Slot { unit, slot },
-            (_, _, Some(role)) => KeyPurpose::Role(role),
-            (_, _, None) => {
-                return Err(CliError::usage("neither a unit nor a role was given")
-                    .advise("give --unit and --slot, or --role"));
-            }
-        };
         let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
             header: session.header(),
-            purpose: owner,
+            purpose: key_flags::purpose(unit.zip(self.slot), self.role)?,
             key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,

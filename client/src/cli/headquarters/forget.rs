@@ -82,7 +82,7 @@ impl Forget {
         let (text, signatures) = match self.note {
             Some(file) => {
                 let (_, text, signatures) =
-                    read_half_signed::<ForgetRequest>(&file, &session.election)?;
+                    read_half_signed::<ForgetRequest>(&file, &session.election, |it| &it.genesis)?;
                 (text, signatures)
             }
             None => (request_text(deletion_count?, &session.election), Vec::new()),

@@ -47,7 +47,7 @@ pub(crate) struct NewKey {
     /// The election's name.
     #[arg(long, value_name = "NAME")]
     election: ElectionId,
-    /// The unit that the key reports for.
+    /// The precinct that the key reports for.
     #[arg(long, requires = "slot", conflicts_with = "person")]
     unit: Option<UnitId>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
@@ -119,10 +119,7 @@ impl NewKey {
         let name = match (&self.unit, self.slot, &self.person) {
             (Some(unit), Some(slot), _) => format!("{}/{unit}/{slot}", self.election),
             (_, _, Some(person)) => format!("{}/hq/{person}", self.election),
-            (_, _, None) => {
-                return Err(CliError::usage("the owner of the key was not given")
-                    .advise("give --unit and --slot, or --person"));
-            }
+            (_, _, None) => return Err(key_flags::no_owner()),
         };
         let name = key_name(&name)?;
         file_io::expect_absent(&self.out, "choose another file; keys are never overwritten")?;

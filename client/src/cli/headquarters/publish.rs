@@ -11,9 +11,9 @@ use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSessio
 /// Show results on the result pages and feeds; two publishers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The pages and feeds show no results before the first `tally publish`. Counties and units that were
-left out by name stay left out: the command names them, and asks whether to publish them too. With
---yes they stay, unless you give --lift-holds.
+The pages and feeds show no results before the first `tally publish`. Counties and precincts that
+were left out by name stay left out: the command names them, and asks whether to publish them too.
+With --yes they stay, unless you give --lift-holds.
 
 Publishing a county or precinct shows its figures and its records. --all also opens the log: every
 report becomes readable, also those that stay left out of the totals. An election with --no-embargo
@@ -26,8 +26,10 @@ Examples:
   tally publish --county polk --reason 'checked' --sign-only polk.note --key publisher-1.key")]
 pub(crate) struct Publish {
     #[command(flatten)]
-    args: PublishOrHoldArgs,
-    /// Also publish the counties and units that were left out by name.
+    scope: ScopeArgs,
+    #[command(flatten)]
+    why: ReasonFlag,
+    /// Also publish the counties and precincts that were left out by name.
     #[arg(long)]
     lift_holds: bool,
     /// With --yes: publish although the planned time of the first results has not come.
@@ -43,21 +45,14 @@ known. The log stays open in an election with --no-embargo, or of version 1.3 or
 
 --county and --unit leave a part out of the totals. While the log is open, anybody can still read it.
 
-A hold also ends earlier publications of counties and units in its scope. In an election of version 1.3
-or earlier it signs one more hold for each; --sign-only writes them all into one file.
+A hold also ends earlier publications of counties and precincts in its scope. In an election of
+version 1.3 or earlier it signs one more hold for each; --sign-only writes them all into one file.
 
 Examples:
   tally hold --all --reason 'a fault is being checked' --key publisher-1.key --key publisher-2.key
   tally hold --unit P-0001 --reason 'rows exchanged, the chair is called' \\
       --key publisher-1.key --key publisher-2.key")]
 pub(crate) struct Hold {
-    #[command(flatten)]
-    args: PublishOrHoldArgs,
-}
-
-/// The flags of both commands.
-#[derive(Debug, Args)]
-struct PublishOrHoldArgs {
     #[command(flatten)]
     scope: ScopeArgs,
     #[command(flatten)]
@@ -68,7 +63,7 @@ struct PublishOrHoldArgs {
 #[derive(Debug, Args)]
 #[group(required = true, multiple = false)]
 struct ScopeArgs {
-    /// All units.
+    /// All precincts.
     #[arg(long)]
     all: bool,
     /// One county, by its id or name.
@@ -95,7 +90,7 @@ impl ActArgs for Publish {
     }
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        self.args.into_gate(session).await.map(Leaf::Publish)
+        Ok(Leaf::Publish(self.scope.gate(session, self.why).await?))
     }
 }
 
@@ -107,14 +102,14 @@ impl ActArgs for Hold {
     }
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        self.args.into_gate(session).await.map(Leaf::Hold)
+        Ok(Leaf::Hold(self.scope.gate(session, self.why).await?))
     }
 }
 
-impl PublishOrHoldArgs {
-    async fn into_gate(self, session: &SigningSession) -> CliResult<Gate> {
+impl ScopeArgs {
+    async fn gate(self, session: &SigningSession, why: ReasonFlag) -> CliResult<Gate> {
         let roster = session.election.latest().roster();
-        let scope = match (self.scope.county, self.scope.unit) {
+        let scope = match (self.county, self.unit) {
             (Some(name), _) => Scope::County(require_county_in(roster, &name)?),
             (None, Some(unit)) => Scope::Unit(session.unit_id(&unit).await?),
             (None, None) => Scope::All,
@@ -122,7 +117,7 @@ impl PublishOrHoldArgs {
         Ok(Gate {
             scope,
             header: session.header(),
-            reason: self.why.reason,
+            reason: why.reason,
         })
     }
 }

@@ -15,11 +15,11 @@ use crate::cli::shared::{
     warn,
 };
 
-/// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
+/// Record the result of a recanvass of a precinct's paper sheets; two reviewers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The figures are listed in their own column, beside the current ones. With --adopt they also become
-the unit's figures.
+the precinct's figures.
 
 With --from, the figures are those of an entry in the log, such as a paper sheet that an operator
 typed for a precinct without a report. `tally canvass` lists these entries. Figures that reviewers
@@ -43,11 +43,11 @@ pub(crate) struct Recanvass {
     flags: CountAgainFlags,
 }
 
-/// Record the result of a recount of a unit's preference cards; two reviewers sign.
+/// Record the result of a recount of a precinct's preference cards; two reviewers sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The figures are listed in their own column, beside the current ones. With --adopt they also become
-the unit's figures.
+the precinct's figures.
 
 Example:
   tally recount sheet.toml --adopt --reason 'cards counted on 27 Feb' --evidence cards.pdf \\
@@ -62,7 +62,7 @@ pub(crate) struct Recount {
 /// The flags of both commands.
 #[derive(Debug, Args)]
 struct CountAgainFlags {
-    /// Use these figures as the unit's figures.
+    /// Use these figures as the precinct's figures.
     #[arg(long)]
     adopt: bool,
     /// A file that shows the sheet. The record has its hash. Repeat it for each file.
@@ -154,7 +154,7 @@ impl CountAgainFlags {
         let rules = session.rules();
         show_differences(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {
-            let remark = remarks::finding_line(&finding);
+            let remark = remarks::finding_line(&finding, &session.wording());
             session.output.say(&format!("  {remark}"));
         }
         Ok(NewCount {

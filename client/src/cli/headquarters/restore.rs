@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 
 use admin::desks::{DeskClient, DeskError};
 use clap::{ArgGroup, Args};
-use dialoguer::Input;
 use files::whole::{Access, Unfinished};
 use headquarters::{
     DeskAction, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text,
@@ -17,9 +16,10 @@ use tlog::{Hash, b64, sha256};
 
 use super::desk_failure;
 use super::uploader::Uploader;
+use crate::cli::shared::output::ask_text;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag,
-    file_io, table, warn,
+    CliError, CliResult, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag, file_io,
+    table, warn,
 };
 
 /// Restore cards and photographs after `tally recover start`.
@@ -91,7 +91,7 @@ impl RestoreData {
         }
         output.result("tally.headquarters-restored/v1", &counts, || {
             let lists = counts.lists;
-let known = counts.known;
+            let known = counts.known;
             let queued = counts.photographs;
             format!(
                 "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there"
@@ -126,13 +126,9 @@ let known = counts.known;
             return Err(CliError::usage("no card was restored, because some may be lost")
                 .advise("ask a supervisor which cards were out of use; give --lost NUMBERS, or --lost none"));
         }
-        let answer = Input::<String>::new()
-            .with_prompt(
-                "Which cards are lost or were taken out of use? Type their numbers, or `none`",
-            )
-            .validate_with(|text: &String| parse(text).map(drop))
-            .interact_text();
-        parse(&answer.or_fail(Exit::Interrupted, "no card was restored")?).map_err(CliError::usage)
+        let question =
+            "Which cards are lost or were taken out of use? Type their numbers, or `none`";
+        ask_text(question, parse)
     }
 }
 

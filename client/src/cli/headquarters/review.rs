@@ -13,22 +13,22 @@ use crate::cli::shared::{
     ActArgs, CliError, CliResult, ReasonFlag, SigningSession, describe, warn,
 };
 
-/// Decide about a unit under review; one or two reviewers sign.
+/// Decide about a precinct under review; one or two reviewers sign.
 #[derive(Debug, Args)]
 #[command(
     group = ArgGroup::new("decision").required(true).args(["accept", "take", "correct", "ask", "hold"]),
     after_help = "\
-The command first fetches and shows the current report, and the decision names it. If the unit's
+The command first fetches and shows the current report, and the decision names it. If the precinct's
 figures change before the decision arrives, it is refused as stale.
 
 Two reviewers sign if the figures are published. With safeguards, two also sign if the figures were
 ever published, or the election has an embargo or a certification.
 
   --accept  settles findings for the current figures; `tally trace UNIT` shows their codes
-  --take    the figures of another report or record become the unit's
+  --take    the figures of another report or record become the precinct's
   --correct two reviewers change single figures; that upholds a dispute which claims them
-  --ask     the unit stays under review, and the reason is the question to its chair
-  --hold    the unit stays under review
+  --ask     the precinct stays under review, and the reason is the question to its chair
+  --hold    the precinct stays under review
 
 Examples:
   tally review P-0001 --accept E_final_gt_first --reason 'paper says the same' --key reviewer-1.key
@@ -43,8 +43,8 @@ pub(crate) struct Review {
     /// Settle these findings for the current figures.
     #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code)]
     accept: Vec<FindingName>,
-    /// Use the figures of this leaf: its number, its hash, or its receipt.
-    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
+    /// Use the figures of this entry: its receipt, its hash, or its number in `tally trace`.
+    #[arg(long, value_name = "ENTRY", value_parser = parse_leaf_name)]
     take: Option<LeafName>,
     /// A cell with its correct number, as in `tally dispute`. Repeat it for each cell.
     #[arg(long, value_name = "CELL", value_parser = parse_cell, conflicts_with = "about")]
@@ -52,7 +52,7 @@ pub(crate) struct Review {
     /// Ask the chair; the reason is the question.
     #[arg(long)]
     ask: bool,
-    /// Keep the unit under review.
+    /// Keep the precinct under review.
     #[arg(long)]
     hold: bool,
     /// The codes of the findings that --take, --ask or --hold is about.
@@ -128,23 +128,23 @@ fn check_chosen_figures(
     current: Option<&CurrentReport>,
 ) -> CliResult<()> {
     let Some(leaf) = &entry.leaf else {
-        warn("the leaf could not be checked, because neither a node nor a receipt was given");
+        warn("the entry could not be checked, because neither a node nor a receipt was given");
         return Ok(());
     };
     let figures = leaf.worksheet();
     let no_figures = |why: String| {
-        CliError::usage(format!("that leaf has no figures for {unit}"))
+        CliError::usage(format!("that entry has no figures for {unit}"))
             .why(why)
             .advise("give a rival report, or a second record without unreadable cells")
     };
     if leaf.unit() != Some(unit) {
         let owner = leaf
             .unit()
-            .map_or_else(|| "no unit".to_owned(), ToString::to_string);
-        return Err(no_figures(format!("that leaf is about {owner}")));
+            .map_or_else(|| "no precinct".to_owned(), ToString::to_string);
+        return Err(no_figures(format!("that entry is about {owner}")));
     }
     let figures =
-        figures.ok_or_else(|| no_figures(format!("that leaf is of kind {}", leaf.kind())))?;
+        figures.ok_or_else(|| no_figures(format!("that entry is of kind {}", leaf.kind())))?;
     let rules = session.rules();
     if let Some(listed_unit) = session.election.latest().roster().unit(unit) {
         let summary = describe::summary(rules, listed_unit, &figures);
@@ -185,7 +185,7 @@ fn parse_code(text: &str) -> Result<FindingName, String> {
     match FindingCode::ALL.into_iter().find(is_same) {
         Some(code) => Err(format!("there is no code `{text}`; did you mean `{code}`?")),
         None => Err(format!(
-            "there is no code `{text}`; `tally results --units` shows the codes of each unit"
+            "there is no code `{text}`; `tally results --units` shows the codes of each precinct"
         )),
     }
 }

@@ -18,9 +18,9 @@ use crate::cli::shared::{
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("which").required(true).args(["verifier", "card_number", "key_id"])))]
 #[command(after_help = "\
-The log keeps what the key has signed. Use --doubt if the key was stolen, not only lost: the units
-that it signed for then come under review. Their figures stay in the totals and on the results
-page, until `tally hold` withholds them or `tally void` takes them out.
+The log keeps what the key has signed. Use --doubt if the key was stolen, not only lost: the
+precincts that it signed for then come under review. Their figures stay in the totals and on the
+results page, until `tally hold` withholds them or `tally void` takes them out.
 
 For a lost card of headquarters, first tell a supervisor to take it out of use: the nodes then
 refuse it at once. Revoke its key afterwards, so that the log also says so. After a new card,

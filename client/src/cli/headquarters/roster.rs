@@ -27,9 +27,10 @@ pub(crate) enum RosterCommand {
 /// Add a precinct or a satellite, and print its cards.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-With --print-cards the command also makes and enrols the unit's secrets, and writes the same pages
-as `tally key cards`. With one --key it writes numbered notes beside the PDF; the second registrar
-signs them with `tally sign`. If the unit was added without cards, repeat the command with this flag.
+With --print-cards the command also makes and enrols the precinct's secrets, and writes the same
+pages as `tally key cards`. With one --key it writes numbered files beside the PDF; the second
+registrar signs them with `tally sign`. If the precinct was added without cards, repeat the command
+with this flag.
 
 If only votes are counted, leave --voters out if the number of people who may vote is unknown.
 
@@ -41,9 +42,9 @@ Examples:
   tally roster add ames-12 --name 'Ames 12' --county story --voters 840 --reason 'hall split' \\
       --print-cards ames-12.pdf --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct AddUnit {
-    /// The new unit's id.
+    /// The new precinct's id.
     unit: UnitId,
-    /// The unit's name.
+    /// The precinct's name.
     #[arg(long)]
     name: String,
     /// The county of a precinct, by its id or name.
@@ -75,7 +76,7 @@ pub(crate) struct AddUnit {
     why: ReasonFlag,
 }
 
-/// Close a unit that does not meet. Reports for it are still recorded, but do not count.
+/// Close a precinct that does not meet. Reports for it are still recorded, but do not count.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
@@ -111,14 +112,15 @@ pub(crate) struct Merge {
     why: ReasonFlag,
 }
 
-/// Withdraw a group. Sheets still list it, and reports that count people for it are flagged.
+/// Withdraw a candidate. Sheets still list her, and reports that count people for her are flagged.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example:
   tally roster withdraw yang --reason 'announced at 18:20' \\
       --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct Withdraw {
-    /// The group; with several contests CONTEST.GROUP, such as `governor.ash`.
+    /// The candidate's id; with several contests CONTEST.CANDIDATE, such as `governor.ash`.
+    #[arg(value_name = "CANDIDATE")]
     group: GroupId,
     #[command(flatten)]
     why: ReasonFlag,
@@ -155,7 +157,7 @@ impl ActArgs for AddUnit {
         let unit = self.checked_unit(session)?;
         session
             .output
-            .say("the unit gets no cards; --print-cards FILE makes them, now or later");
+            .say("the precinct gets no cards; --print-cards FILE makes them, now or later");
         Ok(roster_leaf(session, self.why, RosterEdit::Add(unit)))
     }
 }
@@ -226,7 +228,7 @@ impl AddUnit {
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.
         if !unit.name.is_ascii() {
             let what = format!("`{}` cannot be signed on the night", unit.name);
-            let why = "an act is a signed note, which can have only ASCII letters";
+            let why = "an act can have only ASCII letters";
             let advice =
                 "write the name without accents; a roster made before the night may have them";
             return Err(CliError::usage(what).why(why).advise(advice));
@@ -237,7 +239,7 @@ impl AddUnit {
                 .why(what)
                 .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
-        let advice = "`tally election show --units` lists counties, pools and units";
+        let advice = "`tally election show --units` lists counties, pools and precincts";
         if session.election.latest().roster().unit(&unit.id).is_some() {
             let what = format!("`{}` is already on the roster", unit.id);
             return Err(CliError::usage(what).advise(advice));

@@ -71,9 +71,9 @@ impl Scan {
         let (text, signatures) = match (&self.note, &self.unit, &self.of) {
             (Some(file), ..) => {
                 let (release, text, signatures) =
-                    read_half_signed::<ScanRelease>(file, &session.election)?;
+                    read_half_signed::<ScanRelease>(file, &session.election, |it| &it.genesis)?;
                 if release.copy != copy_info {
-                    let what = "the signed note names another copy";
+                    let what = "the signed file names another copy";
                     let advice = "give the same file in --copy as the other person";
                     return Err(CliError::usage(what).advise(advice));
                 }

@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use clap::Args;
+use clap::builder::Resettable;
+use clap::{Args, Id};
 use cluster_client::text_repair::repair_text;
 use headquarters::{ScanRelease, Signable as _};
 use proto::v1::GetEffectRequest;
@@ -13,16 +14,16 @@ use tlog::SignedNote;
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, SendOptions, SignerFlags, SigningSession, current_report,
-    effect, file_io, warn,
+    CliError, CliResult, Exit, Output, SignerFlags, SigningSession, current_report, effect,
+    file_io, warn,
 };
 
-/// Show a signed note, add a signature, and send it.
+/// Show a signed act, add a signature, and send it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The first person signs with --sign-only FILE and gives you the file, on a memory stick or in any
 other way. It is not secret, and any change would make its signature invalid. This command shows
-its content, signs it and sends it. If the note has all its signatures, leave --key out to send it
+its content, signs it and sends it. If the act has all its signatures, leave --key out to send it
 unchanged.
 
 Examples:
@@ -30,42 +31,27 @@ Examples:
   tally sign all.note --key publisher-2.key
   tally sign new.note new.revoke.note --key registrar-2.key
   tally sign all.note --dry-run                       # only shows its content")]
+#[command(mut_arg("keys", |keys| keys.required_unless_present(Resettable::<Id>::Reset)))]
 pub(crate) struct SignNote {
-    /// The notes, as --sign-only or `tally key replace` wrote them. They are signed one after the other.
-    #[arg(required = true, value_name = "NOTE")]
+    /// The files, as --sign-only or `tally key replace` wrote them. They are signed one after the other.
+    #[arg(required = true, value_name = "FILE")]
     notes: Vec<PathBuf>,
-    /// The secret key that signs. Repeat it for each key.
-    #[arg(
-        long = "key",
-        env = "TALLY_KEY",
-        value_name = "FILE",
-        hide_env_values = true
-    )]
-    keys: Vec<PathBuf>,
-    /// Sign with this key's card, which the prompt asks for.
-    #[arg(long = "card", value_name = "NAME")]
-    cards: Vec<String>,
     /// With --yes: sign a publication although the planned time of the first results has not come.
     #[arg(long)]
     early: bool,
     #[command(flatten)]
-    options: SendOptions,
+    signers: SignerFlags,
 }
 
 impl SignNote {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        if self.notes.len() > 1 && self.options.sign_only.is_some() {
-            let what = "--sign-only cannot write several notes to one file";
-            return Err(CliError::usage(what).advise("sign each note with a separate command"));
+        if self.notes.len() > 1 && self.signers.options.sign_only.is_some() {
+            let what = "--sign-only cannot write several acts to one file";
+            return Err(CliError::usage(what).advise("sign each file with a separate command"));
         }
         let notes = self.notes.iter().map(|file| read_acts(file, self.early));
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
-        let signers = SignerFlags {
-            keys: self.keys,
-            cards: self.cards,
-            options: self.options,
-        };
-        let mut session = signers.open_with_locked_keys(output).await?;
+        let mut session = self.signers.open_with_locked_keys(output).await?;
         let mut exit = Exit::Done;
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
@@ -74,7 +60,7 @@ impl SignNote {
             // If a unit was not added, the keys that follow could go to another unit with its id.
             let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.edit, RosterEdit::Add(_)));
             if adds_unit && act_exit != Exit::Done && notes.len() > 1 {
-                warn("the unit is not added, so the notes after it were not signed or sent");
+                warn("the precinct is not added, so the acts after it were not signed or sent");
                 break;
             }
         }
@@ -85,7 +71,7 @@ impl SignNote {
 /// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
 fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     let not_a_note = || {
-        CliError::usage(format!("`{}` is not a signed note", file.display()))
+        CliError::usage(format!("`{}` is not a signed act", file.display()))
             .advise("copy the file again that --sign-only wrote, without changes")
     };
     let parse_act = |bytes: &[u8]| {
@@ -114,7 +100,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
     if !narrower.iter().all(is_like_first) {
-        return Err(not_a_note().why("it has several notes of different acts"));
+        return Err(not_a_note().why("it has several different acts"));
     }
     Ok(Acts {
         first,
@@ -145,8 +131,8 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
         |act: &PendingAct| act.leaf.is_of_election(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
         return Err(
-            CliError::usage("this note belongs to another election")
-                .advise("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
+            CliError::usage("this act belongs to another election")
+                .advise("check the bundle or the fingerprint; a rehearsal's act is valid only in the rehearsal"),
         );
     }
     let signatures = acts.first.signatures.iter();

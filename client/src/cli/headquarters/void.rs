@@ -6,12 +6,12 @@ use receipt::Leaf;
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession, warn};
 
-/// Void a unit's current report that was sent for the wrong precinct; two registrars sign.
+/// Void a precinct's current report that was sent for the wrong precinct; two registrars sign.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The log keeps the report. The unit's oldest report with other signers takes its place. If there is
-none, the unit has not reported, and its chair's next report counts. After a certification with
-safeguards, that report waits for reviewers.
+The log keeps the report. The precinct's oldest report with other signers takes its place. If there
+is none, the precinct has not reported, and its chair's next report counts. After a certification
+with safeguards, that report waits for reviewers.
 
 Example:
   tally void P-0001 --reason 'sheet of P-0010, sent with the card of P-0001' \\
@@ -32,7 +32,7 @@ impl ActArgs for Void {
         let others = current.iter().flat_map(|report| &report.other_records);
         for entry in others.filter(|record| record.standing == "attests") {
             warn(&format!(
-                "the second entry in leaf {} stays; a new report that differs from it goes under review \
+                "the second entry with the number {} stays; a new report that differs from it goes under review \
                  until its signer corrects it or reviewers decide",
                 entry.leaf_index
             ));

@@ -67,7 +67,9 @@ pub(crate) fn reprint_advice(leaf: &Leaf) -> Option<String> {
 }
 
 pub(crate) fn unit_sheet_advice(unit: &UnitId) -> String {
-    format!("`tally election sheets --unit {unit} --out FILE` prints the unit's reporting sheet.")
+    format!(
+        "`tally election sheets --unit {unit} --out FILE` prints the precinct's reporting sheet."
+    )
 }
 
 /// The log's leaves from the first node that sends them. They are not verified.

@@ -6,13 +6,13 @@ use tlog::LeafHash;
 
 use super::current_report::{self, CurrentReport};
 use super::leaf_name::{LeafName, parse_leaf_name};
-use super::{CliError, CliResult, SigningSession, warn};
+use super::{CliError, CliResult, SigningSession, describe, warn};
 
 /// The report that an act is about.
 #[derive(Debug, Args)]
 pub(crate) struct ChosenReport {
-    /// The unit's current report: a leaf's number, hash or receipt. Without it, a node is asked.
-    #[arg(long, value_name = "LEAF|RECEIPT", value_parser = parse_leaf_name)]
+    /// The precinct's current report: its receipt, its hash, or its number in `tally trace`. Without it, a node is asked.
+    #[arg(long, value_name = "ENTRY", value_parser = parse_leaf_name)]
     of: Option<LeafName>,
 }
 
@@ -28,29 +28,30 @@ impl ChosenReport {
             Some(name) => Some(name.find(session).await?.hash),
             None => None,
         };
-        let current = match (given_hash, &session.connections) {
-            (Some(hash), None) => return Ok((hash, None)),
-            (Some(hash), Some(connections)) => {
-                // The hash was given, so the act can be signed even if no node responds.
-                let Ok(current) = current_report::find(connections, unit).await else {
+        let Some(connections) = &session.connections else {
+            let what =
+                "this act must name the precinct's current report, and no node was given to ask";
+            let advice = "give --nodes host:port,…, or --of with the report's receipt or hash";
+            let hash = given_hash.ok_or_else(|| CliError::usage(what).advise(advice))?;
+            return Ok((hash, None));
+        };
+        let name = describe::unit(&session.election, unit);
+        let current = match given_hash {
+            None => current_report::require(connections, unit).await?,
+            // The hash was given, so the act can be signed even if no node responds.
+            Some(hash) => match current_report::find(connections, unit).await {
+                Ok(Some(current)) if current.hash == hash => current,
+                Ok(_) => {
+                    warn(&format!("that is not the current report of {name}"));
+                    return Ok((hash, None));
+                }
+                Err(_) => {
                     warn(&format!(
-                        "not checked whether that leaf is the current report of {unit}"
+                        "not checked whether that is the current report of {name}"
                     ));
                     return Ok((hash, None));
-                };
-                let Some(current) = current.filter(|it| it.hash == hash) else {
-                    warn(&format!("that leaf is not the current report of {unit}"));
-                    return Ok((hash, None));
-                };
-                current
-            }
-            (None, Some(connections)) => current_report::require(connections, unit).await?,
-            (None, None) => {
-                let what =
-                    "this act must name the unit's current report, and no node was given to ask";
-                let advice = "give --nodes host:port,…, or --of with the leaf's hash or receipt";
-                return Err(CliError::usage(what).advise(advice));
-            }
+                }
+            },
         };
         session.explain(&current.describe(session.rules()));
         Ok((current.hash, Some(current)))

@@ -69,8 +69,7 @@ impl CurrentReport {
     /// The current report in words, to read before a decision about it.
     pub(crate) fn describe(&self, rules: &ElectionRules) -> String {
         let mut lines = vec![format!(
-            "Current report: leaf {}, {}, report {} of the precinct, {}",
-            self.leaf_index,
+            "Current report: {}, report {} of the precinct, {}",
             describe::leaf_code(&self.hash),
             self.seq,
             describe::state_text(&self.state)
@@ -78,8 +77,9 @@ impl CurrentReport {
         lines.extend(describe::columns(rules, &self.worksheet));
         for other in &self.other_records {
             let relation = describe::other_record_text(&other.standing);
-            let leaf = format!("leaf {}, {relation}", other.leaf_index);
-            lines.push(row("also recorded", leaf));
+            // `tally review --take` needs this number.
+            let entry = format!("entry {}, {relation}", other.leaf_index);
+            lines.push(row("also recorded", entry));
         }
         let wording = Wording::from_rules(rules);
         for finding in &self.open_findings {
@@ -108,7 +108,7 @@ pub(crate) async fn fetch(
 ) -> CliResult<Option<CurrentReport>> {
     let trace = fetch_trace(connections, unit, allow_stale)
         .await
-        .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
+        .map_err(|error| trust::no_answer("fetch the precinct's current report", &error))?;
     let trace = trace.ok_or_else(|| {
         CliError::usage(format!("there is no precinct `{unit}` in this election"))
     })?;
@@ -121,7 +121,7 @@ pub(crate) async fn fetch(
         .map(|entry| leaf_hash(&entry.note))
         .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
         .ok_or_else(|| {
-            inconsistent_node("the hash of the current report does not match the note")
+            inconsistent_node("the hash of the current report does not match its text")
         })?;
     let figures = match entry_at(trace.figures_leaf) {
         Some(entry) => entry.note.to_vec(),
@@ -130,7 +130,7 @@ pub(crate) async fn fetch(
     let figures = Leaf::parse_entry(&figures).ok();
     let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
     let worksheet = worksheet
-        .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
+        .ok_or_else(|| inconsistent_node("the entry that should have the figures has none"))?;
     let open = trace.findings.iter().filter(|it| it.state == "open");
     Ok(Some(CurrentReport {
         leaf_index: report.leaf_index,
@@ -206,7 +206,7 @@ pub(crate) fn majority(connections: &Connections, election: &Election) -> usize 
 }
 
 fn inconsistent_node(why: &str) -> CliError {
-    CliError::invalid("a node contradicts itself about the unit")
+    CliError::invalid("a node contradicts itself about the precinct")
         .why(why)
         .advise("ask another node with --nodes, and tell headquarters")
 }
@@ -214,7 +214,7 @@ fn inconsistent_node(why: &str) -> CliError {
 pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> CliResult<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
         CliError::usage(format!("`{unit}` has no report yet"))
-            .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
+            .advise("check the precinct's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
     })
 }
 
@@ -224,9 +224,7 @@ pub(crate) async fn fetch_entries(
     limit: u64,
 ) -> CliResult<v1::GetEntriesResponse> {
     let request = v1::GetEntriesRequest { from, limit };
-    let page = connections.ask_any(&request);
-    page.await
-        .map_err(|error| trust::no_answer("fetch leaves of the log", &error))
+    trust::ask(connections, "fetch entries of the log", &request).await
 }
 
 /// Fetches the exact bytes of a leaf.
@@ -234,8 +232,8 @@ pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> CliRes
     let page = fetch_entries(connections, index, 1).await?;
     let entry = page.entries.first().filter(|_| page.from == index);
     entry.map(|entry| entry.to_vec()).ok_or_else(|| {
-        CliError::usage(format!("there is no leaf {index} in the log"))
-            .advise("`tally log archive DIR` fetches all leaves")
+        CliError::usage(format!("there is no entry {index} in the log"))
+            .advise("`tally trace UNIT` shows the numbers of a precinct's entries")
     })
 }
 

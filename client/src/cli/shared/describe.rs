@@ -6,13 +6,14 @@ mod amend;
 
 use caucus::{
     Cell, Column, ColumnId, ElectionRules, FindingCode, GroupId, SheetRules, Slot, Standing, Tie,
-    TieKind, Unit, UnitId, Worksheet,
+    TieKind, Unit, UnitId, UnitKind, Worksheet,
 };
 use receipt::leaf::{
-    Attest, AttestedFigures, Channel, ClaimedCell, Decision, Dispute, Earlier, Enrol, Figures,
-    KeyPurpose, NewCount, Review, Revoke, RosterEdit, Scope, Submission, YesNo,
+    Attest, AttestedFigures, Channel, ClaimedCell, Close, Decision, Dispute, Earlier, Enrol,
+    Figures, KeyPurpose, NewCount, Review, Revoke, RosterEdit, Scope, Submission, YesNo,
 };
 use receipt::{Election, Leaf, ShortCode};
+use results::page::area_name;
 use tlog::LeafHash;
 
 use super::{Wording, findings};
@@ -112,6 +113,26 @@ pub(crate) fn group(rules: &SheetRules, id: &GroupId) -> String {
 pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
     let known = election.latest().roster().unit(id);
     known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
+}
+
+/// Everything that a unit's line of the roster says.
+pub(crate) fn roster_line(election: &Election, unit: &Unit) -> String {
+    let rules = election.latest().rules();
+    let area = area_name(election.latest().roster(), rules, unit);
+    let details = match &unit.kind {
+        UnitKind::Satellite { pool } => format!("pool {area} ({pool})"),
+        UnitKind::Precinct {
+            county,
+            size,
+            sheet,
+        } => {
+            let noun = rules.award().map_or("voter", |_| "delegate");
+            let size = size.map_or_default(|it| format!(", {}", caucus::counted(it, noun)));
+            let sheet = sheet.as_ref().map_or_default(|it| format!(", sheet {it}"));
+            format!("county {area} ({county}){size}{sheet}")
+        }
+    };
+    format!("{} ({}), {details}", unit.name, unit.id)
 }
 
 /// The name of the units that a publish or hold concerns.
@@ -247,16 +268,21 @@ impl Describer<'_> {
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),
             Leaf::Roster(change) => vec![self.roster_change(&change.edit)],
             Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
-            Leaf::Close(close) => match close.certified_totals() {
-                Some(totals) => vec![
-                    "Certify the results; reports from here on are marked as late".to_owned(),
-                    row("totals", format!("leaf {}", totals.index)),
-                    row("dated", self.wording.time(close.header.time)),
-                ],
-                None => vec!["Mark all reports from here on as late".to_owned()],
-            },
+            Leaf::Close(close) => self.close(close),
             Leaf::Totals(_) => vec!["Totals, derived from the log".to_owned()],
         }
+    }
+
+    fn close(&self, close: &Close) -> Vec<String> {
+        let Some(totals) = close.certified_totals() else {
+            return vec!["Mark all reports from here on as late".to_owned()];
+        };
+        let noun = self.wording.screen_or_json("entry", "leaf");
+        vec![
+            "Certify the results; reports from here on are marked as late".to_owned(),
+            row("totals", format!("{noun} {}", totals.index)),
+            row("dated", self.wording.time(close.header.time)),
+        ]
     }
 
     fn attest(&self, attest: &Attest) -> Vec<String> {
@@ -402,7 +428,12 @@ impl Describer<'_> {
 
     fn roster_change(&self, edit: &RosterEdit) -> String {
         match edit {
-            RosterEdit::Add(unit) => format!("Add to the roster: {}", unit.to_line()),
+            RosterEdit::Add(unit) if self.wording.is_json() => {
+                format!("Add to the roster: {}", unit.to_line())
+            }
+            RosterEdit::Add(unit) => {
+                format!("Add to the roster: {}", roster_line(self.election, unit))
+            }
             RosterEdit::Close(unit) => format!(
                 "{} does not meet; reports for it do not count",
                 self.unit(unit)

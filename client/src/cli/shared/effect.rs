@@ -79,7 +79,7 @@ impl EffectView<'_> {
             let text = format!("stays at {}", published_text(after));
             rows.push(row("published", text));
         }
-        rows.extend(self.unit_rows());
+        rows.extend(self.unit_rows(wording));
         rows.extend(answer.totals.iter().map(total_row));
         let changed = answer.leads.iter().filter(|it| self.shows_lead_change(it));
         rows.extend(changed.map(|lead| lead_row(lead, wording)));
@@ -109,28 +109,31 @@ impl EffectView<'_> {
         let Some(night) = &self.answer.before else {
             return Vec::new();
         };
+        let wording = &Wording::default();
         let mut rows = vec!["The state now:".to_owned()];
-        rows.extend(self.unit_rows());
+        rows.extend(self.unit_rows(wording));
         let reported = night.reported;
         let units = night.units;
         let review = night.under_review;
         let progress = format!("{reported} of {units} precincts, {review} under review");
         rows.push(row("reported", progress));
         rows.push(row("published", published_text(night)));
-        rows.push(row("night", phase_text(night, &Wording::default())));
+        rows.push(row("night", phase_text(night, wording)));
         // Only elections with an embargo have this role.
         if night.keys.contains_key(Role::Reader.as_str()) {
             rows.push(row("embargo", embargo_text(night)));
         }
         let warning_lines = self.answer.warnings.iter();
-        let warning_lines = warning_lines.map(|it| warnings::describe(it, &Wording::default()));
+        let warning_lines = warning_lines.map(|it| warnings::describe(it, wording));
         rows.extend(warning_lines.map(|line| format!("  {line}")));
         rows
     }
 
-    fn unit_rows(&self) -> Vec<String> {
+    fn unit_rows(&self, wording: &Wording) -> Vec<String> {
         let units = &self.answer.units;
-        let rows = units.iter().map(|it| row("precinct", unit_change(it)));
+        let rows = units
+            .iter()
+            .map(|it| row("precinct", unit_change(it, wording)));
         let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
         let unlisted = self.answer.unit_count.saturating_sub(row_count);
         let remainder = (unlisted > 0).then(|| row("", format!("and {unlisted} more precincts")));
@@ -231,11 +234,17 @@ fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
     }
 }
 
-fn unit_change(unit: &UnitEffect) -> String {
+fn unit_change(unit: &UnitEffect, wording: &Wording) -> String {
+    let is_replacement =
+        |report: u64| report > 0 && unit.report_before > 0 && report != unit.report_before;
     let state = |standing: &str, report: u64| match Standing::parse(standing) {
         None => "not on the roster".to_owned(),
         Some(standing @ Standing::NotReported) => standing.in_words().to_owned(),
-        Some(standing) => format!("leaf {report}, {}", standing.in_words()),
+        Some(standing) if wording.is_json() => format!("leaf {report}, {}", standing.in_words()),
+        Some(standing) if is_replacement(report) => {
+            format!("{}, with a new current report", standing.in_words())
+        }
+        Some(standing) => standing.in_words().to_owned(),
     };
     let before = state(&unit.standing_before, unit.report_before);
     let after = state(&unit.standing_after, unit.report_after);

@@ -8,7 +8,11 @@ const LINE_WIDTH: usize = 80;
 
 /// Facts in the order in which they are shown.
 #[derive(Debug, Default)]
-pub(crate) struct Facts(Vec<(&'static str, Fact)>);
+pub(crate) struct Facts {
+    facts: Vec<(&'static str, Fact)>,
+    json_only: Vec<&'static str>,
+    text_only: Vec<&'static str>,
+}
 
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
@@ -21,7 +25,7 @@ impl Facts {
     /// Adds a fact. The output for people omits it if it is empty.
     #[must_use]
     pub(crate) fn with(mut self, name: &'static str, value: impl Serialize) -> Facts {
-        self.0.push((name, Fact::new(value)));
+        self.facts.push((name, Fact::new(value)));
         self
     }
 
@@ -29,23 +33,42 @@ impl Facts {
     pub(crate) fn with_nonempty(mut self, name: &'static str, value: impl Serialize) -> Facts {
         let fact = Fact::new(value);
         if !fact.lines().is_empty() {
-            self.0.push((name, fact));
+            self.facts.push((name, fact));
         }
         self
     }
 
     #[must_use]
     pub(crate) fn with_list(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
-        self.0.push((name, Fact::List(items)));
+        self.facts.push((name, Fact::List(items)));
         self
+    }
+
+    /// Leaves the facts with these names out of the text, such as ids and numbers of leaves.
+    #[must_use]
+    pub(crate) fn only_in_json(mut self, names: &[&'static str]) -> Facts {
+        self.json_only.extend(names);
+        self
+    }
+
+    /// Adds a fact for people, in place of one that is [only in JSON](Self::only_in_json).
+    #[must_use]
+    pub(crate) fn with_text(mut self, name: &'static str, value: impl Serialize) -> Facts {
+        self.text_only.push(name);
+        self.with(name, value)
+    }
+
+    fn without<'f>(&'f self, names: &'f [&'f str]) -> impl Iterator<Item = (&'f str, &'f Fact)> {
+        let facts = self.facts.iter().map(|(name, fact)| (*name, fact));
+        facts.filter(move |(name, _)| !names.contains(name))
     }
 
     /// One line for each fact, with the names in a column.
     pub(crate) fn lines(&self) -> Vec<String> {
-        let width = self.0.iter().map(|(name, _)| name.len()).max();
-        let width = width.unwrap_or_default();
+        let widths = self.without(&self.json_only).map(|(name, _)| name.len());
+        let width = widths.max().unwrap_or_default();
         let mut lines = Vec::new();
-        for (name, fact) in &self.0 {
+        for (name, fact) in self.without(&self.json_only) {
             let name = name.replace('_', " ");
             let names = std::iter::once(name.as_str()).chain(std::iter::repeat(""));
             let rows = names.zip(fact.lines());
@@ -97,7 +120,7 @@ fn value_lines(value: &Value) -> Vec<String> {
 
 impl Serialize for Facts {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(self.0.iter().map(|(name, fact)| (name, fact)))
+        serializer.collect_map(self.without(&self.text_only))
     }
 }
 
@@ -120,5 +143,10 @@ mod tests {
             "versions   version  1",
         ];
         assert_eq!(facts.lines(), lines);
+        let facts = facts
+            .only_in_json(&["units", "versions"])
+            .with_text("precincts", 8);
+        assert_eq!(serde_json::to_string(&facts).unwrap(), json);
+        assert_eq!(facts.lines(), ["key files  a.key, b.key", "precincts  8"]);
     }
 }

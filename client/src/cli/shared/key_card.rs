@@ -10,7 +10,8 @@ use receipt::Election;
 use tlog::{KeyId, KeyName, SignerKey};
 
 use super::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, file_io, secrets, signers, unanswered,
+    Advise, CliError, CliResult, Exit, OrFail, Output, file_io, output, secrets, signers,
+    unanswered,
 };
 
 pub(crate) enum CardContent {
@@ -83,7 +84,8 @@ pub(crate) fn signer(
                 ),
         );
     }
-    check_id(&key, ask_id()?)?;
+    let question = "this key is not in the bundle; the key id on the card";
+    check_id(&key, output::ask_text(question, parse_id)?)?;
     Ok(key)
 }
 
@@ -111,7 +113,7 @@ fn full_name(election: &Election, short_name: &str) -> CliResult<KeyName> {
     let what = format!("`{short_name}` is not the name of a card");
     KeyName::parse(&name)
         .or_fail(Exit::Usage, what)
-        .advise("give the name on the card, or only the unit for the chair's card")
+        .advise("give the name on the card, or only the precinct for the chair's card")
 }
 
 fn is_scanned(text: &str) -> bool {
@@ -159,13 +161,4 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
 
 pub(crate) fn parse_id(text: &str) -> Result<KeyId, &'static str> {
     KeyId::parse(text).ok_or("a key id is 8 of 0-9 and a-f")
-}
-
-fn ask_id() -> CliResult<KeyId> {
-    let text = dialoguer::Input::<String>::new()
-        .with_prompt("this key is not in the bundle; the key id on the card")
-        .validate_with(|text: &String| parse_id(text.trim()).map(drop))
-        .interact_text()
-        .map_err(unanswered)?;
-    KeyId::parse(text.trim()).ok_or_else(|| CliError::usage("this is not a key id"))
 }

@@ -35,7 +35,7 @@ pub(crate) fn parse_leaf_name(text: &str) -> Result<LeafName, String> {
         return Ok(LeafName::Hash(LeafHash::from_hash(hash)));
     }
     if text.is_empty() {
-        return Err("a leaf is its number, its hash or a receipt file".to_owned());
+        return Err("give a number, a hash or a receipt file".to_owned());
     }
     Ok(LeafName::Receipt(PathBuf::from(text)))
 }
@@ -59,9 +59,9 @@ impl LeafName {
                 Ok(FoundLeaf::from_entry(&entry))
             }
             (LeafName::Index(index), None) => Err(CliError::usage(format!(
-                "leaf {index} cannot be fetched without a node"
+                "entry {index} cannot be fetched without a node"
             ))
-            .advise("give --nodes host:port,… or name the leaf by its hash or its receipt")),
+            .advise("give --nodes host:port,… or name the entry by its hash or its receipt")),
         }
     }
 }
@@ -77,12 +77,12 @@ impl FoundLeaf {
 
 fn from_receipt(file: &std::path::Path, election: &Election) -> CliResult<FoundLeaf> {
     let name = file.display();
-    let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
+    let what = format!("`{name}` is neither an entry's number, its hash nor a receipt");
     let bytes = file_io::read(file)?;
     let repaired = repair_text(&bytes);
     let unverified = UnverifiedReceipt::parse(&repaired)
         .or_fail(Exit::Usage, what)
-        .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
+        .advise("`tally trace UNIT` shows the numbers of a precinct's entries")?;
     trust::require_known_leaf_kind(&unverified, election)?;
     let receipt =
         verify_receipt(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
@@ -133,8 +133,8 @@ async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> CliResult<
         .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)
         .ok_or_else(|| {
-            CliError::usage("no node has a leaf with this hash")
-                .advise("check the hash; or give the leaf's number or receipt")
+            CliError::usage("no node has an entry with this hash")
+                .advise("check the hash; or give the entry's number or receipt")
         })
 }
 

@@ -3,7 +3,6 @@
 use clap::ValueEnum;
 use print::pdf::Paper;
 
-/// The paper sizes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum PaperSize {

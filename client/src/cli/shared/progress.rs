@@ -51,7 +51,12 @@ impl Progress {
     }
 
     pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
-        Self::start(output, "making the keys of", roster.unit_count(), "units")
+        Self::start(
+            output,
+            "making the keys of",
+            roster.unit_count(),
+            "precincts",
+        )
     }
 
     pub(crate) fn set_done(&self, done: usize) {

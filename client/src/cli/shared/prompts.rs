@@ -10,7 +10,7 @@ use cluster_client::attested::{AttestedSheet, Cell, Dash};
 use cluster_client::typed::whole_number;
 use dialoguer::{Input, Select};
 
-use super::{CliError, CliResult, Exit, OrFail, Output, describe, remarks};
+use super::{CliError, CliResult, Exit, OrFail, Output, Wording, describe, remarks};
 
 pub(crate) trait Prompter {
     /// Asks for a number. `default` is the earlier answer.
@@ -161,7 +161,7 @@ fn ask_games(
         save(raw)?;
     }
     while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counts) {
-        prompter.say(&remarks::game_due_text(&tie));
+        prompter.say(&remarks::game_due_text(rules, &tie));
         let Some(game) = ask_game(prompter, rules, &tie)? else {
             break;
         };
@@ -173,8 +173,9 @@ fn ask_games(
         }
     }
     prompter.say("The award for these counts:");
+    let wording = Wording::from_rules(rules);
     for award_step in caucus::explain_award(rules, unit, &counts) {
-        prompter.say(&format!("  {award_step}"));
+        prompter.say(&format!("  {}", wording.replace_ids(&award_step)));
     }
     Ok(())
 }

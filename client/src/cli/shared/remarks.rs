@@ -1,10 +1,13 @@
 //! Describes findings and games of chance that are due, in the chair's words. [`caucus::worked`] describes the steps of
 //! the award.
 
-use caucus::{Finding, FindingCode, GroupId, Severity, TieToBreak};
+use caucus::{Finding, FindingCode, Severity, SheetRules, TieToBreak};
 
-pub(crate) fn game_due_text(tie: &TieToBreak) -> String {
-    let groups: Vec<&str> = tie.groups.iter().map(GroupId::as_str).collect();
+use super::{Wording, describe};
+
+pub(crate) fn game_due_text(rules: &SheetRules, tie: &TieToBreak) -> String {
+    let groups = tie.groups.iter().map(|it| describe::group(rules, it));
+    let groups: Vec<String> = groups.collect();
     let outcome = match tie.kind {
         caucus::TieKind::Award => "given one more delegate",
         caucus::TieKind::Reduce => "to give one delegate up",
@@ -21,7 +24,7 @@ pub(crate) fn game_due_text(tie: &TieToBreak) -> String {
 }
 
 /// One line for a finding: its severity, the text, and the code to give on the telephone.
-pub(crate) fn finding_line(finding: &Finding) -> String {
+pub(crate) fn finding_line(finding: &Finding, wording: &Wording) -> String {
     let severity = match finding.severity() {
         Severity::Error => "wrong",
         Severity::Warning => "odd",
@@ -37,9 +40,13 @@ pub(crate) fn finding_line(finding: &Finding) -> String {
     } else {
         String::new()
     };
-    format!(
-        "{severity}: {}{figures} [{}]",
-        finding.for_chair(),
-        finding.code.as_str()
-    )
+    // The sentences are a released format. They end with the ids of candidates, and two of them say "unit".
+    let sentence = finding
+        .for_chair()
+        .replace("the unit elects", "the precinct elects");
+    let sentence = match sentence.rsplit_once(" (") {
+        Some((text, ids)) => format!("{text} ({}", wording.replace_ids(ids)),
+        None => sentence,
+    };
+    format!("{severity}: {sentence}{figures} [{}]", finding.code)
 }

@@ -14,9 +14,7 @@ use super::{Exit, current_report, describe, warn};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
     Current,
-    SameFigures {
-        current_leaf: u64,
-    },
+    SameFigures,
     Replaced,
     /// The current report has other figures, and this report does not correct it.
     Rival,
@@ -90,11 +88,7 @@ pub(crate) async fn fetch_status(
         (Effect::AlreadyRecorded, None) => return Some(RivalStatus::NotCounted),
         (Effect::AlreadyRecorded, Some(head)) if head.hash == own_hash => return None,
         (Effect::AlreadyRecorded | Effect::Rival, _) => {}
-        (Effect::Repeated, head) => {
-            return head.map(|it| RivalStatus::SameFigures {
-                current_leaf: it.index.get(),
-            });
-        }
+        (Effect::Repeated, head) => return head.map(|_| RivalStatus::SameFigures),
     }
     let lookup = current_report::find(client.connections(), &report.unit).await;
     let Ok(Some(current)) = lookup else {
@@ -108,9 +102,7 @@ pub(crate) async fn fetch_status(
     } else if current.leaf_had_effect(index, &["stray"]) {
         RivalStatus::NotCounted
     } else if current.worksheet == report.figures.worksheet {
-        RivalStatus::SameFigures {
-            current_leaf: current.leaf_index,
-        }
+        RivalStatus::SameFigures
     } else if current.leaf_had_effect(index, &["reported", "corrected", "superseded", "repeated"]) {
         RivalStatus::Replaced
     } else {
@@ -120,18 +112,17 @@ pub(crate) async fn fetch_status(
 
 impl RivalStatus {
     /// The exit, and the first line that the chair reads.
-    pub(crate) fn verdict(self) -> (Exit, String) {
-        let (exit, text) = match self {
-            Self::Current => (Exit::Done, "Received: it counts for this unit."),
-            Self::SameFigures { current_leaf } => {
-                let detail = format!("leaf {current_leaf} counts for this unit");
-                let text = format!("Already reported with the same figures: {detail}.");
-                return (Exit::Done, text);
-            }
+    pub(crate) const fn verdict(self) -> (Exit, &'static str) {
+        match self {
+            Self::Current => (Exit::Done, "Received: it counts for this precinct."),
+            Self::SameFigures => (
+                Exit::Done,
+                "Already reported with the same figures: that report counts for this precinct.",
+            ),
             Self::Replaced => (Exit::Done, "Received, and a correction has replaced it."),
             Self::Rival => (
                 Exit::Conflict,
-                "Received, but another report counts for this unit. Headquarters will look at both.",
+                "Received, but another report counts for this precinct. Headquarters will look at both.",
             ),
             Self::AwaitsReview => (
                 Exit::Conflict,
@@ -140,9 +131,8 @@ impl RivalStatus {
             Self::NotCounted => (
                 Exit::Conflict,
                 "Received, but it does not count: it waits for reviewers or was voided, or this \
-                 unit does not meet. Call headquarters.",
+                 precinct does not meet. Call headquarters.",
             ),
-        };
-        (exit, text.to_owned())
+        }
     }
 }

@@ -81,7 +81,7 @@ impl SendResult {
 }
 
 pub(crate) fn entry_name(note: &SignedNote) -> CliResult<EntryName> {
-    let leaf = Leaf::parse(note).or_fail(Exit::Usage, "this is not a note of an election")?;
+    let leaf = Leaf::parse(note).or_fail(Exit::Usage, "this is no report or act of an election")?;
     let subject = leaf
         .unit()
         .map_or_else(|| leaf.kind().to_string(), ToString::to_string);
@@ -109,7 +109,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> CliResult<E
                 name = base_name.signed_anew(copies);
             }
             Err(error) => {
-                let what = "the note could not be saved, so it was not sent";
+                let what = "it could not be saved in the outbox, so it was not sent";
                 return Err(CliError::new(Exit::Failed, what)
                     .caused_by(&error)
                     .advise("make room or give another folder with --outbox DIR, and try again"));
@@ -181,17 +181,15 @@ fn receipted_result(
     rival_status: Option<RivalStatus>,
 ) -> SendResult {
     let proof = &delivery.receipt;
-    let (exit, verdict) = match rival_status {
-        Some(rival_status) => rival_status.verdict(),
-        None => verdict(delivery.effect, proof.leaf().unit().is_some()),
-    };
+    let plain_verdict = verdict(delivery.effect, proof.leaf().unit().is_some());
+    let (exit, verdict) = rival_status.map_or(plain_verdict, RivalStatus::verdict);
     // A rival stays a rival, even if the node only answers that it is already recorded.
     let effect = if matches!(rival_status, Some(RivalStatus::Rival)) {
         Effect::Rival
     } else {
         delivery.effect
     };
-    let is_same = matches!(rival_status, Some(RivalStatus::SameFigures { .. }));
+    let is_same = rival_status == Some(RivalStatus::SameFigures);
     let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) && effect != Effect::Trial {
         "   write it on the paper sheet"
     } else {
@@ -200,10 +198,8 @@ fn receipted_result(
     let nodes: Vec<&str> = proof.cosigners().iter().map(|it| it.id.as_str()).collect();
     SendResult {
         message: format!(
-            "{verdict}\n  leaf     {}\n  code     {}{paper_hint}\n  cosigned by {}\n  receipt  {}",
-            proof.index(),
+            "{verdict}\n  code     {}{paper_hint}\n  receipt  {}",
             proof.code(),
-            nodes.join(", "),
             path.display(),
         ),
         facts: result
@@ -215,7 +211,8 @@ fn receipted_result(
             .with("leaf_hash", proof.leaf_hash().to_hex())
             .with("code", proof.code().to_string())
             .with("receipt", path)
-            .with("attempts", delivery.attempts),
+            .with("attempts", delivery.attempts)
+            .with("cosigned_by", nodes),
         state: "receipted",
         exit,
         contradicted_report: delivery
@@ -226,8 +223,8 @@ fn receipted_result(
 }
 
 /// The exit and first line if no other report counts for the unit.
-fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
-    let (exit, text) = match (effect, has_unit) {
+const fn verdict(effect: Effect, has_unit: bool) -> (Exit, &'static str) {
+    match (effect, has_unit) {
         (Effect::Recorded, true) => (Exit::Done, "Received."),
         (Effect::Recorded, false) | (Effect::Applied, _) => (Exit::Done, "Recorded."),
         (Effect::Corrected, _) => (Exit::Done, "Received: it replaces the previous report."),
@@ -238,7 +235,7 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
             Exit::Done,
             "Received late: a correction has already replaced it.",
         ),
-        (Effect::Rival, _) => return RivalStatus::Rival.verdict(),
+        (Effect::Rival, _) => RivalStatus::Rival.verdict(),
         (Effect::Trial, _) => (
             Exit::Conflict,
             "Received as a trial: it does not count, because it was signed before the day of the election.\n\
@@ -246,10 +243,9 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
         ),
         (Effect::Stray, _) => (
             Exit::Conflict,
-            "Received, but this unit was closed, meets with another or is the test line: it does not count. Call headquarters.",
+            "Received, but this precinct was closed, meets with another or is the test line: it does not count. Call headquarters.",
         ),
-    };
-    (exit, text.to_owned())
+    }
 }
 
 fn refused_result(
@@ -294,8 +290,8 @@ fn pending_result(
             .with("leaf_index", leaf.index.get())
             .with("leaf_hash", leaf.hash.to_hex());
         result.message = format!(
-            "Recorded as leaf {}; too few nodes have confirmed it for a receipt.\n{}",
-            leaf.index, result.message
+            "Recorded, but too few nodes have confirmed it for a receipt.\n{}",
+            result.message
         );
     }
     for (node, error) in &not_yet.failures {

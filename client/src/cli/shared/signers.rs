@@ -52,7 +52,7 @@ pub(crate) fn check(
                     "the signature by `{}` is not valid",
                     line.name
                 ))
-                .advise("the note was changed after it was signed; create it again"));
+                .advise("the file was changed after it was signed; create it again"));
             }
             check_allowed(&required, leaf.unit(), &purpose, line.name.as_str())?;
         }
@@ -76,7 +76,7 @@ pub(crate) fn check(
     let needed = needed_signatures(election, leaf);
     if signers.len() > required.max_keys() {
         return Err(
-            CliError::usage("too many signatures on this note").why(format!(
+            CliError::usage("too many signatures on this act").why(format!(
                 "only {} sign{} it",
                 required_text(&required),
                 if required.max_keys() == 1 { "s" } else { "" }
@@ -129,8 +129,8 @@ fn check_allowed(
 fn required_text(required: &Signers) -> String {
     match required {
         Signers::Authority => "keys of the authority".to_owned(),
-        Signers::Chair => "one chair of the unit".to_owned(),
-        Signers::OperatorOrSecretary => "one operator or the unit's secretary".to_owned(),
+        Signers::Chair => "one chair of the precinct".to_owned(),
+        Signers::OperatorOrSecretary => "one operator or the precinct's secretary".to_owned(),
         Signers::Role { role, count: 1 } => format!("one {role}"),
         Signers::Role { role, count: 2 } => format!("two {role}s"),
         Signers::Role { role, count } => format!("{count} {role}s"),

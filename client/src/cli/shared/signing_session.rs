@@ -39,7 +39,7 @@ pub(crate) struct SignerFlags {
         hide_env_values = true
     )]
     pub(crate) keys: Vec<PathBuf>,
-    /// Sign with a key's card, which the prompt asks for. Give the name on the card, or only the unit for its chair.
+    /// Sign with a key's card, which the prompt asks for. Give the name on the card, or only the precinct for its chair.
     #[arg(long = "card", value_name = "NAME")]
     pub(crate) cards: Vec<String>,
     #[command(flatten)]
@@ -219,12 +219,19 @@ impl SigningSession {
             return Ok(());
         }
         let ids = rules.groups().iter().map(|group| &group.id);
-        Err(CliError::unknown_name("group", group, ids))
+        Err(CliError::unknown_name("candidate", group, ids))
     }
 
     /// The connections, if a node has answered when the session began.
     pub(crate) fn reachable_connections(&self) -> Option<&Connections> {
         self.connections.as_ref().filter(|_| self.is_reachable)
+    }
+
+    /// The connections, for a command that cannot work without nodes. `what` is its failure.
+    pub(crate) fn require_connections(&self, what: &str) -> CliResult<&Connections> {
+        let advice = "give --nodes host:port,… or set TALLY_NODES";
+        let connections = self.connections.as_ref();
+        connections.ok_or_else(|| CliError::usage(what).advise(advice))
     }
 
     /// A unit with the changes of the night, such as a merge. If no node knows better, it is the bundle's.
@@ -309,10 +316,10 @@ impl SigningSession {
         let text = leaf.text();
         let mut signatures = earlier;
         signatures.extend(self.signatures(&text)?);
-        let note = SignedNote::assemble(&text, signatures)
-            .or_fail(Exit::Usage, "this act cannot be written as a note")?;
+        let what = "this act cannot be signed";
+        let note = SignedNote::assemble(&text, signatures).or_fail(Exit::Usage, what)?;
         // If a node would refuse the note as malformed, report it here, where it can be fixed.
-        Leaf::parse(&note).or_fail(Exit::Usage, "this act cannot be written as a note")?;
+        Leaf::parse(&note).or_fail(Exit::Usage, what)?;
         Ok(note)
     }
 
@@ -332,22 +339,28 @@ impl SigningSession {
         output: Output,
         note: &SignedNote,
     ) -> CliResult<SendResult> {
-        let is_new = matches!(self.outbox.note(&send::entry_name(note)?), Ok(None));
+        let first_name = send::entry_name(note)?;
+        let is_new = matches!(self.outbox.note(&first_name), Ok(None));
+        let is_waiting = !is_new && matches!(self.outbox.has_receipt(&first_name), Ok(false));
         let name = send::save(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
             let mut result = SendResult::unsent(&self.outbox, &name, note).with_attempts(0);
             result.add_line("Send it with `tally outbox send`.");
             return Ok(result);
         };
-        output.say(&format!("saved as {name}; sending"));
+        output.say("saved in the outbox; sending");
         let client = Client::new(connections.clone(), Arc::clone(&self.election));
-        let client = client.sending_new_notes(is_new);
+        let client = if is_waiting {
+            client.sending_waiting_notes()
+        } else {
+            client.sending_new_notes(is_new)
+        };
         let mut result =
             send::deliver(&self.outbox, &client, &name, note, self.options.retry).await?;
         let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());
         if refusal_code == Some("too_few_signers") {
             let file = shell::path(self.outbox.disk().path().join(format!("{name}.note")));
-            result.add_line("  a second person must sign this note with");
+            result.add_line("  a second person must sign this with");
             result.add_line(&format!("  `tally sign {file} --key FILE`"));
         }
         Ok(result)
@@ -369,7 +382,7 @@ impl SigningSession {
             .with("text", leaf.text());
         self.output.result("tally.planned/v1", &facts, || {
             let description = description.join("\n");
-let signers = signers.describe();
+            let signers = signers.describe();
             format!("{description}\nwould be signed by {signers}; nothing was signed and nothing was sent")
         })
     }
@@ -385,7 +398,7 @@ let signers = signers.describe();
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
         file_io::write_new(file, &bytes.concat())?;
         if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
-            self.output.say("both publishers need key files for this note; a signature at /desk does not count for it");
+            self.output.say("both publishers need key files for this act; a signature at /desk does not count for it");
         }
         let facts = leaf_facts(leaf)
             .with("note", file)

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::connection::{self, Connections};
+use cluster_client::request::Request;
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
@@ -165,6 +166,16 @@ const START_ADVICE: &str = "if the election has begun, ask another node; before 
 fn awaits_init(error: &connection::Error) -> bool {
     matches!(error, connection::Error::AllFailed(errors)
         if errors.iter().all(|(_, node_error)| node_error.is_without_election()))
+}
+
+/// Asks any node. `action` says in the failure what could not be done.
+pub(crate) async fn ask<R: Request>(
+    connections: &Connections,
+    action: &str,
+    request: &R,
+) -> CliResult<R::Answer> {
+    let answer = connections.ask_any(request).await;
+    answer.map_err(|error| no_answer(action, &error))
 }
 
 /// The failure if no node gave an answer, with the reason of each node.

@@ -106,7 +106,7 @@ impl Wording {
     /// may be ordinary words.
     pub(crate) fn replace_ids(&self, text: &str) -> String {
         let name = |word: &str| {
-            let id = word.trim_end_matches([',', ':', ';']);
+            let id = word.trim_end_matches([',', ':', ';', ')']);
             if id.len() > 2 && id.contains(char::is_alphabetic) {
                 word.replacen(id, self.row_name(id), 1)
             } else {

@@ -28,7 +28,8 @@ pub struct Client {
     /// The same election with the newest versions that were fetched.
     newest: Arc<RwLock<Arc<Election>>>,
     schedule: RetrySchedule,
-    sends_new_notes: bool,
+    /// How often the notes may have been sent before, without a receipt. `None` if they may have one.
+    earlier_attempts: Option<u32>,
     clock: SystemClock,
     slow_nodes: Arc<SlowNodes>,
 }
@@ -44,7 +45,7 @@ impl Client {
             newest: Arc::new(RwLock::new(Arc::clone(&election))),
             election,
             schedule: RetrySchedule::default(),
-            sends_new_notes: false,
+            earlier_attempts: None,
             clock: SystemClock::start(),
             slow_nodes: Arc::default(),
         }
@@ -59,7 +60,14 @@ impl Client {
     /// For notes that were never sent before: "already recorded" can then only mean this client's own earlier attempt.
     #[must_use]
     pub fn sending_new_notes(mut self, are_new: bool) -> Client {
-        self.sends_new_notes = are_new;
+        self.earlier_attempts = are_new.then_some(0);
+        self
+    }
+
+    /// For notes that wait in an outbox: "already recorded" then means an attempt of this run or of an earlier one.
+    #[must_use]
+    pub fn sending_waiting_notes(mut self) -> Client {
+        self.earlier_attempts = Some(1);
         self
     }
 
@@ -90,8 +98,9 @@ impl Client {
             delivery = delivering => delivery,
             never = self.refresh_bundle(&bad_receipt) => match never {},
         };
-        if self.sends_new_notes
+        if let Some(earlier_attempts) = self.earlier_attempts
             && let Delivery::Receipted(receipted) = &mut delivery
+            && receipted.attempts.saturating_add(earlier_attempts) > 1
         {
             receipted.effect = effect_after_retries(receipted);
         }
@@ -124,7 +133,7 @@ impl Client {
 /// An attempt without an answer may have recorded the note, and the next one then hears "already recorded". That is no
 /// earlier report. Only for a report that is not the current one does the answer hide what recording it did.
 fn effect_after_retries(delivery: &DeliveryReceipt<Receipt>) -> Effect {
-    if delivery.effect != Effect::AlreadyRecorded || delivery.attempts == 1 {
+    if delivery.effect != Effect::AlreadyRecorded {
         return delivery.effect;
     }
     let Leaf::Submission(report) = delivery.receipt.leaf() else {

@@ -109,7 +109,7 @@ pub enum Error {
         source: io::Error,
     },
     /// Another note has this name, because an id was generated twice.
-    #[error("another note is kept as `{0}`")]
+    #[error("another file is kept as `{0}`")]
     NameTaken(EntryName),
     #[error("no entry `{0}`")]
     NoSuchEntry(EntryName),
@@ -134,13 +134,13 @@ impl<D: Disk> Outbox<D> {
     /// same bytes again does nothing.
     pub fn store(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
         let file = name.file(NOTE_SUFFIX);
-        let stored = match read_if_any(&self.disk, &file).map_err(disk_error("look for a note"))? {
+        let stored = match read_if_any(&self.disk, &file).map_err(disk_error("look for a file"))? {
             None => write_durably(&self.disk, &file, note),
             // An earlier run may have stopped after the rename and before the sync of the directory.
             Some(old_note) if old_note == note => self.disk.sync_directory(),
             Some(_) => return Err(Error::NameTaken(name.clone())),
         };
-        stored.map_err(disk_error("keep a note"))
+        stored.map_err(disk_error("keep a file"))
     }
 
     /// Stores a node's claim that it recorded the note.
@@ -170,8 +170,12 @@ impl<D: Disk> Outbox<D> {
         self.read(name, NOTE_SUFFIX)
     }
 
+    pub fn has_receipt(&self, name: &EntryName) -> Result<bool, Error> {
+        Ok(self.read(name, RECEIPT_SUFFIX)?.is_some())
+    }
+
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
-        let files = self.disk.list().map_err(disk_error("list the notes"))?;
+        let files = self.disk.list().map_err(disk_error("list the files"))?;
         let names = files.iter().filter_map(|it| it.strip_suffix(NOTE_SUFFIX));
         let names: BTreeSet<_> = names.map(|it| EntryName(it.to_owned())).collect();
         names.into_iter().map(|name| self.entry(name)).collect()
@@ -213,7 +217,7 @@ impl<D: Disk> Outbox<D> {
     }
 
     fn read(&self, name: &EntryName, suffix: &str) -> Result<Option<Vec<u8>>, Error> {
-        read_if_any(&self.disk, &name.file(suffix)).map_err(disk_error("read a note or its answer"))
+        read_if_any(&self.disk, &name.file(suffix)).map_err(disk_error("read a file"))
     }
 
     /// A mark that does not parse is ignored, because a node can give the same answer again.

@@ -283,7 +283,7 @@ impl DeliveryState {
                 self.not_yet.recorded.get_or_insert((effect, leaf));
                 self.recording_nodes.insert(node);
                 self.refusals.remove(&node);
-                NodeFailure::Unavailable("recorded, not yet cosigned by a majority".to_owned())
+                NodeFailure::Unavailable("recorded, not yet confirmed by a majority".to_owned())
             }
             Ok(NodeAnswer {
                 outcome: Outcome::Refused { refusal, head },
@@ -314,11 +314,11 @@ impl DeliveryState {
         head: Option<Head>,
     ) -> Result<Delivery<T>, NodeFailure> {
         if self.recording_nodes.contains(&node) {
-            let what = format!("refuses ({}) a note that it has recorded", refusal.code);
+            let what = format!("refuses ({}) what it has recorded", refusal.code);
             return Err(NodeFailure::Misbehaved(what));
         }
         let minority_error = NodeFailure::Unavailable(format!(
-            "it refuses the note (`{}`), but only a majority can: {}",
+            "it refuses (`{}`), but only a majority can: {}",
             refusal.code, refusal.message
         ));
         self.refusals.insert(node, (refusal, head));

@@ -77,7 +77,8 @@ impl ImportResult {
             .with("night", self.template.as_str())
             .with("precincts", self.parsed_list.precincts.len())
             .with("counties", counties.len())
-            .with("groups", groups.collect::<Vec<_>>());
+            .with("groups", groups.collect::<Vec<_>>())
+            .only_in_json(&["groups"]);
         let facts = with_contests(facts, &self.rules, &self.roster)
             .with_nonempty("lines_left_out", left_out)
             .with("roster", folder.join(ROSTER_FILE))

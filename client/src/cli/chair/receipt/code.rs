@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 use receipt::ShortCode;
-use serde_json::json;
+use serde::Serialize;
 
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, without_nulls};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output};
 
 /// Print the code of a receipt to read aloud, or compare it with a code that you heard.
 #[derive(Debug, Args)]
@@ -25,6 +25,14 @@ pub(crate) struct Code {
     heard: Option<String>,
 }
 
+#[derive(Serialize)]
+struct SpelledCode<'a> {
+    aloud: &'a [String],
+    code: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    matches: Option<bool>,
+}
+
 impl Code {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let code = super::read_any_form(&self.file)?.code();
@@ -34,7 +42,11 @@ impl Code {
         let code = code.to_string();
         let spellings: Vec<String> = code.split('-').map(spell_chunk).collect();
         let matches = self.heard.as_ref().map(|_| true);
-        let answer = without_nulls(json!({ "code": code, "aloud": spellings, "matches": matches }));
+        let answer = SpelledCode {
+            aloud: &spellings,
+            code: &code,
+            matches,
+        };
         output.result("tally.receipt-code/v1", &answer, || match matches {
             Some(_) => format!("{code}: the code that you heard is the same"),
             None => format!("{code}\n{}", spellings.join("\n")),
@@ -70,42 +82,12 @@ fn spell_chunk(chunk: &str) -> String {
     format!("{chunk}  {}", words.join(" "))
 }
 
-const fn spelling(symbol: char) -> &'static str {
-    match symbol {
-        '0' => "zero",
-        '1' => "one",
-        '2' => "two",
-        '3' => "three",
-        '4' => "four",
-        '5' => "five",
-        '6' => "six",
-        '7' => "seven",
-        '8' => "eight",
-        '9' => "nine",
-        'A' => "alfa",
-        'B' => "bravo",
-        'C' => "charlie",
-        'D' => "delta",
-        'E' => "echo",
-        'F' => "foxtrot",
-        'G' => "golf",
-        'H' => "hotel",
-        'J' => "juliett",
-        'K' => "kilo",
-        'M' => "mike",
-        'N' => "november",
-        'P' => "papa",
-        'Q' => "quebec",
-        'R' => "romeo",
-        'S' => "sierra",
-        'T' => "tango",
-        'V' => "victor",
-        'W' => "whiskey",
-        'X' => "x-ray",
-        'Y' => "yankee",
-        'Z' => "zulu",
-        _ => "?",
-    }
+fn spelling(symbol: char) -> &'static str {
+    const SYMBOLS: &str = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+    const WORDS: &str = "zero one two three four five six seven eight nine alfa bravo charlie delta echo foxtrot golf \
+        hotel juliett kilo mike november papa quebec romeo sierra tango victor whiskey x-ray yankee zulu";
+    let word = SYMBOLS.find(symbol).and_then(|it| WORDS.split(' ').nth(it));
+    word.unwrap_or("?")
 }
 
 #[cfg(test)]
@@ -122,6 +104,7 @@ mod tests {
             assert_ne!(spelling(symbol), "?", "{symbol}");
         }
         assert_eq!(spell_chunk("G2HP"), "G2HP  golf two hotel papa");
+        assert_eq!(spell_chunk("9AZ"), "9AZ  nine alfa zulu");
     }
 
     #[test]

@@ -33,7 +33,6 @@ pub(crate) struct Convert {
     trust: BundleFlags,
 }
 
-/// A form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum TargetForm {
     /// The `.tlog-proof` file.

@@ -15,7 +15,7 @@ use crate::cli::shared::{
     CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, describe, trust,
 };
 
-/// Ask the cluster whether a receipt's report still counts for its unit.
+/// Ask the cluster whether a receipt's report still counts for its precinct.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The receipt is verified first, offline. The answer of the node is not a proof; compare it with
@@ -68,8 +68,8 @@ impl Current {
         let receipt = super::require_valid(&self.file, &unverified, &saved_election, advice)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
-            CliError::usage(format!("the {kind} of this receipt does not belong to a unit"))
-                .advise("give the receipt of an act for a unit; the page /check says whether a certification is current")
+            CliError::usage(format!("the {kind} of this receipt does not belong to a precinct"))
+                .advise("give the receipt of an act for a precinct; the page /check says whether a certification is current")
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
@@ -109,7 +109,9 @@ impl Current {
             relation_to_current: current.and_then(relation_of),
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
-        output.result("tally.receipt-current/v1", &answer, || answer.to_text())?;
+        output.result("tally.receipt-current/v1", &answer, || {
+            answer.to_text(&describe::unit(election, unit))
+        })?;
         Ok(Exit::Conflict.or_done_if(is_current))
     }
 }
@@ -138,38 +140,27 @@ async fn find_leaf_index(
 }
 
 impl CurrentReportAnswer {
-    fn to_text(&self) -> String {
-        let unit = &self.unit;
-        let Some(index) = self.current_leaf_index else {
+    fn to_text(&self, precinct: &str) -> String {
+        if self.current_leaf_index.is_none() {
             return format!(
-                "LOST: the log no longer has leaf {} of this receipt for {unit}. The receipt proves that it had. Keep \
-                 it, and call headquarters; `tally recover refill --receipts FILE --out DIR` sends it again",
-                self.leaf_index
+                "LOST: the log no longer has what this receipt records for {precinct}. The receipt proves that it had. Keep \
+                 it, and call headquarters; `tally recover refill --receipts FILE --out DIR` sends it again"
             );
+        }
+        let loss_remark = ". The log had lost it, and has it again";
+        let loss_remark = if self.lost { loss_remark } else { "" };
+        if self.is_current {
+            let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
+            return format!("CURRENT: it counts for {precinct}, which is {state}{loss_remark}");
+        }
+        let status = match self.head_seq {
+            Some(seq) if self.is_report => format!("REPLACED: report {seq} of {precinct} counts"),
+            Some(seq) => format!("NOT A REPORT: report {seq} of {precinct} counts"),
+            None => format!("NO REPORT counts for {precinct} now"),
         };
-        let loss_remark = format!(". Before the loss it was leaf {}", self.leaf_index);
-        let loss_remark = if self.lost { loss_remark.as_str() } else { "" };
-        let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
-            (true, ..) => {
-                let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
-                return format!(
-                    "CURRENT: leaf {index} counts for {unit}; it is {state}{loss_remark}"
-                );
-            }
-            (_, Some(current_leaf), Some(seq)) => {
-                let verdict = if self.is_report {
-                    "REPLACED"
-                } else {
-                    "NOT A REPORT"
-                };
-                format!(
-                    "{verdict}: leaf {current_leaf}, report {seq} of the unit, counts for {unit}"
-                )
-            }
-            (_, _, _) => format!("NO REPORT counts for {unit} now"),
-        };
-        let relation = self.relation_to_current.as_ref();
-        let relation = relation.map_or_default(|it| format!(" ({it})"));
-        format!("{status}; leaf {index} stays recorded{relation}{loss_remark}")
+        let relation = self.relation_to_current.as_deref();
+        let relation =
+            relation.map_or_default(|it| format!(" as {}", describe::other_record_text(it)));
+        format!("{status}; this one stays recorded{relation}{loss_remark}")
     }
 }

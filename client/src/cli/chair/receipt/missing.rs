@@ -12,16 +12,16 @@ use tlog::{LeafIndex, SignedCheckpoint};
 /// The signatures that a leaf lacks for a level.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub(super) struct MissingSignatures {
-    /// Nodes that have signed for the leaf.
-    signed: Vec<String>,
     /// How many nodes the level needs.
     needed: usize,
-    /// Nodes that have not signed. It is empty if enough have.
-    nodes: Vec<String>,
-    /// Outside witnesses, none of which has signed. It is empty if one has, or if none is needed.
-    witnesses: Vec<String>,
     /// Addresses that did not answer.
     no_answer: Vec<String>,
+    /// Nodes that have not signed. It is empty if enough have.
+    nodes: Vec<String>,
+    /// Nodes that have signed for the leaf.
+    signed: Vec<String>,
+    /// Outside witnesses, none of which has signed. It is empty if one has, or if none is needed.
+    witnesses: Vec<String>,
 }
 
 impl MissingSignatures {
@@ -78,11 +78,11 @@ impl MissingSignatures {
             witnesses.clear();
         }
         MissingSignatures {
-            signed,
             needed,
-            nodes,
-            witnesses,
             no_answer,
+            nodes,
+            signed,
+            witnesses,
         }
     }
 

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use clap::Args;
 use files::printable;
 use receipt::{Check, Election, ElectionKind, Receipt, ReceiptLevel};
-use serde_json::json;
+use serde::Serialize;
 
 use super::{figures_text, qr};
 use crate::cli::shared::args::BundleFlags;
@@ -32,6 +32,12 @@ pub(crate) struct Page {
     trust: BundleFlags,
 }
 
+#[derive(Serialize)]
+struct WrittenPage<'a> {
+    code: String,
+    page: &'a str,
+}
+
 impl Page {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.trust)?.election;
@@ -46,16 +52,16 @@ impl Page {
             output.say("this election has an embargo; show the page only after its end");
         }
         let file = self.out.display().to_string();
-        let value = json!({ "page": file, "code": receipt.code().to_string() });
+        let value = WrittenPage {
+            code: receipt.code().to_string(),
+            page: &file,
+        };
         output.result("tally.receipt-page/v1", &value, || format!("wrote {file}"))
     }
 }
 
 fn html(election: &Election, receipt: &Receipt, checks: &[Check], qr_svg: &str) -> String {
-    let subject = match receipt.leaf().unit() {
-        Some(unit) => format!("{} of unit {unit}", receipt.leaf().kind()),
-        None => receipt.leaf().kind().to_string(),
-    };
+    let subject = super::subject(receipt.leaf(), election);
     let banner = match election.kind() {
         ElectionKind::Rehearsal => "<p class=\"rehearsal\">REHEARSAL: does not count</p>\n",
         ElectionKind::Live => "",
@@ -72,10 +78,10 @@ fn html(election: &Election, receipt: &Receipt, checks: &[Check], qr_svg: &str) 
         "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\n\
          <title>Receipt {code}</title>\n<style>{STYLE}</style></head><body>\n{banner}\
          <h1>Receipt: {subject}</h1>\n\
-         <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; leaf {index} of the log; {level_text}.</p>\n\
+         <p>Election <b>{id}</b>, fingerprint <b>{fingerprint}</b>; entry {index} of the log; {level_text}.</p>\n\
          <div class=\"top\"><div><p class=\"code\">{code}</p>\n<pre>{figures}</pre></div>\n{qr}</div>\n\
          <h2>What was checked</h2>\n<ul>\n{checks}</ul>\n\
-         <p>This proves that the report was recorded. It does not prove that the report still counts for the unit; only the log shows that.</p>\n\
+         <p>This proves that the report was recorded. It does not prove that the report still counts for the precinct; only the log shows that.</p>\n\
          <h2>To check it again</h2>\n\
          <p>Scan the code, or copy the lines below into a file, and run <code>tally receipt verify FILE --bundle DIR</code> \
          with the election's bundle, whose fingerprint was published before the night.</p>\n\

@@ -6,12 +6,10 @@ use clap::Args;
 use qrcode::render::{svg, unicode};
 use qrcode::{EcLevel, QrCode, Version};
 use receipt::{CompactReceipt, Election, UnverifiedReceipt};
-use serde_json::json;
+use serde::Serialize;
 
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, file_io, trust, without_nulls,
-};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, trust};
 
 /// Print a receipt as a QR code, on the terminal or as an SVG file.
 #[derive(Debug, Args)]
@@ -19,7 +17,7 @@ use crate::cli::shared::{
 The code has the receipt's hashes and signatures, and the hash of the report. To verify a scanned
 code, use `tally receipt verify -`; add the signed report in --note to see its figures.
 
-The code grows with the number of leaves in the log. If the terminal is too narrow, nothing is
+The code grows with the size of the log. If the terminal is too narrow, nothing is
 drawn; use --svg instead.
 
 Examples:
@@ -38,6 +36,15 @@ pub(crate) struct Qr {
     text: bool,
     #[command(flatten)]
     trust: BundleFlags,
+}
+
+#[derive(Serialize)]
+struct QrJson<'a> {
+    modules: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    svg: Option<&'a str>,
+    text: &'a str,
+    version: i16,
 }
 
 /// The largest QR code version that people can scan from paper.
@@ -63,10 +70,15 @@ impl Qr {
         let modules = qr.width();
         let svg = self.svg.as_ref().map(|file| file.display().to_string());
         output.say(&format!("version {version}, {modules} modules wide"));
-        let value = json!({ "text": text, "version": version, "modules": modules, "svg": svg });
-        output.result("tally.receipt-qr/v1", &without_nulls(value), || match svg {
+        let value = QrJson {
+            modules,
+            svg: svg.as_deref(),
+            text: &text,
+            version,
+        };
+        output.result("tally.receipt-qr/v1", &value, || match &svg {
             Some(file) => format!("wrote {file}"),
-            None if self.text => text,
+            None if self.text => text.clone(),
             None => draw_on_terminal(&qr),
         })
     }

@@ -8,8 +8,7 @@ use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
-use serde_json::json;
-use tlog::LeafIndex;
+use tlog::{LeafHash, LeafIndex};
 
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, parse_hash, selector_for_hash};
@@ -42,14 +41,14 @@ pub(crate) struct UpgradeReceipt {
     reader: ReadKeyFlag,
 }
 
-/// Fetch the receipt of a leaf by its code, hash or number.
+/// Fetch the receipt of a report or act by its code, hash or number.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
   tally receipt fetch G2HP-YXPC-V819-BHS9-FA --out P-0001.receipt
   tally receipt fetch 412 --level final --out 412.receipt")]
 pub(crate) struct Fetch {
-    /// The leaf's code, its hash, or its number in the log.
+    /// Its code, its hash, or its number in the log.
     name: String,
     /// The level of proof.
     #[arg(long, value_enum, default_value_t = Level::Receipt)]
@@ -63,7 +62,6 @@ pub(crate) struct Fetch {
     reader: ReadKeyFlag,
 }
 
-/// The level of proof.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Level {
     /// A majority of the nodes has signed.
@@ -73,11 +71,26 @@ enum Level {
 }
 
 #[derive(Serialize)]
+struct UpgradedReceipts<'a> {
+    #[serde(rename = "final")]
+    upgraded: &'a [String],
+    waiting: &'a [PendingReceipt],
+}
+
+#[derive(Serialize)]
 struct PendingReceipt {
     file: String,
-    sentence: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     missing: Option<MissingSignatures>,
+    sentence: String,
+}
+
+#[derive(Serialize)]
+struct FetchedReceipt {
+    code: String,
+    leaf_index: u64,
+    level: String,
+    receipt: String,
 }
 
 impl UpgradeReceipt {
@@ -95,7 +108,10 @@ impl UpgradeReceipt {
                 Some(pending) => waiting.push(pending),
             }
         }
-        let answer = json!({ "final": upgraded, "waiting": waiting });
+        let answer = UpgradedReceipts {
+            upgraded: &upgraded,
+            waiting: &waiting,
+        };
         output.result("tally.receipts-upgraded/v1", &answer, || {
             let final_lines = upgraded.iter().map(|file| format!("final: {file}"));
             let waiting = waiting
@@ -130,7 +146,7 @@ impl Fetch {
                 return Err(pending_failure(level, &missing));
             }
             FoundReceipt::Unknown => {
-                let what = format!("no node has a leaf `{}`", self.name);
+                let what = format!("no node has an entry `{}`", self.name);
                 return Err(CliError::usage(what).advise("ask for the code again, group by group"));
             }
         };
@@ -138,46 +154,41 @@ impl Fetch {
         let receipt = verify_receipt(&unverified, election)
             .map_err(|why| CliError::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&selector, &receipt) {
-            return Err(CliError::invalid("a node sent the receipt of another leaf"));
+            return Err(CliError::invalid(
+                "a node sent the receipt of another entry",
+            ));
         }
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
             return Err(CliError::invalid("a node sent a receipt that is not final"));
         }
         file_io::write_figures(&self.out, &receipt.to_bytes(), election)?;
-        let file = self.out.display().to_string();
-        let value = json!({
-            "receipt": file,
-            "leaf_index": receipt.index().get(),
-            "code": receipt.code().to_string(),
-            "level": receipt.level().to_string(),
-        });
-        output.result("tally.receipt-fetched/v1", &value, || {
-            format!("{}\nwrote {file}", receipt_text(&receipt))
+        let fetched = FetchedReceipt {
+            code: receipt.code().to_string(),
+            leaf_index: receipt.index().get(),
+            level: receipt.level().to_string(),
+            receipt: self.out.display().to_string(),
+        };
+        output.result("tally.receipt-fetched/v1", &fetched, || {
+            let subject = super::subject(receipt.leaf(), election);
+            format!(
+                "the {subject} has the code {}, level {}\nwrote {}",
+                fetched.code, fetched.level, fetched.receipt
+            )
         })
     }
 }
 
 fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> CliError {
     let advice = match level {
-        ReceiptLevel::Receipt => "the leaf is recorded; try again in a moment",
+        ReceiptLevel::Receipt => "it is recorded; try again in a moment",
         ReceiptLevel::Final => {
-            "the leaf is recorded; try again when they have signed, or use --level receipt"
+            "it is recorded; try again when they have signed, or use --level receipt"
         }
     };
     let what = format!("there is no receipt of level {level} yet");
     CliError::new(Exit::CannotVerify, what)
         .why(missing.to_text())
         .advise(advice)
-}
-
-fn receipt_text(receipt: &Receipt) -> String {
-    format!(
-        "the {} with the code {} is leaf {}, level {}",
-        receipt.leaf().kind(),
-        receipt.code(),
-        receipt.index(),
-        receipt.level()
-    )
 }
 
 const NO_WITNESS: &str = "the manifest names no outside witness, so no receipt can be final";
@@ -193,8 +204,8 @@ async fn upgrade(
         let file = file.display().to_string();
         Ok(Some(PendingReceipt {
             file,
-            sentence,
             missing,
+            sentence,
         }))
     };
     if old_receipt.level() == ReceiptLevel::Final {
@@ -220,7 +231,7 @@ async fn upgrade(
             if new_receipt.entry() != old_receipt.entry()
                 || new_receipt.index() != old_receipt.index() =>
         {
-            "a node sent the receipt of another leaf".to_owned()
+            "a node sent the receipt of another entry".to_owned()
         }
         Ok(new_receipt) if new_receipt.level() == ReceiptLevel::Final => {
             file_io::replace(file, &new_receipt.to_bytes())
@@ -238,11 +249,11 @@ fn parse_leaf_name(text: &str) -> CliResult<v1::get_receipt_request::Leaf> {
         return Ok(Leaf::LeafIndex(index));
     }
     if let Some(hash) = parse_hash(text) {
-        return Ok(Leaf::LeafHash(hash.as_bytes().to_vec().into()));
+        return Ok(selector_for_hash(&LeafHash::from_hash(hash)));
     }
     ShortCode::parse(text)
         .map(|code| Leaf::Code(code.to_string()))
-        .or_fail(Exit::Usage, "give the leaf's code, hash or number")
+        .or_fail(Exit::Usage, "give the entry's code, hash or number")
 }
 
 fn is_receipt_of(selector: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {

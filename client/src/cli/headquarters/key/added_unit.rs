@@ -17,15 +17,17 @@ use tlog::{SignedNote, SignerKey};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
-use crate::cli::shared::{CliError, CliResult, Exit, Facts, SigningSession, amendments, file_io};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Facts, SigningSession, amendments, describe, file_io,
+};
 
 const SCHEMA: &str = "tally.unit-added/v1";
 const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
 
-/// The flags for the cards of an added unit.
+/// The flags for the cards of an added precinct.
 #[derive(Debug, Args)]
 pub(crate) struct AddedUnitCards {
-    /// Also make the unit's cards, and print them to this PDF; it must not exist.
+    /// Also make the precinct's cards, and print them to this PDF; it must not exist.
     #[arg(long, value_name = "FILE")]
     pub(crate) print_cards: Option<PathBuf>,
     /// The number of telephone codes.
@@ -57,7 +59,7 @@ impl AddedUnitCards {
         let note_file = |number| stem.with_extension(format!("{number}.note"));
         let note_files: Vec<PathBuf> = (1..=leaves.len()).map(note_file).collect();
         for file in note_files.iter().map(PathBuf::as_path).chain([pdf]) {
-            let advice = "choose another file; cards and notes are never overwritten";
+            let advice = "choose another file; cards and signed acts are never overwritten";
             file_io::expect_absent(file, advice)?;
         }
         show_acts(session, &leaves).await?;
@@ -83,12 +85,14 @@ impl AddedUnitCards {
         file_io::finish(&files)?;
         let facts = Facts::default()
             .with("unit", unit.id.as_str())
+            .with_text("precinct", format!("{} ({})", unit.name, unit.id))
+            .only_in_json(&["unit", "notes"])
             .with("cards", cards.len())
             .with_nonempty("pages", &self.layout.pages)
             .with("file", pdf);
         if session.options.sign_only.is_some() {
             let headline = format!(
-                "The cards do not work yet. Take the notes to the second registrar, who runs\n  `{} --key FILE`",
+                "The cards do not work yet. Take the signed acts to the second registrar, who runs\n  `{} --key FILE`",
                 sign_command(&note_files)
             );
             let facts = facts.with("notes", note_files);
@@ -165,8 +169,11 @@ async fn addition_act(
             Ok(None)
         } else {
             Err(duplicate_id
-                .why(format!("its line is `{}`", listed_unit.to_line()))
-                .advise("choose another id; to print that unit's cards, give the same values"))
+                .why(format!(
+                    "it is {}",
+                    describe::roster_line(&session.election, &listed_unit)
+                ))
+                .advise("choose another id; to print that precinct's cards, give the same values"))
         };
     }
     Ok(Some(Leaf::Roster(RosterChange {
@@ -225,7 +232,7 @@ async fn send(
             let _ = std::fs::remove_file(file);
         }
         format!(
-            "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
+            "The precinct is on the roster, and its cards work. Print them, then delete the file.\n{}",
             amendments::unit_sheet_advice(&unit.id)
         )
     };

@@ -25,7 +25,7 @@ use crate::cli::shared::{
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Reads DIR/UNIT.key, DIR/UNIT.b.key, DIR/UNIT.s.key and DIR/UNIT.vouchers and writes one PDF: for
-each unit the chair's card and her codes for reports by telephone, the sealed spare and the
+each precinct the chair's card and her codes for reports by telephone, the sealed spare and the
 secretary's card. The last two are each followed by a cover, so the PDF may be printed on both sides.
 Each card has a code to scan and the same secret to type.
 Print it on a machine without a network, seal the envelopes, then delete the PDF and the folder.
@@ -41,14 +41,14 @@ pub(crate) struct KeyCards {
     out: PathBuf,
     #[command(flatten)]
     layout: CardLayout,
-    /// Print only this unit. Repeat it for several.
+    /// Print only this precinct. Repeat it for several.
     #[arg(long, value_name = "UNIT")]
     unit: Vec<String>,
     #[command(flatten)]
     trust: BundleFlags,
 }
 
-/// The flags of every command that prints a unit's cards.
+/// The flags of every command that prints a precinct's cards.
 #[derive(Debug, Args)]
 pub(super) struct CardLayout {
     /// The paper size.
@@ -142,7 +142,7 @@ impl KeyCards {
         let units: Vec<&Unit> = roster.units().filter(is_selected).collect();
         let unknown_ids = ids.iter().filter(|id| roster.unit(id).is_none());
         let unknown_ids: Vec<String> = unknown_ids
-            .map(|id| format!("the bundle has no unit `{id}`"))
+            .map(|id| format!("the bundle has no precinct `{id}`"))
             .collect();
         if unknown_ids.is_empty() && !units.is_empty() {
             return Ok(units);
@@ -190,7 +190,7 @@ fn check_roll_key(
         return Ok(());
     }
     let what = format!("`{}` is not the key in the roll", path.display());
-    let why = format!("unit {unit}, slot {slot}: the key is {}", key.name());
+    let why = format!("precinct {unit}, slot {slot}: the key is {}", key.name());
     Err(CliError::usage(what)
         .why(why)
         .advise("give the bundle and the folder of the same election"))

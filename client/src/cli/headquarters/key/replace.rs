@@ -6,7 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{ElectionId, Slot, UnitId};
+use caucus::{ElectionId, Slot};
 use clap::Args;
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
@@ -31,8 +31,8 @@ const SCHEMA: &str = "tally.key-replaced/v1";
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command makes the new key and enrols it in place of the old one. With --stolen it also revokes
-the old key: its earlier reports are then in doubt, and their units stay under review until
-somebody has checked them. The log tells which key is replaced. A unit's other cards and its
+the old key: its earlier reports are then in doubt, and their precincts stay under review until
+somebody has checked them. The log tells which key is replaced. A precinct's other cards and its
 telephone codes stay valid. To replace a person, see `tally enrol --help`.
 
 With two --key the acts are signed and sent. With one, the command writes them beside the new key;
@@ -49,7 +49,7 @@ Examples:
   tally key replace --role operator --person operator-2 --out operator-2.new.key \\
       --reason 'laptop left in a taxi' --key registrar-1.key --key registrar-2.key")]
 pub(crate) struct ReplaceKey {
-    /// The unit of the old key.
+    /// The precinct of the old key.
     #[arg(long, conflicts_with = "role")]
     unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
@@ -110,25 +110,16 @@ impl ReplaceKey {
             &self.signers.options.sign_only,
         ];
         for file in paths.into_iter().flatten() {
-            let advice = "choose another file; keys and notes are never overwritten";
+            let advice = "choose another file; keys and signed acts are never overwritten";
             file_io::expect_absent(file, advice)?;
         }
         block_on(self.replace(output))
     }
 
-    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> CliResult<KeyPurpose> {
-        match (unit, role) {
-            (Some(unit), _) => Ok(KeyPurpose::Slot { unit, slot }),
-            (None, Some(role)) => Ok(KeyPurpose::Role(role)),
-            (None, None) => Err(CliError::usage("the owner of the key was not given")
-                .advise("give --unit, or --role and --person")),
-        }
-    }
-
     async fn replace(self, output: Output) -> CliResult {
         let mut session = self.signers.open(output).await?;
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
-        let owner = Self::owner(unit, self.slot, self.role)?;
+        let owner = key_flags::purpose(unit.map(|it| (it, self.slot)), self.role)?;
         let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&file_io::read_verifier(file)?)),
@@ -168,7 +159,8 @@ impl ReplaceKey {
             .with("id", verifier.id().to_string())
             .with("verifier", verifier.to_string())
             .with_nonempty("replaces", old_key.map(|old_key| old_key.id.to_string()))
-            .with("stolen", self.stolen);
+            .with("stolen", self.stolen)
+            .only_in_json(&["notes"]);
         let mut files = Vec::new();
         if let Some(key) = new_key {
             files = new_files.begin(output, key, card)?;
@@ -296,8 +288,8 @@ async fn send(
     };
     let mut lines = vec![headline.to_owned()];
     lines.extend(facts.lines());
-    for result in &results {
-        lines.push(format!("{}: {}", result.outbox_name, result.message));
+    for (act, result) in ["the new key", "the revocation"].iter().zip(&results) {
+        lines.push(format!("{act}: {}", result.message));
     }
     let exit = Exit::first_failure(results.iter().map(|result| result.exit));
     let facts = facts.with("sent", results);
@@ -414,10 +406,7 @@ fn key_name(election: &ElectionId, owner: &KeyPurpose, person: Option<&str>) -> 
             full_name.to_owned()
         }
         (KeyPurpose::Role(_), Some(person)) => format!("{election}/hq/{person}"),
-        (KeyPurpose::Role(_), None) => {
-            let what = "the owner of the key was not given";
-            return Err(CliError::usage(what).advise("give --person"));
-        }
+        (KeyPurpose::Role(_), None) => return Err(key_flags::no_owner()),
     };
     super::key_name(&name)
 }

@@ -98,7 +98,7 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
         "{transcript}"
     );
     assert!(
-        transcript.contains("the award: biden 3, warren 2"),
+        transcript.contains("the award: Joe Biden 3, Elizabeth Warren 2"),
         "{transcript}"
     );
 }
