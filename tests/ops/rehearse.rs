@@ -222,6 +222,47 @@ async fn without_n1_only_first_visits_at_the_first_address_fail() {
     assert_eq!([while_frozen, opens()], [[false, true, true]; 2]);
 }
 
+#[test]
+fn restart_draws_the_sheets_only_after_a_change_of_the_roster() {
+    let laptop = Laptop::new();
+    let run = |script: &str| laptop.run(0, &format!("cd rehearsal; . ./tally.env\n{script}"));
+    let times = |files: &str| run(&format!("stat --format '%n %y' print/{files}"));
+    let has_library = || run("pdftotext print/sheets.pdf -").contains("ID: alder-library\n");
+    drop(laptop.rehearse(""));
+    let all_times = times("*.pdf");
+    let cards_times = times("cards-*.pdf");
+
+    let second = laptop.rehearse("");
+    assert_eq!(times("*.pdf"), all_times);
+    assert!(has_library());
+    // The rehearsal's own outbox does not learn of this act.
+    run(
+        "tally roster close alder-library --reason flood --outbox ../other --yes --key=keys/registrar/registrar-{1,2}.key",
+    );
+    drop(second);
+
+    drop(laptop.rehearse(""));
+    assert!(!has_library());
+    assert_eq!(times("cards-*.pdf"), cards_times);
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops"]
+fn rehearse_with_a_long_list_opens_the_pages_before_it_draws() {
+    let laptop = Laptop::new();
+    let port = laptop.port;
+    let script = format!(
+        "(echo County,Precinct,Voters; seq -f 'Alder,Ward %g School,500' 51) > list.csv
+         tally rehearse list.csv --title Poll --night vote --candidate Ash --candidate Elm --yes --base-port {port} > log 2>&1 &
+         trap 'kill $!; wait; cat log' EXIT
+         timeout 120 sh -c 'until grep -qs \"ready to print\" log; do sleep 0.2; done'
+         test $(ls rehearsal/print | wc -l) = 6"
+    );
+    let output = laptop.run(0, &script);
+    let (_, after_welcome) = output.split_once("Ctrl-C stops").unwrap();
+    assert!(after_welcome.contains("drawing the cards"), "{output}");
+}
+
 #[tokio::test]
 async fn reset_empties_the_log_and_keeps_cards_and_amendments() {
     let laptop = Laptop::new();

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use admin::desks::{DeskClient, DeskError, chair_request};
+use admin::desks::{DeskClient, DeskError, chair_request, desk_failure};
 use caucus::UnitId;
 use cluster_client::answer::Effect;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Outbox};
 use cluster_client::retry::Delivery;
-use cluster_client::{Client, chair};
+use cluster_client::{CliError, CliResult, Client, Exit, OrFail, chair};
 use drill::{Action, Step};
 use futures::channel::oneshot;
 use futures::{Stream, StreamExt as _, stream};
@@ -19,9 +19,11 @@ use receipt::Receipt;
 use setup::UnitKeys;
 use tlog::{SignedNote, leaf_hash};
 
-use crate::error::Error;
-use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq};
+use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq, unanswered};
 use crate::photograph::{Album, JPEG};
+
+/// What an error says. A refusal by the nodes is an answer, not an error.
+const STOPPED: &str = "the drill has stopped";
 
 /// The chairs and secretaries of many units.
 #[derive(Debug)]
@@ -79,7 +81,7 @@ impl Chairs<'_> {
         &self,
         steps: Vec<Step<'p>>,
         pace: &Pace,
-    ) -> impl Stream<Item = Result<PlayedStep<'p>, Error>> {
+    ) -> impl Stream<Item = CliResult<PlayedStep<'p>>> {
         let due = stream::iter(steps).then(async |step| {
             let due_at = step.at.saturating_sub(pace.elapsed);
             let wait = due_at.saturating_sub(self.clock.monotonic());
@@ -114,7 +116,7 @@ impl Chairs<'_> {
         step: Step<'p>,
         last_report: &mut LastReport,
         pace: &Pace,
-    ) -> Result<Option<PlayedStep<'p>>, Error> {
+    ) -> CliResult<Option<PlayedStep<'p>>> {
         let note = self.saved_note(step, *last_report)?;
         if let (Action::Report(_), Some((_, note))) = (step.action, &note) {
             *last_report = Some((next_seq(*last_report), leaf_hash(note.bytes())));
@@ -140,12 +142,13 @@ impl Chairs<'_> {
         &self,
         step: Step<'_>,
         last_report: LastReport,
-    ) -> Result<Option<(EntryName, SignedNote)>, Error> {
+    ) -> CliResult<Option<(EntryName, SignedNote)>> {
         let mut id_source = id_source(self.seed, step);
         let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
         let name = EntryName::new(step.unit.as_str(), &header.id);
-        if let Some(saved) = self.outbox.note(&name)? {
-            return Ok(Some((name, SignedNote::parse(&saved)?)));
+        if let Some(saved) = self.outbox.note(&name).or_fail(Exit::Failed, STOPPED)? {
+            let note = SignedNote::parse(&saved).or_fail(Exit::Failed, STOPPED)?;
+            return Ok(Some((name, note)));
         }
         let Some(leaf) = leaf_of(step, header, last_report, self.album.evidence(step.unit)?) else {
             return Ok(None);
@@ -153,28 +156,27 @@ impl Chairs<'_> {
         let keys = self.keys_of(step.unit)?;
         let is_secretary = matches!(step.action, Action::SecondEntry(_));
         let key = if is_secretary { &keys.s } else { &keys.a };
-        let note = chair::sign(&leaf, &[key])?;
-        self.outbox.store(&name, note.bytes())?;
+        let note = chair::sign(&leaf, &[key]).or_fail(Exit::Failed, STOPPED)?;
+        self.outbox
+            .store(&name, note.bytes())
+            .or_fail(Exit::Failed, STOPPED)?;
         Ok(Some((name, note)))
     }
 
-    async fn send(&self, name: &EntryName, note: &SignedNote) -> Result<StepReply, Error> {
-        match deliver(&self.client, &self.outbox, name, note).await? {
+    async fn send(&self, name: &EntryName, note: &SignedNote) -> CliResult<StepReply> {
+        let delivery = deliver(&self.client, &self.outbox, name, note).await;
+        match delivery.or_fail(Exit::Failed, STOPPED)? {
             Delivery::Receipted(delivered) => Ok(StepReply::Receipted(
                 delivered.effect,
                 Box::new(delivered.receipt),
             )),
             Delivery::Refused { refusal, .. } => Ok(StepReply::Refused(refusal.message)),
-            Delivery::NotYet(status) => {
-                let errors: Vec<String> =
-                    status.failures.values().map(ToString::to_string).collect();
-                Err(Error::NoAnswer(errors.join("; ")))
-            }
+            Delivery::NotYet(status) => Err(unanswered(STOPPED, &status)),
         }
     }
 
     /// Sends a request to headquarters. The nodes recognise one that is sent again.
-    async fn send_request(&self, step: Step<'_>) -> Result<StepReply, Error> {
+    async fn send_request(&self, step: Step<'_>) -> CliResult<StepReply> {
         let pictures = self.album.read(step.unit)?;
         let describe = |picture: &Vec<u8>| ImageInfo::of(JPEG, picture);
         let wish = match step.action {
@@ -191,7 +193,8 @@ impl Chairs<'_> {
         };
         let now = self.clock.unix();
         let chair_key = &self.keys_of(step.unit)?.a;
-        let signed = chair_request(self.client.election(), step.unit, wish, now, chair_key)?;
+        let signed = chair_request(self.client.election(), step.unit, wish, now, chair_key)
+            .or_fail(Exit::Failed, STOPPED)?;
         let attempt = async || {
             self.headquarters.ask(None, &signed).await?;
             for picture in &pictures {
@@ -204,17 +207,17 @@ impl Chairs<'_> {
             match attempt().await {
                 Ok(()) => return Ok(StepReply::Done),
                 Err(DeskError::Refused { message, .. }) => return Ok(StepReply::Refused(message)),
-                Err(DeskError::Unavailable(why)) if self.clock.monotonic() > deadline => {
-                    return Err(Error::NoAnswer(why));
+                Err(error) if self.clock.monotonic() > deadline => {
+                    return Err(desk_failure(STOPPED, &error));
                 }
                 Err(DeskError::Unavailable(_)) => {}
             }
         }
     }
 
-    fn keys_of(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
-        self.keys
-            .get(unit)
-            .ok_or_else(|| Error::NoKeys(unit.clone()))
+    fn keys_of(&self, unit: &UnitId) -> CliResult<&UnitKeys> {
+        self.keys.get(unit).ok_or_else(|| {
+            CliError::new(Exit::Failed, STOPPED).why(format!("the keys of `{unit}` are missing"))
+        })
     }
 }

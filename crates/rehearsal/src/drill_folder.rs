@@ -8,20 +8,19 @@ use std::time::Duration;
 
 use caucus::UnitId;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::disk::{Directory, LARGEST_INPUT, read_input};
+use cluster_client::disk::Directory;
 use cluster_client::outbox::{Entry, Outbox};
-use cluster_client::shell;
+use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, file_io, shell};
 use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
 use files::dates::timestamp;
 use files::whole::{self, Access};
 use print::pdf::Paper;
 use print::pdf::statement::Statement;
-use receipt::Election;
+use receipt::{Election, Fingerprint};
 use serde::{Deserialize, Serialize};
 use tlog::UnixSeconds;
 
 use crate::chairs::{PlayedStep, StepReply};
-use crate::error::{FolderError, unreadable, unwritable};
 use crate::photograph::{Album, photograph};
 
 pub const PLAN_FILE: &str = "plan.json";
@@ -64,104 +63,122 @@ pub(crate) fn command(verb: &str, folder: &Path) -> String {
 }
 
 impl Drill {
+    /// Fails if the plan is for another election.
+    pub fn open(folder: &Path, election: Fingerprint) -> CliResult<Self> {
+        let path = folder.join(PLAN_FILE);
+        let saved: SavedPlan = file_io::read(&path)
+            .and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path))
+            .advise("give a folder that `tally drill plan` wrote")?;
+        if saved.fingerprint == election.to_string() {
+            let folder = folder.to_owned();
+            return Ok(Self { folder, saved });
+        }
+        Err(
+            CliError::usage("the drill was planned for another election")
+                .why(format!(
+                    "its fingerprint is {}, and the bundle's is {election}",
+                    saved.fingerprint
+                ))
+                .advise("source the `tally.env` of that rehearsal, or make a new plan"),
+        )
+    }
+
     /// A file's path as a word of a command.
     pub fn quoted_path(&self, name: &str) -> String {
         shell::path(self.folder.join(name))
     }
 
-    pub fn save(&self) -> Result<(), FolderError> {
-        let json = serde_json::to_vec_pretty(&self.saved).map_err(unwritable(&self.folder))?;
+    pub(crate) fn save(&self) -> CliResult<()> {
+        let json = serde_json::to_vec_pretty(&self.saved).or_unwritable(&self.folder)?;
         self.write(PLAN_FILE, &json)
     }
 
     /// Writes a document as a PDF on the plan's paper.
-    pub(crate) fn write_pdf(
-        &self,
-        name: &'static str,
-        document: &Statement,
-    ) -> Result<(), FolderError> {
-        let pdf = document.to_pdf(self.saved.paper);
-        let pdf = pdf.map_err(|error| FolderError::Document(name, error))?;
+    pub(crate) fn write_pdf(&self, name: &str, document: &Statement) -> CliResult<()> {
+        let pdf = document
+            .to_pdf(self.saved.paper)
+            .or_fail(Exit::Failed, format!("cannot draw `{name}`"))?;
         self.write(name, &pdf)
     }
 
-    /// Draws the plan's photographs, and notes their files. `progress` hears how many units have theirs.
-    pub fn draw_photographs(
+    /// Draws the plan's photographs, and notes their files. `progress` hears how many units are done.
+    pub(crate) fn draw_photographs(
         &mut self,
         election: &Election,
         progress: impl Fn(usize),
-    ) -> Result<(), FolderError> {
-        for unit_plan in &self.saved.plan.units {
+    ) -> CliResult<()> {
+        for (done, unit_plan) in self.saved.plan.units.iter().enumerate() {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
             let unit = &unit_plan.unit;
             let blot = unit_plan.blotted_cell();
-            let pages = photograph(election, Some(unit), &unit_plan.paper, blot, degrees);
-            for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
+            let pages = photograph(election, Some(unit), &unit_plan.paper, blot, degrees)
+                .or_fail(Exit::Failed, "cannot draw a photograph")?;
+            for (number, page) in (1..).zip(pages) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.write(&name, &page)?;
                 let names = self.saved.photographs.entry(unit.id.to_string());
                 names.or_default().push(name);
             }
-            progress(self.saved.photographs.len());
+            progress(done);
         }
         Ok(())
     }
 
-    pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), FolderError> {
+    pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> CliResult<()> {
         let path = self.folder.join(name);
-        whole::replace(&path, bytes, Access::Owner).map_err(unwritable(&path))
+        whole::replace(&path, bytes, Access::Owner).map_err(file_io::unwritten(&path))
     }
 
     pub fn command(&self, verb: &str) -> String {
         command(verb, &self.folder)
     }
 
-    pub fn id_seed(&self) -> u64 {
+    pub(crate) fn id_seed(&self) -> u64 {
         Random::fork(self.saved.plan.seed, &self.saved.leaves.to_string()).number()
     }
 
     /// The outbox that all chairs of the drill share.
-    pub fn outbox(&self) -> Result<Outbox<Directory>, FolderError> {
+    pub(crate) fn outbox(&self) -> CliResult<Outbox<Directory>> {
         let path = self.folder.join("outbox");
-        Directory::open(&path)
-            .map(Outbox::new)
-            .map_err(unwritable(&path))
+        Directory::open(&path).map(Outbox::new).or_unwritable(&path)
     }
 
-    pub fn outbox_entries(&self) -> Result<Vec<Entry>, FolderError> {
-        self.outbox()?.list().map_err(unreadable(&self.folder))
+    pub(crate) fn outbox_entries(&self) -> CliResult<Vec<Entry>> {
+        self.outbox()?.list().or_unreadable(&self.folder)
     }
 
     /// Fails if a photograph is missing, so that a run does not stop halfway.
-    pub fn album(&self) -> Result<Album, FolderError> {
+    pub(crate) fn album(&self) -> CliResult<Album> {
         let mut album = Album::default();
         for (unit, names) in &self.saved.photographs {
             let paths: Vec<PathBuf> = names.iter().map(|name| self.folder.join(name)).collect();
             for path in &paths {
-                File::open(path).map_err(|error| FolderError::NoPhotograph(path.clone(), error))?;
+                File::open(path)
+                    .or_unreadable(path)
+                    .advise("copy the drill's whole folder, or make a new plan")?;
             }
-            let unit = UnitId::parse(unit).map_err(unreadable(&self.folder.join(PLAN_FILE)))?;
+            let unit = UnitId::parse(unit).or_unreadable(&self.folder.join(PLAN_FILE))?;
             album.0.insert(unit, paths);
         }
         Ok(album)
     }
 
     /// What has happened so far. It is empty before the first run.
-    pub fn journal(&self) -> Result<Journal, FolderError> {
+    pub(crate) fn journal(&self) -> CliResult<Journal> {
         let lines = self.complete_lines()?;
         let entries = serde_json::Deserializer::from_slice(&lines).into_iter();
         let journal = entries.collect::<Result<_, _>>().map(Journal);
-        journal.map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
+        journal.or_unreadable(&self.folder.join(JOURNAL_FILE))
     }
 
-    pub fn continue_journal(&self, clock: SystemClock) -> Result<JournalWriter, FolderError> {
+    pub(crate) fn continue_journal(&self, clock: SystemClock) -> CliResult<JournalWriter> {
         self.write(JOURNAL_FILE, &self.complete_lines()?)?;
         let path = self.folder.join(JOURNAL_FILE);
         let file = File::options().append(true).open(&path);
         Ok(JournalWriter {
-            file: file.map_err(unwritable(&path))?,
+            file: file.or_unwritable(&path)?,
             path,
             clock,
             earlier_runs: self.journal()?.elapsed(),
@@ -169,14 +186,12 @@ impl Drill {
     }
 
     /// The journal without a last line that a crash has cut off. That line's step is played again.
-    fn complete_lines(&self) -> Result<Vec<u8>, FolderError> {
+    fn complete_lines(&self) -> CliResult<Vec<u8>> {
         let path = self.folder.join(JOURNAL_FILE);
         if !path.exists() {
             return Ok(Vec::new());
         }
-        let bytes = read_input(&path).map_err(unreadable(&path))?;
-        let too_large = || format!("it is larger than {} MiB", LARGEST_INPUT >> 20);
-        let mut bytes = bytes.ok_or_else(too_large).map_err(unreadable(&path))?;
+        let mut bytes = file_io::read(&path)?;
         let last = bytes.iter().rposition(|byte| *byte == b'\n');
         bytes.truncate(last.map_or(0, |end| end + 1));
         Ok(bytes)
@@ -184,7 +199,7 @@ impl Drill {
 
     /// The end of the caucuses in UTC for `tally headquarters chairs`. If the drill runs from now on, silent chairs
     /// become late when the last report has come.
-    pub fn caucuses_end(&self) -> Result<String, FolderError> {
+    pub fn caucuses_end(&self) -> CliResult<String> {
         let last_arrival = self.saved.plan.last_arrival();
         let remaining = last_arrival.saturating_sub(self.journal()?.elapsed());
         let end = (SystemClock::start().unix().get() + remaining.as_secs())
@@ -196,7 +211,7 @@ impl Drill {
 
 /// Appends to the journal. It does not sync, because the outbox is durable and a repeated step has no second effect.
 #[derive(Debug)]
-pub struct JournalWriter {
+pub(crate) struct JournalWriter {
     file: File,
     path: PathBuf,
     clock: SystemClock,
@@ -205,11 +220,11 @@ pub struct JournalWriter {
 
 impl JournalWriter {
     /// The drill's clock.
-    pub fn now(&self) -> Duration {
+    pub(crate) fn now(&self) -> Duration {
         self.earlier_runs + self.clock.monotonic()
     }
 
-    pub fn write_step(&self, played: PlayedStep<'_>) -> Result<(), FolderError> {
+    pub(crate) fn write_step(&self, played: PlayedStep<'_>) -> CliResult<()> {
         let (leaf, refusal) = match played.answer {
             StepReply::Receipted(_, receipt) => (Some(receipt.index().get()), None),
             StepReply::Done => (None, None),
@@ -226,7 +241,7 @@ impl JournalWriter {
     }
 
     /// Appends an event with the present time.
-    pub fn write(&self, event: Event) -> Result<(), FolderError> {
+    pub(crate) fn write(&self, event: Event) -> CliResult<()> {
         let entry = JournalEntry {
             at_ms: millis(self.now()),
             time: self.clock.unix().get(),
@@ -234,7 +249,7 @@ impl JournalWriter {
         };
         let line = serde_json::to_string(&entry).map_err(io::Error::from);
         line.and_then(|line| (&self.file).write_all((line + "\n").as_bytes()))
-            .map_err(unwritable(&self.path))
+            .or_unwritable(&self.path)
     }
 }
 

@@ -4,13 +4,13 @@ use std::path::Path;
 use std::time::Duration;
 
 use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, counted};
+use cluster_client::{CliResult, OrFail};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use print::pdf;
 use print::pdf::statement::{Block, Column, Statement};
 
 use crate::drill_folder::{CHAIRS_LIST, Drill, command};
-use crate::error::{FolderError, unwritable};
 use crate::units::TelephoneCodes;
 use crate::words::{self, format_clock, unit_label};
 
@@ -29,19 +29,19 @@ pub(crate) fn rehearsal_document(footer: &str, blocks: Vec<Block>) -> Statement 
 
 /// The printed pages of a drill.
 #[derive(Debug)]
-pub struct Handouts<'a> {
-    pub drill: &'a Drill,
+pub(crate) struct Handouts<'a> {
+    pub(crate) drill: &'a Drill,
     /// The name that the drill's folder will have when it is finished.
-    pub folder: &'a Path,
-    pub rules: &'a ElectionRules,
-    pub roster: &'a Roster,
+    pub(crate) folder: &'a Path,
+    pub(crate) rules: &'a ElectionRules,
+    pub(crate) roster: &'a Roster,
     /// The codes that players read.
-    pub codes: &'a TelephoneCodes,
+    pub(crate) codes: &'a TelephoneCodes,
 }
 
 impl Handouts<'_> {
     /// Writes them into the drill's folder. If no chair needs a player, only the leader gets pages.
-    pub fn write(&self) -> Result<(), FolderError> {
+    pub(crate) fn write(&self) -> CliResult<()> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         let blocks = [self.timetable(), self.answer_key()].concat();
@@ -57,7 +57,7 @@ impl Handouts<'_> {
             .iter()
             .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
         drill.write_pdf(CALLERS_PDF, &rehearsal_document(FOOTER, pages.collect()))?;
-        let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
+        let list = chairs_list(&calls).or_unwritable(&drill.folder.join(CHAIRS_LIST))?;
         drill.write(CHAIRS_LIST, &list)
     }
 

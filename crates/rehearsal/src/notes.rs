@@ -1,10 +1,10 @@
 //! The notes of scripted chairs: their content, and their way through the outbox.
 
-use cluster_client::Client;
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{self, EntryName, Outbox};
 use cluster_client::random::SeededRandom;
-use cluster_client::retry::Delivery;
+use cluster_client::retry::{Delivery, NotYet};
+use cluster_client::{CliError, Client, Exit};
 use drill::{Action, Random, Step};
 use receipt::leaf::{Attest, Channel, Evidence, Figures, Submission};
 use receipt::{Header, Leaf, Receipt};
@@ -70,4 +70,9 @@ pub async fn deliver(
         Delivery::NotYet(_) => {}
     }
     Ok(delivery)
+}
+
+/// The failure `what`, with each node's reason for giving no receipt.
+pub(crate) fn unanswered(what: &str, status: &NotYet) -> CliError {
+    CliError::new(Exit::NoAnswer, what).why_each(status.failures.values())
 }

@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use caucus::{Cell, Unit, UnitId, Worksheet};
+use cluster_client::{CliResult, Exit, OrFail};
 use pdf_writer::{Content, Name, Pdf, Rect, Ref};
 use print::pdf;
 use print::pdf::{Paper, ReportingSheet};
@@ -38,13 +39,16 @@ pub fn can_photograph() -> bool {
 pub struct Album(pub BTreeMap<UnitId, Vec<PathBuf>>);
 
 impl Album {
-    pub(crate) fn read(&self, unit: &UnitId) -> io::Result<Vec<Vec<u8>>> {
+    pub(crate) fn read(&self, unit: &UnitId) -> CliResult<Vec<Vec<u8>>> {
         let files = self.0.get(unit).into_iter().flatten();
-        files.map(std::fs::read).collect()
+        files
+            .map(std::fs::read)
+            .collect::<io::Result<_>>()
+            .or_fail(Exit::Failed, "cannot read a photograph")
     }
 
     /// The lines by which a report names them, so that reviewers see them at once.
-    pub(crate) fn evidence(&self, unit: &UnitId) -> io::Result<Vec<Evidence>> {
+    pub(crate) fn evidence(&self, unit: &UnitId) -> CliResult<Vec<Evidence>> {
         let files = self.read(unit)?.into_iter().filter_map(|picture| {
             Some(Evidence {
                 hash: sha256(&picture),

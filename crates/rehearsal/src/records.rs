@@ -75,7 +75,7 @@ pub(crate) fn reported_by_others(
 }
 
 /// Verifies each receipt of an outbox again, and looks for its leaf in the log.
-pub fn check_receipts(
+pub(crate) fn check_receipts(
     view: &View<'_, impl Tables>,
     election: &Election,
     outbox: &[Entry],

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use caucus::counted;
+use cluster_client::{CliResult, Exit};
 use drill::score::{DrillScore, Miss, MissState, Records, Verdict};
 use drill::{Journal, Outage};
 use files::dates::in_words;
@@ -12,9 +13,8 @@ use print::pdf::statement::{Block, Column, Statement};
 use tlog::UnixSeconds;
 
 use crate::drill_folder::Drill;
-use crate::error::FolderError;
 use crate::handouts::rehearsal_document;
-use crate::words::{self, first_few, format_clock, unit_label};
+use crate::words::{self, first_few, format_clock, label_of, unit_label};
 
 const SCORE_FILE: &str = "score.pdf";
 
@@ -32,13 +32,22 @@ const LEGEND: &str = "Flagged: came under review. Time to fix: the median, from 
 
 #[derive(Debug)]
 pub struct ScorePage<'a> {
-    pub drill: &'a Drill,
-    pub journal: &'a Journal,
-    pub records: &'a Records,
-    pub score: &'a DrillScore,
+    pub(crate) drill: &'a Drill,
+    pub(crate) journal: &'a Journal,
+    pub(crate) records: Records,
+    pub score: DrillScore,
 }
 
 impl ScorePage<'_> {
+    pub fn exit(&self) -> Exit {
+        match self.score.system {
+            Verdict::Failed => Exit::Invalid,
+            Verdict::Passed | Verdict::Unfinished => {
+                Exit::Failed.or_done_if(self.score.headquarters == Verdict::Passed)
+            }
+        }
+    }
+
     /// The text for a terminal; `table` lays out its one table. The misses come first, so that the verdicts stay on
     /// the screen.
     pub fn text(
@@ -70,7 +79,7 @@ impl ScorePage<'_> {
     }
 
     /// Writes one page into the drill's folder, with as many misses as fit.
-    pub fn write_pdf(&self) -> Result<(), FolderError> {
+    pub fn write_pdf(&self) -> CliResult<()> {
         let mut drafts = (1..=MAX_MISSES).rev().map(|misses| self.build_page(misses));
         let page = drafts
             .find(|draft| draft.page_count(self.drill.saved.paper) == 1)
@@ -181,14 +190,16 @@ impl ScorePage<'_> {
 
     fn faults(&self) -> Vec<String> {
         let receipts = &self.score.receipts;
+        let roster = &self.records.roster;
         let refused = self.score.refused.iter().filter_map(|it| {
             let action = &it.action;
-            let unit = &it.unit;
+            let unit = label_of(roster, &it.unit);
             let why = it.refusal.as_ref()?;
             Some(format!("the {action} of {unit} was refused: {why}"))
         });
         let unflagged = self.score.unflagged_contradictions.iter();
-        let unflagged = unflagged.map(|unit| format!("{unit} broke the rules and was not flagged"));
+        let unflagged =
+            unflagged.map(|id| label_of(roster, id) + " broke the rules and was not flagged");
         let mut sentences = Vec::new();
         for faults in [&receipts.problems, &refused.collect(), &unflagged.collect()] {
             if !faults.is_empty() {
@@ -220,7 +231,7 @@ impl ScorePage<'_> {
     }
 
     fn headquarters_text(&self) -> (String, Vec<String>) {
-        let DrillScore { units, misses, .. } = self.score;
+        let DrillScore { units, misses, .. } = &self.score;
         let is_missing = |miss: &&Miss| miss.state == MissState::Missing;
         let missing = misses.iter().filter(is_missing).count();
         let right = units - misses.len();
@@ -251,7 +262,7 @@ impl ScorePage<'_> {
 
     /// With contests, it names only those whose leader is wrong.
     fn leaders_text(&self) -> String {
-        let score = self.score;
+        let score = &self.score;
         let contests = &self.score.contests;
         if contests.is_empty() {
             let leaders = compare_leaders(&score.current_leaders, &score.true_leaders);
@@ -294,7 +305,7 @@ impl ScorePage<'_> {
 
     /// Where it is, what happened there, and its state.
     fn miss_cells(&self, miss: &Miss) -> [String; 3] {
-        let Records { rules, roster, .. } = self.records;
+        let Records { rules, roster, .. } = &self.records;
         let unit = miss.unit.parse().ok().and_then(|id| roster.unit(&id));
         let state = match miss.state {
             MissState::Accepted => "The review ended with wrong figures",

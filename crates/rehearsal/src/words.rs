@@ -19,6 +19,12 @@ pub(crate) fn unit_label(roster: &Roster, unit: &Unit) -> String {
     }
 }
 
+/// The [label](unit_label) of the unit with this id, or the id if the roster lacks it.
+pub(crate) fn label_of(roster: &Roster, id: &str) -> String {
+    let unit = id.parse().ok().and_then(|id| roster.unit(&id));
+    unit.map_or_else(|| id.to_owned(), |unit| unit_label(roster, unit))
+}
+
 /// A kind of work, as the tables name it.
 pub(crate) const fn task_label(task: Task) -> &'static str {
     match task {
@@ -49,7 +55,7 @@ pub(crate) const fn remedy(mistake: Mistake) -> &'static str {
 }
 
 /// The first few items, and how many more there are.
-pub fn first_few(items: &[String]) -> String {
+pub(crate) fn first_few(items: &[String]) -> String {
     match items.split_at_checked(3) {
         Some((first, rest)) if !rest.is_empty() => {
             format!("{}; and {} more", first.join("; "), rest.len())

@@ -1,17 +1,13 @@
 //! `tally drill`: plays the chairs of a night against a rehearsal, and scores the system and headquarters.
 
-mod folder;
-mod lists;
-mod log;
-mod monitor;
+pub(super) mod log;
 mod plan;
 mod run;
 mod score;
-mod units;
 
 use clap::Subcommand;
 
-pub(super) use self::folder::open_drill;
+pub(super) use self::plan::write_plan;
 pub(super) use self::score::ScoreDrill;
 use crate::cli::shared::{CliResult, Output};
 

@@ -3,34 +3,32 @@
 mod create;
 mod documents;
 mod drill;
-mod health;
-mod nodes;
-mod ports;
-mod proxy;
-mod rehearsal;
-mod reset;
-mod staff;
-mod startup;
 mod welcome;
 
 use std::net::Ipv4Addr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
+use receipt::ElectionKind;
+use rehearsal::local::{Nodes, Ports, Proxy, Rehearsal, Settings, find_node_program, lan_address};
+use setup::folder::Folder;
 use tokio::signal::unix::{SignalKind, signal};
 
 use self::documents::Documents;
-use self::nodes::Nodes;
-use self::ports::Ports;
-use self::proxy::Proxy;
-use self::rehearsal::Rehearsal;
 use self::welcome::Mode;
-use super::folder::Folder;
+use super::cluster::Cluster;
+use super::setup::ANSWERS_FILE;
 use crate::cli::authority::import::ImportOptions;
 use crate::cli::block_on;
+use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, container, page_files, warn};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail, Output, Progress, container, listener, page_files, trust,
+};
+
+/// The PDFs of a longer list take seconds, so they are drawn while the pages are open.
+const MAX_PRECINCTS_DRAWN_FIRST: usize = 50;
 
 /// Start here: run a rehearsal on this computer, from your list of precincts or a sample.
 #[derive(Debug, Args)]
@@ -93,26 +91,57 @@ impl Rehearse {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let given_folder = self.source.as_ref().filter(|source| source.is_dir());
         let folder = Folder::at(given_folder.unwrap_or(&self.out));
-        rehearsal::refuse_live(&folder)?;
-        let program = nodes::find_program()?;
-        let lan = match self.lan_address {
-            None if self.lan && self.listen.is_some() => {
-                return Err(CliError::usage("in a container, --lan cannot find the address that phones reach")
-                    .advise("give your computer's address with --lan-address ADDRESS, and publish the ports there"));
-            }
-            None if self.lan => Some(proxy::lan_address()?),
-            address => address,
-        };
-        let is_new = given_folder.is_none() && !Rehearsal::exists_in(&folder);
+        let open_election = || trust::open_at(&folder.path("bundle"), None).map(|it| it.election);
+        let mut election = open_election();
+        // The log of a live election must never be emptied, or served without TLS.
+        let kind = election.as_ref().map(|it| it.kind());
+        if folder.has(ANSWERS_FILE) || kind == Ok(ElectionKind::Live) {
+            let root = folder.root().display();
+            let what = format!("`{root}` has a live election; nothing was changed");
+            return Err(CliError::usage(what)
+                .advise("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
+        }
+        let program = find_node_program()?;
+        let lan = self.address_for_phones()?;
+        let is_new = given_folder.is_none() && !Settings::exist_in(&folder);
         if is_new {
             self.create(output, &folder)?;
+            election = open_election();
         }
         let _lock = folder.lock()?;
-        let mut rehearsal = Rehearsal::open(folder)?;
+        let mut rehearsal = Rehearsal {
+            settings: Settings::read(&folder)?,
+            election: election?,
+            folder,
+        };
         if !is_new {
             self.expect_same_election(output, &rehearsal)?;
         }
-        self.apply_options(output, &mut rehearsal)?;
+        let ports = self.base_port.map_or(rehearsal.settings.ports, Ports);
+        rehearsal.settings.paper = self.paper.map_or(rehearsal.settings.paper, Into::into);
+        rehearsal.prepare(output, ports, self.reset)?;
+        block_on(self.run_nodes(output, &program, &rehearsal, lan))
+    }
+
+    fn address_for_phones(&self) -> CliResult<Option<Ipv4Addr>> {
+        match self.lan_address {
+            None if self.lan && self.listen.is_some() => {
+                Err(CliError::usage("in a container, --lan cannot find the address that phones reach")
+                    .advise("give your computer's address with --lan-address ADDRESS, and publish the ports there"))
+            }
+            None if self.lan => lan_address().map(Some),
+            address => Ok(address),
+        }
+    }
+
+    /// Returns after a signal, or when no node is left.
+    async fn run_nodes(
+        &self,
+        output: Output,
+        program: &Path,
+        rehearsal: &Rehearsal,
+        lan: Option<Ipv4Addr>,
+    ) -> CliResult {
         let (mode, drill_flag) = if self.drill {
             let mode = Mode::Drill {
                 minutes: self.minutes,
@@ -123,78 +152,96 @@ impl Rehearse {
             (Mode::ByHand, "")
         };
         let command = rehearsal.resume_command() + drill_flag;
-        block_on(async {
-            let stopped = stop_signal()?;
-            let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
-            let resume_hint = if welcome::is_temporary(&rehearsal, &proxy) {
-                "the rehearsal is deleted with its container".to_owned()
-            } else {
-                format!("continue with `{command}`")
-            };
-            let readers = proxy
-                .addresses_on_cards()
-                .readers_address
-                .unwrap_or_default();
-            let mut nodes = Nodes::start(&program, &rehearsal, &readers, command)?;
-            let outcome = tokio::select! {
-                // Ctrl-C reaches the nodes too. Their end is then no fault.
-                biased;
-                () = stopped => Ok(Exit::Done),
-                failure = nodes.watch() => Err(failure),
-                failure = serve(output, &rehearsal, proxy, mode) => failure,
-            };
-            nodes.stop().await;
-            if outcome.is_ok() {
-                output.say(&format!("the nodes have stopped; {resume_hint}"));
-            }
-            outcome
-        })
-    }
-
-    /// Applies the options that may differ from the last run.
-    fn apply_options(&self, output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
-        let ports = self.base_port.map_or(rehearsal.settings.ports, Ports::from);
-        if ports != rehearsal.settings.ports && rehearsal.has_started() && !self.reset {
-            let what = "nodes that have a log cannot move to other ports";
-            return Err(CliError::usage(what).advise("leave --base-port out, or add --reset"));
+        let stopped = stop_signal()?;
+        let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
+        let resume_hint = if welcome::is_temporary(rehearsal, &proxy) {
+            "the rehearsal is deleted with its container".to_owned()
+        } else {
+            format!("continue with `{command}`")
+        };
+        let [.., readers] = proxy.urls();
+        let mut nodes = Nodes::start(program, rehearsal, &readers)?;
+        let outcome = tokio::select! {
+            // Ctrl-C reaches the nodes too. Their end is then no fault.
+            biased;
+            () = stopped => Ok(Exit::Done),
+            failure = nodes.watch(output, &command) => Err(failure),
+            failure = Box::pin(serve(output, rehearsal, proxy, mode)) => failure,
+        };
+        nodes.stop().await;
+        if outcome.is_ok() {
+            output.say(&format!("the nodes have stopped; {resume_hint}"));
         }
-        nodes::expect_none_running(&rehearsal.folder)?;
-        ports.expect_free()?;
-        if self.reset || !rehearsal.has_started() {
-            reset::clear_log(output, rehearsal)?;
-        }
-        rehearsal.settings.ports = ports;
-        rehearsal.settings.paper = self.paper.unwrap_or(rehearsal.settings.paper);
-        rehearsal.save()
+        outcome
     }
 }
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
 async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> CliResult {
-    let urls = proxy.addresses_on_cards();
-    for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &urls)).await? {
-        warn(&problem);
+    let addresses = card_addresses(&proxy);
+    cluster(rehearsal).write_environment(&addresses)?;
+    let precincts = rehearsal.election.latest().roster().real_units().count();
+    let progress = Progress::start(output, "the nodes are loading", precincts, "precincts");
+    Box::pin(rehearsal.finish_startup(output)).await?;
+    drop(progress);
+    let draws_first = precincts <= MAX_PRECINCTS_DRAWN_FIRST;
+    let draw = || {
+        let addresses = addresses.clone();
+        on_thread(rehearsal, move |it| documents::draw(output, it, &addresses))
+    };
+    if draws_first {
+        draw().await?;
     }
     if let Mode::Drill { minutes, publishes } = mode {
         on_thread(rehearsal, move |it| {
-            it.prepare_drill(output, minutes, publishes, &welcome::user_unit(it)?.id)
+            drill::prepare(output, it, minutes, publishes)
         })
         .await?;
     }
     page_files::warn_if_missing();
     let documents = Documents::of(rehearsal);
-    health::serve(rehearsal, &proxy, documents.routes()).await?;
+    let health_page = rehearsal.watch_health(output, &proxy)?.routes();
+    let address = proxy.listen_address(rehearsal.settings.ports.health_address());
+    listener::serve(address, health_page.merge(documents.routes())).await?;
     welcome::show(output, rehearsal, (&proxy, &documents), mode)?;
-    let drill = async {
-        // People may be working at the desks, so a drill that fails does not stop the nodes.
+    // People may be working at the desks, so a failure from here on does not stop the nodes.
+    let drawing = async {
+        if !draws_first {
+            match draw().await {
+                Ok(()) => output.say("the cards, reporting sheets and guides are ready to print"),
+                Err(failure) => output.failure(&failure),
+            }
+        }
+    };
+    let playing = async {
         if mode != Mode::ByHand
-            && let Err(failure) = on_thread(rehearsal, move |it| it.play_drill(output)).await
+            && let Err(failure) = on_thread(rehearsal, move |it| drill::play(output, it)).await
         {
             output.failure(&failure);
         }
     };
-    tokio::join!(proxy.forward(), drill);
+    tokio::join!(proxy.forward(), drawing, playing);
     Ok(Exit::Done)
+}
+
+fn cluster(rehearsal: &Rehearsal) -> Cluster {
+    let nodes = rehearsal.settings.ports.node_plans();
+    Cluster {
+        folder: rehearsal.folder.clone(),
+        nodes: nodes.iter().map(|node| node.api.to_string()).collect(),
+        ca: rehearsal.folder.path("ca.crt"),
+        fingerprint: rehearsal.fingerprint(),
+    }
+}
+
+fn card_addresses(proxy: &Proxy) -> CardAddresses {
+    let [first, second, readers] = proxy.urls();
+    CardAddresses {
+        first,
+        second: Some(second),
+        readers_address: Some(readers),
+        report_telephone: None,
+    }
 }
 
 /// Steps block, so they get a thread, which a signal does not wait for.

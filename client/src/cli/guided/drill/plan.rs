@@ -1,27 +1,20 @@
 //! `tally drill plan`: writes the folder of a drill. It sends nothing.
 
-use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
-use cluster_client::random::{Random as _, SystemRandom};
-use drill::{Channel, Planner, Player, UnitPlan, Workload};
-use receipt::{Election, Fingerprint};
-use rehearsal::{
-    CALLERS_PDF, DRILL_LEADER_PDF, Drill, Handouts, PlanFormat, SavedPlan, can_photograph,
-};
-use serde_json::json;
+use drill::{Channel, UnitPlan};
+use rehearsal::plan_tables::{read_players, read_precincts, read_sheets};
+use rehearsal::{CALLERS_PDF, DRILL_LEADER_PDF, Drill, PlanSettings, UnitChoice, VerifiedLog};
+use serde::Serialize;
 
-use super::lists;
-use super::log::{self, READ_ERROR, VerifiedLog, require_some};
-use super::units::{self, UnitOptions};
+use super::log;
 use crate::cli::block_on;
-use crate::cli::guided::folder::Folder;
+use crate::cli::headquarters::publish::require_county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Progress,
-    ReadKeyFlag, file_io, warn,
+    Advise, CliResult, NetworkAndBundleFlags, Output, Progress, ReadKeyFlag, file_io, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -73,129 +66,110 @@ pub(crate) struct PlanDrill {
     reader: ReadKeyFlag,
 }
 
-const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
+/// The options that choose precincts.
+#[derive(Debug, Args)]
+#[command(next_help_heading = "Precincts")]
+struct UnitOptions {
+    /// Play only this county. Repeat it for each [default: all].
+    #[arg(long, value_name = "NAME")]
+    county: Vec<String>,
+    /// Play only this share of the precincts, such as 1/3. The others remain for later drills.
+    #[arg(long, value_name = "SHARE", value_parser = parse_share)]
+    share: Option<(usize, usize)>,
+    /// A list of precincts whose real chairs will report.
+    #[arg(long, value_name = "FILE")]
+    except: Option<PathBuf>,
+    /// A table of true figures, as for `tally compare`. Only its precincts are played.
+    #[arg(long, value_name = "FILE")]
+    sheets: Option<PathBuf>,
+}
+
+#[derive(Debug, Serialize)]
+struct PlanSummary {
+    folder: String,
+    seed: u64,
+    minutes: u16,
+    units: usize,
+    faults: usize,
+    calls: usize,
+    photographs: usize,
+}
 
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
         log::expect_rehearsal(&self.remote.trust)?;
         file_io::expect_empty(&self.out).advise("give a new folder with --out DIR")?;
-        let players = match &self.players {
-            Some(file) => lists::read_players(file)?,
-            // Numbers with 555-01 are reserved for fiction.
-            None => vec![Player {
-                name: "Player with callers.pdf".to_owned(),
-                phone: "515 555 0199".to_owned(),
-            }],
-        };
-        let log_source = log::node_source(&self.remote, &self.reader);
-        let drill = block_on(log::read(output, &log_source, |log| {
-            Folder::at(&self.out).fill(|hidden| self.write_drill(output, log, &players, hidden))
+        let players = self
+            .players
+            .map(|file| read_players(&file, warn))
+            .transpose()?;
+        let source = log::node_source(self.remote, self.reader);
+        let drill = block_on(log::read(output, &source, |log| {
+            let settings = PlanSettings {
+                folder: self.out,
+                chairs: self.chairs,
+                minutes: self.minutes,
+                mistakes: self.faults,
+                calls: self.calls,
+                photographs: self.photographs,
+                players,
+                has_outage: !self.no_outage,
+                seed: self.seed,
+                paper: self.paper.into(),
+                units: self.units.choice(log)?,
+            };
+            write_plan(output, log, &settings)
         }))?;
-        let folder = self.out;
-        show(output, &Drill { folder, ..drill })
-    }
-
-    fn write_drill(
-        &self,
-        output: Output,
-        log: &VerifiedLog<'_>,
-        players: &[Player],
-        hidden: &Folder,
-    ) -> CliResult<Drill> {
-        let rules = &require_some(log.view.rules())?;
-        let roster = &require_some(log.view.roster())?;
-        let [a, b, c, d, ..] = SystemRandom.id();
-        let seed = self
-            .seed
-            .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
-        let telephone_codes = &units::playable_units_with_codes(log, &self.chairs)?;
-        let sheets = self.units.sheets(seed, rules, roster, telephone_codes)?;
-        let can_photograph = self.can_photograph()?;
-        let photographs = if can_photograph {
-            self.photographs
-        } else {
-            Some(0)
-        };
-        let amounts = Workload::with_defaults(sheets.len(), self.faults, self.calls, photographs);
-        let planner = Planner {
-            rules,
-            seed,
-            minutes: self.minutes,
-            workload: amounts,
-            players,
-            can_photograph,
-        };
-        let plan = planner
-            .plan(&sheets)
-            .or_fail(Exit::Usage, "the drill has too few precincts")
-            .advise("lower --faults, --calls or --photographs")?;
-        let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
-        let saved = SavedPlan {
-            format: PlanFormat::V1,
-            fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
-            leaves: size.get(),
-            chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
-            paper: self.paper.into(),
-            outage: !self.no_outage,
-            photographs: BTreeMap::new(),
-            plan,
-        };
-        let mut drill = Drill {
-            folder: hidden.root().to_owned(),
-            saved,
-        };
-        draw_photographs(output, &mut drill, log.election)?;
-        Handouts {
-            drill: &drill,
-            folder: &self.out,
-            rules,
-            roster,
-            codes: telephone_codes,
-        }
-        .write()?;
-        drill.save()?;
-        Ok(drill)
-    }
-
-    fn can_photograph(&self) -> CliResult<bool> {
-        if can_photograph() {
-            return Ok(true);
-        }
-        if self.photographs.is_some_and(|count| count > 0) {
-            return Err(CliError::usage("cannot draw photographs").advise(POPPLER_ADVICE));
-        }
-        warn(&format!(
-            "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER_ADVICE}"
-        ));
-        Ok(false)
+        show(output, &drill)
     }
 }
 
-fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> CliResult<()> {
-    let units = drill.saved.plan.units.iter();
-    let total = units.filter(|it| it.photograph.is_some()).count();
-    let progress = Progress::start(output, "drawing", total, "photographs");
-    Ok(drill.draw_photographs(election, |done| progress.set_done(done))?)
+impl UnitOptions {
+    fn choice(self, log: &VerifiedLog<'_>) -> CliResult<UnitChoice> {
+        let rules = &log.rules()?;
+        let roster = &log.roster()?;
+        let counties = self
+            .county
+            .iter()
+            .map(|name| require_county_in(roster, name));
+        let except = self.except.map(|file| read_precincts(&file, roster, warn));
+        let true_sheets = self
+            .sheets
+            .map(|file| read_sheets(&file, rules, roster, warn));
+        Ok(UnitChoice {
+            counties: counties.collect::<CliResult<_>>()?,
+            share: self.share,
+            except: except.transpose()?.unwrap_or_default(),
+            true_sheets: true_sheets.transpose()?,
+        })
+    }
+}
+
+pub(in crate::cli::guided) fn write_plan(
+    output: Output,
+    log: &VerifiedLog<'_>,
+    settings: &PlanSettings,
+) -> CliResult<Drill> {
+    let precincts = log.election.latest().roster().real_units().count();
+    let progress = Progress::start(output, "planning the drill of", precincts, "precincts");
+    settings.write(output, log, |done| progress.set_done(done))
 }
 
 fn show(output: Output, drill: &Drill) -> CliResult {
     let plan = &drill.saved.plan;
     let units = &plan.units;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
-    let mistakes = count(|it| it.mistake.is_some());
-    let calls = count(|it| it.channel == Channel::Call);
-    let photographs = count(|it| it.photograph.is_some());
     let played_units = count(|it| it.player.is_some());
-    let value = json!({
-        "folder": drill.folder.display().to_string(),
-        "seed": plan.seed,
-        "minutes": plan.minutes,
-        "units": units.len(),
-        "faults": mistakes,
-        "calls": calls,
-        "photographs": photographs,
-    });
-    output.result("tally.drill-plan/v1", &value, || {
+    let summary = PlanSummary {
+        folder: drill.folder.display().to_string(),
+        seed: plan.seed,
+        minutes: plan.minutes,
+        units: units.len(),
+        faults: count(|it| it.mistake.is_some()),
+        calls: count(|it| it.channel == Channel::Call),
+        photographs: count(|it| it.photograph.is_some()),
+    };
+    output.result("tally.drill-plan/v1", &summary, || {
         let callers = if played_units > 0 {
             format!(
                 "Players  print {}: the figures of {}\n",
@@ -212,11 +186,23 @@ fn show(output: Output, drill: &Drill) -> CliResult {
             counted(units.len(), "precinct"),
             counted(plan.minutes, "minute"),
             plan.seed,
-            counted(mistakes, "mistake"),
-            counted(calls, "call"),
-            counted(photographs, "photograph"),
+            counted(summary.faults, "mistake"),
+            counted(summary.calls, "call"),
+            counted(summary.photographs, "photograph"),
             drill.quoted_path(DRILL_LEADER_PDF),
             drill.command("run"),
         )
     })
+}
+
+fn parse_share(text: &str) -> Result<(usize, usize), &'static str> {
+    let parts = text
+        .strip_suffix('%')
+        .map(|percent| (percent, "100"))
+        .or_else(|| text.split_once('/'));
+    let number = |text: &str| text.trim().parse::<u16>().ok().map(usize::from);
+    let share = parts.and_then(|(part, whole)| number(part).zip(number(whole)));
+    share
+        .filter(|(part, whole)| (1..=*whole).contains(part))
+        .ok_or("write a share such as 1/3 or 25%")
 }

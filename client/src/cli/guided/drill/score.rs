@@ -4,18 +4,14 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
-use drill::score::{DrillScore, Records, Verdict};
-use ledger::View;
 use proto::v1;
-use rehearsal::{Drill, ScoreInputs, ScorePage, read_records};
+use rehearsal::{Drill, ScoreInputs};
 use results::{Download, Format};
 
-use super::folder::open_drill;
-use super::log::{self, READ_ERROR, VerifiedLog, require_some};
-use crate::cli::auditor::log::read_leaves;
+use super::log;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::block_on;
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, table, trust};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, Output, table, trust};
 
 /// Say what the system and headquarters have caught, and write it on one page.
 #[derive(Debug, Args)]
@@ -45,35 +41,27 @@ const FETCH_ATTEMPTS: usize = 6;
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
-    pub(in crate::cli::guided) fn run(self, output: Output) -> CliResult {
+    pub(in crate::cli::guided) fn run(mut self, output: Output) -> CliResult {
         let fingerprint = log::expect_rehearsal(&self.source.remote.trust)?;
-        let drill = &open_drill(&self.folder, fingerprint)?;
-        let journal = drill.journal()?;
-        if journal.0.is_empty() {
-            return Err(CliError::new(Exit::Failed, "the drill has not begun")
-                .advise(format!("run `{}`", drill.command("run"))));
-        }
+        let mut inputs = ScoreInputs::read(Drill::open(&self.folder, fingerprint)?)?;
         block_on(async {
-            let inputs = ScoreInputs {
-                journal,
-                outbox: drill.outbox_entries()?,
-                exports: self.fetch_exports(output).await?,
-            };
-            let (score, records) = &self.score(output, drill, &inputs).await?;
-            let page = ScorePage {
-                drill,
-                journal: &inputs.journal,
-                records,
-                score,
-            };
-            page.write_pdf()?;
-            output.result("tally.drill-score/v1", score, || page.text(table))?;
-            Ok(match score.system {
-                Verdict::Failed => Exit::Invalid,
-                Verdict::Passed | Verdict::Unfinished => {
-                    Exit::Failed.or_done_if(score.headquarters == Verdict::Passed)
+            inputs.exports = self.fetch_exports(output).await?;
+            for _ in 0..FETCH_ATTEMPTS {
+                if let Some(page) = log::read(output, &self.source, |log| inputs.score(log)).await?
+                {
+                    page.write_pdf()?;
+                    output.result("tally.drill-score/v1", &page.score, || page.text(table))?;
+                    return Ok(page.exit());
                 }
-            })
+                let nodes = &mut self.source.remote.network.nodes;
+                if let Some(last) = nodes.pop() {
+                    nodes.insert(0, last);
+                }
+                tokio::time::sleep(RETRY_DELAY).await;
+            }
+            let what = "no node has a signed log that is as new as the results";
+            Err(CliError::new(Exit::CannotVerify, what)
+                .advise("run `tally doctor`, then score again"))
         })
     }
 
@@ -94,57 +82,4 @@ impl ScoreDrill {
             other => other.advise("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
         }
     }
-
-    async fn score(
-        &self,
-        output: Output,
-        drill: &Drill,
-        inputs: &ScoreInputs,
-    ) -> CliResult<(DrillScore, Records)> {
-        let mut source = self.source.clone();
-        for _ in 0..FETCH_ATTEMPTS {
-            if let Some(scored) =
-                log::read(output, &source, |log| score_log(drill, inputs, log)).await?
-            {
-                return Ok(scored);
-            }
-            let nodes = &mut source.remote.network.nodes;
-            if let Some(last) = nodes.pop() {
-                nodes.insert(0, last);
-            }
-            tokio::time::sleep(RETRY_DELAY).await;
-        }
-        let what = "no node has a cosigned log that is as new as the results";
-        Err(CliError::new(Exit::CannotVerify, what).advise("run `tally doctor`, then score again"))
-    }
-}
-
-/// `None` if the log is older than the export.
-fn score_log(
-    drill: &Drill,
-    inputs: &ScoreInputs,
-    log: &VerifiedLog<'_>,
-) -> CliResult<Option<(DrillScore, Records)>> {
-    let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
-    let size = size.get();
-    let mut records = require_some(read_records(&log.view))?;
-    let totals = match inputs.exports.first() {
-        None => None,
-        Some((export, _)) if export.tree_size > size => return Ok(None),
-        Some((export, _)) if export.tree_size == size => inputs.check_totals(&records),
-        Some((export, _)) => inputs.check_totals(&records_at(log, export.tree_size)?),
-    };
-    let score = inputs.score(drill, &log.view, log.election, &mut records, totals);
-    let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {
-        let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
-        CliError::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
-    })?;
-    Ok(Some((score, records)))
-}
-
-/// The records after the first `size` leaves.
-fn records_at(log: &VerifiedLog<'_>, size: u64) -> CliResult<Records> {
-    let leaves = (0..size).zip(read_leaves(log.path)?).map(|(_, leaf)| leaf);
-    let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, READ_ERROR)?;
-    require_some(read_records(&View::new(&state)))
 }

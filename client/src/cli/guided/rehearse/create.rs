@@ -6,17 +6,15 @@ use caucus::ElectionRules;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::shell;
 use jiff::tz::TimeZone;
+use rehearsal::local::{Ports, Rehearsal, Settings};
+use setup::folder::Folder;
 use tlog::UnixSeconds;
 
-use super::ports::Ports;
-use super::rehearsal::{Rehearsal, SETTINGS_FILE, Settings};
-use super::{Rehearse, staff};
+use super::Rehearse;
 use crate::cli::authority::embargo::OpeningTime;
 use crate::cli::authority::import::{ImportOptions, ImportResult};
 use crate::cli::authority::safeguards::at_newest_level;
-use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Advise as _, CliError, CliResult, Exit, OrFail, Output, file_io, input_files,
 };
@@ -28,7 +26,7 @@ impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> CliResult<()> {
         file_io::expect_empty(folder.root()).advise("give a new folder with --out DIR")?;
         folder.expect_private()?;
-        let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
+        let ports = self.base_port.map_or_else(Ports::first_free, Ports);
         ports.expect_free()?;
         let opens = self.requested_opening()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
@@ -55,14 +53,8 @@ impl Rehearse {
             .protection_flags(&imported.rules)
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
-        let settings = Settings {
-            list_hash: self.list_file().map(file_io::hash).transpose()?,
-            ports,
-            paper: PaperSize::Letter,
-            kept_acts: Vec::new(),
-            cards: staff::new_cards(&inputs.path("staff.csv"))?,
-        };
-        folder.write_toml(SETTINGS_FILE, &settings)?;
+        let list_hash = self.list_file().map(file_io::hash).transpose()?;
+        Settings::new(list_hash, ports, &inputs.path("staff.csv"))?.save(folder)?;
         folder.remove(INPUTS)
     }
 

@@ -1,17 +1,34 @@
-//! Serves the manual and the PDFs of a rehearsal, because a browser cannot open the files of a container or of WSL.
+//! Draws the PDFs of a rehearsal. It also serves them and the manual, because a browser cannot open the files of a
+//! container or of WSL.
 
 use std::path::PathBuf;
 
+use ::print::pdf::Paper;
 use axum::Router;
 use axum::response::Html;
 use axum::routing::get;
 use cluster_client::random::{Random as _, SystemRandom};
+use receipt::Leaf;
+use rehearsal::local::Rehearsal;
 use tower_http::services::ServeDir;
 
-use super::rehearsal::Rehearsal;
-use crate::cli::shared::installed_docs;
+use super::cluster;
+use crate::cli::block_on;
+use crate::cli::guided::print;
+use crate::cli::headquarters::cards;
+use crate::cli::shared::card_addresses::CardAddresses;
+use crate::cli::shared::paper_size::PaperSize;
+use crate::cli::shared::{CliResult, Output, ReadKeyFlag, amendments, installed_docs};
 
 pub(super) const MANUAL_PATH: &str = "manual";
+
+const CARDS_AND_GUIDES: [&str; 4] = [
+    print::CHAIRS_CARDS,
+    print::HEADQUARTERS_CARDS,
+    "print/guide-chairs.pdf",
+    "print/guide-volunteers.pdf",
+];
+const SHEETS: [&str; 2] = [print::SHEETS_PDF, "print/sheet-spare.pdf"];
 
 #[derive(Debug)]
 pub(super) struct Documents {
@@ -43,4 +60,63 @@ impl Documents {
             None => routes,
         }
     }
+}
+
+/// Deletes the PDFs that are out of date, so that nobody prints them meanwhile. Then draws those that are missing.
+pub(super) fn draw(
+    output: Output,
+    rehearsal: &Rehearsal,
+    addresses: &CardAddresses,
+) -> CliResult<()> {
+    let folder = &rehearsal.folder;
+    let paper = match rehearsal.settings.paper {
+        Paper::A4 => PaperSize::A4,
+        Paper::Letter => PaperSize::Letter,
+    };
+    let remove = |files: &[&str]| files.iter().try_for_each(|file| folder.remove(file));
+    // Each amendment adds a file to the bundle.
+    let inputs = format!("{addresses:?} {paper:?} {:?}", folder.list("bundle"));
+    folder.run_if_changed("print", &inputs, || {
+        remove(&CARDS_AND_GUIDES).and(remove(&SHEETS))
+    })?;
+    let changes = fetch_changes(output, rehearsal)?;
+    if changes.is_none() {
+        folder.mark_undone("sheets")?;
+    }
+    folder.run_if_changed("sheets", &format!("{changes:?}"), || remove(&SHEETS))?;
+    if !CARDS_AND_GUIDES.iter().all(|file| folder.has(file)) {
+        print::cards_and_guides(output, folder, "chairs", addresses, paper)?;
+        let pdf = cards::draw(
+            &rehearsal.election,
+            &rehearsal.cards()?,
+            Some(addresses),
+            paper,
+        )?;
+        folder.write(print::HEADQUARTERS_CARDS, pdf)?;
+    }
+    if SHEETS.iter().all(|file| folder.has(file)) {
+        return Ok(());
+    }
+    let needs_nodes = changes.is_none_or(|changes| !changes.is_empty());
+    let nodes = needs_nodes.then(|| cluster(rehearsal));
+    let key = rehearsal.reader_key_file();
+    print::sheets(
+        output,
+        folder,
+        nodes.as_ref(),
+        key.as_deref(),
+        addresses,
+        paper,
+    )
+}
+
+/// The texts of the acts that change the sheets. Only the log has them all. `None` if no node has sent it.
+fn fetch_changes(output: Output, rehearsal: &Rehearsal) -> CliResult<Option<Vec<String>>> {
+    let reader = ReadKeyFlag::new(rehearsal.reader_key_file());
+    let leaves = block_on(async {
+        let connections = reader.connect(output, &cluster(rehearsal).network()?)?;
+        Ok(amendments::fetch_leaves(&connections).await)
+    })?;
+    let is_change = |leaf: &&Leaf| matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_));
+    Ok(leaves.map(|leaves| leaves.iter().filter(is_change).map(Leaf::text).collect()))
 }

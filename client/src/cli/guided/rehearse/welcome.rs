@@ -1,17 +1,15 @@
 //! What a rehearsal prints when it is ready: its addresses, and what to try first.
 
-use caucus::{Slot, Unit};
+use caucus::Slot;
 use cluster_client::{chair, shell};
 use headquarters::Role;
+use rehearsal::local::{Proxy, Rehearsal};
 use serde::Serialize;
 
 use super::documents::{Documents, MANUAL_PATH};
-use super::proxy::Proxy;
-use super::rehearsal::Rehearsal;
-use super::staff;
-use crate::cli::guided::changes;
+use super::{card_addresses, drill};
 use crate::cli::headquarters::cards::sign_in_link;
-use crate::cli::shared::{CliError, CliResult, Output, Passphrases, container};
+use crate::cli::shared::{CliResult, Output, Passphrases, container};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -49,24 +47,16 @@ pub(super) enum Mode {
     Drill { minutes: u16, publishes: bool },
 }
 
-/// The precinct whose chair the user plays.
-pub(super) fn user_unit(rehearsal: &Rehearsal) -> CliResult<&Unit> {
-    let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
-    let units = rehearsal.election.latest().roster().units();
-    let unit = units.min_by_key(|unit| (unit.id.is_canary(), reissued.contains(&unit.id)));
-    unit.ok_or_else(|| CliError::usage("the rehearsal has no precinct"))
-}
-
 pub(super) fn show(
     output: Output,
     rehearsal: &Rehearsal,
     (proxy, documents): (&Proxy, &Documents),
     mode: Mode,
 ) -> CliResult {
-    let addresses = proxy.addresses_on_cards();
-    let fingerprint = rehearsal.cluster().fingerprint;
-    let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
-    let unit = user_unit(rehearsal)?;
+    let addresses = card_addresses(proxy);
+    let fingerprint = rehearsal.fingerprint();
+    let reissued = rehearsal.units_with_later_cards()?;
+    let unit = rehearsal.user_unit()?;
     let link = |extension: &str, address: &str| {
         let name = format!("chairs/{}.{extension}", unit.id);
         let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
@@ -109,7 +99,7 @@ pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
 
 /// Two people of each role are enough for every act.
 fn desk_links(rehearsal: &Rehearsal, pages: &str) -> CliResult<Vec<DeskLink>> {
-    let cards = staff::cards(rehearsal)?;
+    let cards = rehearsal.cards()?;
     let roles = [
         Role::Publisher,
         Role::Operator,
@@ -165,7 +155,7 @@ impl Welcome {
             precinct = self.precinct,
             unit = self.unit,
             chair = self.chair,
-            score = rehearsal.score_command(),
+            score = drill::score_command(rehearsal),
             manual = self.manual(),
         )
     }

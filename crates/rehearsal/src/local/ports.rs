@@ -2,27 +2,27 @@
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 
+use cluster_client::{CliError, CliResult};
 use serde::{Deserialize, Serialize};
 use setup::NodePlan;
-
-use crate::cli::shared::{CliError, CliResult};
 
 const NODE_COUNT: u16 = 3;
 const DEFAULT_BASE: u16 = 7100;
 
 /// The first port. Each node has the three ports of [`NodePlan::on_loopback`], and one for its pages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, derive_more::From)]
-pub(super) struct Ports(u16);
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ports(pub u16);
 
 impl Ports {
-    pub(super) fn first_free() -> Self {
+    #[must_use]
+    pub fn first_free() -> Self {
         let mut candidates = (DEFAULT_BASE..8000).step_by(100).map(Self);
         candidates
             .find(|ports| ports.first_in_use().is_none())
             .unwrap_or(Self(DEFAULT_BASE))
     }
 
-    pub(super) fn node_plans(self) -> Vec<NodePlan> {
+    pub fn node_plans(self) -> Vec<NodePlan> {
         NodePlan::on_loopback(NODE_COUNT, self.0).unwrap_or_default()
     }
 
@@ -31,7 +31,7 @@ impl Ports {
         [self.at_offset(3), self.at_offset(13), self.at_offset(5)]
     }
 
-    pub(super) fn health_address(self) -> SocketAddr {
+    pub fn health_address(self) -> SocketAddr {
         self.at_offset(23)
     }
 
@@ -39,7 +39,7 @@ impl Ports {
         (Ipv4Addr::LOCALHOST, self.0.saturating_add(offset)).into()
     }
 
-    pub(super) fn expect_free(self) -> CliResult<()> {
+    pub fn expect_free(self) -> CliResult<()> {
         self.first_in_use().map_or(Ok(()), |address| {
             Err(
                 CliError::usage(format!("port {} is in use", address.port()))

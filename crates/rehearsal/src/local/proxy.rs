@@ -8,6 +8,7 @@ use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::time::Duration;
 
+use cluster_client::{Advise, CliError, CliResult, Exit, OrFail};
 use futures::StreamExt as _;
 use futures::future::join_all;
 use futures::stream::{select_all, unfold};
@@ -16,8 +17,6 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::watch;
 
 use super::ports::{Ports, pages_address};
-use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail};
 
 /// Further connections wait. Each takes two of the 1,024 file descriptors that a process usually has.
 const MAX_CONNECTIONS: usize = 480;
@@ -35,7 +34,7 @@ const LAN_ADVICE: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
 
 /// This computer's address in the private network through which it reaches others.
-pub(super) fn lan_address() -> CliResult<Ipv4Addr> {
+pub fn lan_address() -> CliResult<Ipv4Addr> {
     // Connecting a UDP socket chooses a route and sends nothing. RFC 5737 reserves the address for examples.
     let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0));
     let local = socket.and_then(|socket| {
@@ -52,7 +51,7 @@ pub(super) fn lan_address() -> CliResult<Ipv4Addr> {
 
 /// The listeners for browsers.
 #[derive(Debug)]
-pub(super) struct Proxy {
+pub struct Proxy {
     /// Each with the index of the one node that serves its pages, if there is one.
     listeners: Vec<(TcpListener, Option<usize>)>,
     ports: Ports,
@@ -62,7 +61,7 @@ pub(super) struct Proxy {
 }
 
 impl Proxy {
-    pub(super) async fn open(
+    pub async fn open(
         ports: Ports,
         lan: Option<Ipv4Addr>,
         interface: Option<Ipv4Addr>,
@@ -91,39 +90,33 @@ impl Proxy {
     }
 
     /// Where a server must listen so that its [public address](Self::public_address) leads to it.
-    pub(super) fn listen_address(&self, local: SocketAddr) -> SocketAddr {
+    pub fn listen_address(&self, local: SocketAddr) -> SocketAddr {
         self.interface
             .or(self.lan)
             .map_or(local, |ip| (ip, local.port()).into())
     }
 
-    pub(super) const fn is_in_container(&self) -> bool {
+    pub const fn is_in_container(&self) -> bool {
         self.interface.is_some()
     }
 
-    pub(super) fn serves_phones(&self) -> bool {
+    pub fn serves_phones(&self) -> bool {
         self.lan.is_some()
     }
 
-    pub(super) fn addresses_on_cards(&self) -> CardAddresses {
+    /// The two addresses on the cards, and the public's.
+    pub fn urls(&self) -> [String; 3] {
         let addresses = self.ports.proxy_addresses();
-        let [first, second, readers] =
-            addresses.map(|it| format!("http://{}", self.public_address(it)));
-        CardAddresses {
-            first,
-            second: Some(second),
-            readers_address: Some(readers),
-            report_telephone: None,
-        }
+        addresses.map(|it| format!("http://{}", self.public_address(it)))
     }
 
     /// The same port at the address that phones reach, if there is one.
-    pub(super) fn public_address(&self, local: SocketAddr) -> SocketAddr {
+    pub fn public_address(&self, local: SocketAddr) -> SocketAddr {
         self.lan.map_or(local, |lan| (lan, local.port()).into())
     }
 
     /// Forwards connections until it is dropped.
-    pub(super) async fn forward(self) {
+    pub async fn forward(self) {
         let nodes = self.ports.node_plans().into_iter().map(|plan| Backend {
             address: pages_address(&plan),
             is_frozen: watch::Sender::new(false),

@@ -5,17 +5,17 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
+use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail};
 use files::dates::timestamp;
 use futures::future::{join_all, select_all};
 use jiff::tz::TimeZone;
 use rustix::process::{Pid, Signal, kill_process};
 use setup::NodePlan;
+use setup::folder::Folder;
 use tokio::process::{Child, Command};
 
+use super::Rehearsal;
 use super::ports::pages_address;
-use super::rehearsal::Rehearsal;
-use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, warn};
 
 const PROGRAM: &str = "tally-node";
 
@@ -27,7 +27,7 @@ const RAFT_TIMERS_TOML: &str =
     "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
 
 /// Finds `tally-node` beside this program, or else on the search path.
-pub(super) fn find_program() -> CliResult<PathBuf> {
+pub fn find_node_program() -> CliResult<PathBuf> {
     let sibling = std::env::current_exe().map(|program| program.with_file_name(PROGRAM));
     let search_path = std::env::var_os("PATH").unwrap_or_default();
     let on_path = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
@@ -59,9 +59,8 @@ pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
 
 /// The running nodes. Dropping them kills them.
 #[derive(Debug)]
-pub(super) struct Nodes {
+pub struct Nodes {
     running: Vec<Node>,
-    resume_command: String,
 }
 
 #[derive(Debug)]
@@ -72,24 +71,19 @@ struct Node {
 }
 
 impl Nodes {
-    pub(super) fn start(
-        program: &Path,
-        rehearsal: &Rehearsal,
-        readers: &str,
-        resume_command: String,
-    ) -> CliResult<Self> {
+    /// `readers` is the public's address.
+    pub fn start(program: &Path, rehearsal: &Rehearsal, readers: &str) -> CliResult<Self> {
         let plans = rehearsal.settings.ports.node_plans();
         let running = plans
             .iter()
             .map(|it| Node::start(program, rehearsal, readers, it));
         Ok(Self {
             running: running.collect::<CliResult<_>>()?,
-            resume_command,
         })
     }
 
     /// Reports each node that ends, and returns when none is left.
-    pub(super) async fn watch(&mut self) -> CliError {
+    pub async fn watch(&mut self, narrator: impl Narrator, resume_command: &str) -> CliError {
         while !self.running.is_empty() {
             let nodes = self.running.iter_mut();
             let waits = nodes.map(|node| Box::pin(node.process.wait()));
@@ -100,14 +94,14 @@ impl Nodes {
             } else {
                 "no report is recorded"
             };
-            warn(&format!(
-                "{} has stopped, and {impact}. To bring it back, press Ctrl-C and run `{}`",
-                node.id, self.resume_command
+            narrator.warn(&format!(
+                "{} has stopped, and {impact}. To bring it back, press Ctrl-C and run `{resume_command}`",
+                node.id
             ));
             if status.is_ok_and(|status| status.code().is_some_and(|code| code != 0)) {
                 let log = node.folder.read("log").unwrap_or_default();
                 let cause = log.lines().last().unwrap_or_default();
-                warn(&format!(
+                narrator.warn(&format!(
                     "{cause}\nFix the cause, and run this again. If its data are lost or damaged, add --reset, which deletes all reports"
                 ));
             }
@@ -115,7 +109,7 @@ impl Nodes {
         CliError::new(Exit::Failed, "all nodes have stopped")
     }
 
-    pub(super) async fn stop(mut self) {
+    pub async fn stop(mut self) {
         join_all(self.running.iter_mut().map(Node::stop)).await;
     }
 }

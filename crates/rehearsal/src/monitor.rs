@@ -5,13 +5,15 @@ use std::time::Duration;
 
 use admin::members::View;
 use admin::members::checkup::restartable;
+use caucus::counted;
+use cluster_client::CliResult;
 use drill::{Event, Step};
 use headquarters::Queue;
-use rehearsal::words::format_clock;
-use rehearsal::{Chairs, Drill, JournalWriter};
 
-use crate::cli::shared::output::counted;
-use crate::cli::shared::{CliResult, Output, warn};
+use crate::chairs::Chairs;
+use crate::drill_folder::{Drill, JournalWriter};
+use crate::play::DrillNarrator;
+use crate::words::format_clock;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -20,18 +22,17 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 /// A step that has no answer after this time is shown as waiting.
 const SLOW_STEP_TIME: Duration = Duration::from_secs(10);
 
-pub(super) struct DrillMonitor<'a> {
-    pub(super) output: Output,
-    pub(super) drill: &'a Drill,
-    pub(super) chairs: &'a Chairs<'a>,
-    pub(super) writer: &'a JournalWriter,
-    pub(super) steps: &'a [Step<'a>],
-    pub(super) steps_done: &'a Cell<usize>,
+pub(crate) struct DrillMonitor<'a> {
+    pub(crate) drill: &'a Drill,
+    pub(crate) chairs: &'a Chairs<'a>,
+    pub(crate) writer: &'a JournalWriter,
+    pub(crate) steps: &'a [Step<'a>],
+    pub(crate) steps_done: Cell<usize>,
 }
 
 impl DrillMonitor<'_> {
     /// Returns only if the journal cannot be written.
-    pub(super) async fn run(&self) -> CliResult<()> {
+    pub(crate) async fn run(&self, narrator: impl DrillNarrator) -> CliResult<()> {
         let mut last_poll = self.writer.now();
         let mut next_progress_at = Duration::ZERO;
         let mut last_event = None;
@@ -45,12 +46,12 @@ impl DrillMonitor<'_> {
                 unreachable: unreachable.clone(),
             };
             if let Some(instruction) = self.outage_instruction(&unreachable, last_poll..now).await {
-                self.announce(&instruction);
+                narrator.instruct(&instruction);
             }
             // An unchanged entry saves the drill's clock for the next run.
             if now >= next_progress_at || last_event.as_ref() != Some(&event) {
                 self.writer.write(event.clone())?;
-                self.output.say(&self.progress(now, &unreachable).await);
+                narrator.say(&self.progress(now, &unreachable).await);
                 next_progress_at = now + PROGRESS_INTERVAL;
             }
             last_poll = now;
@@ -82,14 +83,6 @@ impl DrillMonitor<'_> {
         }
         (time.contains(&on_time) && !unreachable.is_empty())
             .then(|| format!("Switch it on again now: {}", unreachable.join(", ")))
-    }
-
-    fn announce(&self, instruction: &str) {
-        if self.output.quiet || self.output.json {
-            warn(instruction);
-        } else {
-            self.output.say(&format!("\n>>> {instruction}\n"));
-        }
     }
 
     async fn progress(&self, now: Duration, unreachable: &[String]) -> String {

@@ -1,0 +1,111 @@
+//! Makes a rehearsal whose nodes run ready for people, and watches its health.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use admin::auditor::log_monitor::LogMonitor;
+use admin::cluster::ClusterStart;
+use admin::desks::DeskClient;
+use admin::health::{LatestHealth, Monitor, Targets, Verdict};
+use admin::members::{View, poll_until};
+use cluster_client::clock::SystemClock;
+use cluster_client::connection::{Connections, NodeAddress};
+use cluster_client::{CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
+
+use super::{Proxy, Rehearsal, START_STEP};
+use crate::keys::read_key;
+
+/// How long nodes that have just started may take to become healthy.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
+
+const NO_CONNECTIONS: &str = "cannot set up the connections";
+
+impl Rehearsal {
+    /// Does what is left once the nodes were started, and warns of the cluster's problems.
+    pub async fn finish_startup(&self, narrator: impl Narrator) -> CliResult<()> {
+        narrator.say("waiting for the nodes");
+        let (nodes, ca_pem) = self.network()?;
+        let connections =
+            Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        if !self.has_started() {
+            let desks = DeskClient::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+            self.initialize(&connections).await?;
+            let client = Client::new(connections.clone(), Arc::clone(&self.election));
+            self.activate_cards(&client, &desks).await?;
+            self.resend_kept_acts(narrator, &client).await?;
+            self.folder.run_if_changed(START_STEP, "", || Ok(()))?;
+        }
+        for problem in Verdict::of_nodes(&wait_for(&connections, is_healthy).await).faults() {
+            narrator.warn(&problem);
+        }
+        Ok(())
+    }
+
+    async fn initialize(&self, connections: &Connections) -> CliResult<()> {
+        // A reset has removed the old log's receipts from this folder since the election was opened.
+        let path = self.folder.path("bundle");
+        let start = ClusterStart {
+            connections,
+            bundle: &bundle::read_folder(&path).or_unreadable(&path)?,
+            election: &self.election,
+            key: &read_key(&self.key_file("admin", 1))?,
+        };
+        wait_for(connections, |view| view.silent().next().is_none()).await;
+        start.initialize(&SystemClock::start()).await?;
+        wait_for(connections, is_healthy).await;
+        Ok(())
+    }
+
+    /// Watches the rehearsal until the runtime ends. It sends no test reports, so the log has only what people and
+    /// drills have sent.
+    pub fn watch_health(&self, narrator: impl Narrator, proxy: &Proxy) -> CliResult<LatestHealth> {
+        let (nodes, ca_pem) = self.network()?;
+        let connections =
+            Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        let [first, second, results_site] = proxy.urls().map(|url| url.parse().ok());
+        let targets = Targets {
+            nodes,
+            ca_pem,
+            card_sites: [first, second],
+            results_site,
+            backups: None,
+        };
+        let monitor =
+            Monitor::new(targets).or_fail(Exit::Failed, "cannot start the health page")?;
+        let health = monitor.latest_health();
+        let log_monitor =
+            LogMonitor::new(self.folder.path("health"), connections, self.fingerprint());
+        tokio::spawn(log_monitor.watch(narrator, monitor.comparison_sink(|it| &mut it.log)));
+        tokio::spawn(monitor.watch(|| None));
+        Ok(health)
+    }
+
+    /// The nodes' addresses, and the authority of their certificates.
+    fn network(&self) -> CliResult<(Vec<NodeAddress>, Vec<u8>)> {
+        let plans = self.settings.ports.node_plans();
+        let nodes: Result<_, _> = plans
+            .iter()
+            .map(|it| NodeAddress::parse(&it.api.to_string()))
+            .collect();
+        let ca_pem = file_io::read(&self.folder.path("ca.crt"))?;
+        Ok((nodes.or_fail(Exit::Usage, NO_CONNECTIONS)?, ca_pem))
+    }
+}
+
+fn is_healthy(view: &View) -> bool {
+    Verdict::of_nodes(view).faults().is_empty()
+}
+
+/// Asks the nodes for their status until it is as expected, or until they have had time to settle.
+async fn wait_for(connections: &Connections, is_expected: fn(&View) -> bool) -> View {
+    let poll = async || {
+        let view = View::fetch(connections).await;
+        if is_expected(&view) {
+            Ok(view)
+        } else {
+            Err(view)
+        }
+    };
+    let (Ok(view) | Err(view)) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
+    view
+}

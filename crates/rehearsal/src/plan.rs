@@ -1,0 +1,125 @@
+//! Plans a drill, and writes its folder. Nothing is sent.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use caucus::{ElectionRules, Unit, Worksheet};
+use cluster_client::random::{Random as _, SystemRandom};
+use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
+use drill::{Plan, Planner, Player, Workload};
+use files::whole::Access;
+use print::pdf::Paper;
+use receipt::Fingerprint;
+
+use crate::drill_folder::{Drill, PlanFormat, SavedPlan};
+use crate::handouts::Handouts;
+use crate::photograph::can_photograph;
+use crate::unit_choice::UnitChoice;
+use crate::units::playable_units;
+use crate::verified_log::VerifiedLog;
+
+const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
+
+/// What the drill's leader decides. A number that is `None` has its usual value.
+#[derive(Debug)]
+pub struct PlanSettings {
+    /// The drill's folder, which must be new or empty.
+    pub folder: PathBuf,
+    /// The folder with the chairs' keys.
+    pub chairs: PathBuf,
+    pub minutes: u16,
+    pub mistakes: Option<usize>,
+    pub calls: Option<usize>,
+    pub photographs: Option<usize>,
+    /// `None` for one player in the room.
+    pub players: Option<Vec<Player>>,
+    /// Whether the leading node is to be switched off.
+    pub has_outage: bool,
+    pub seed: Option<u64>,
+    pub paper: Paper,
+    pub units: UnitChoice,
+}
+
+impl PlanSettings {
+    /// Writes the folder whole or not at all. `progress` hears how many units are done.
+    pub fn write(
+        &self,
+        narrator: impl Narrator,
+        log: &VerifiedLog<'_>,
+        progress: impl Fn(usize),
+    ) -> CliResult<Drill> {
+        let rules = &log.rules()?;
+        let roster = &log.roster()?;
+        let [a, b, c, d, ..] = SystemRandom.id();
+        let seed = self
+            .seed
+            .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
+        let codes = &playable_units(narrator, log, roster, &self.chairs)?;
+        let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;
+        let saved = SavedPlan {
+            format: PlanFormat::V1,
+            fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
+            leaves: log.size()?,
+            chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
+            paper: self.paper,
+            outage: self.has_outage,
+            photographs: BTreeMap::new(),
+            plan: self.plan(narrator, seed, rules, &sheets)?,
+        };
+        file_io::write_folder(&self.folder, Access::Owner, |hidden| {
+            let mut drill = Drill {
+                folder: hidden.to_owned(),
+                saved,
+            };
+            drill.draw_photographs(log.election, progress)?;
+            let handouts = Handouts {
+                drill: &drill,
+                folder: &self.folder,
+                rules,
+                roster,
+                codes,
+            };
+            handouts.write()?;
+            drill.save()?;
+            drill.folder.clone_from(&self.folder);
+            Ok(drill)
+        })
+    }
+
+    fn plan(
+        &self,
+        narrator: impl Narrator,
+        seed: u64,
+        rules: &ElectionRules,
+        sheets: &[(Unit, Worksheet)],
+    ) -> CliResult<Plan> {
+        let can_photograph = can_photograph();
+        let photographs = if can_photograph {
+            self.photographs
+        } else if self.photographs.is_some_and(|count| count > 0) {
+            return Err(CliError::usage("cannot draw photographs").advise(POPPLER_ADVICE));
+        } else {
+            narrator.warn(&format!(
+                "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER_ADVICE}"
+            ));
+            Some(0)
+        };
+        // Numbers with 555-01 are reserved for fiction.
+        let player_in_room = [Player {
+            name: "Player with callers.pdf".to_owned(),
+            phone: "515 555 0199".to_owned(),
+        }];
+        let planner = Planner {
+            rules,
+            seed,
+            minutes: self.minutes,
+            workload: Workload::with_defaults(sheets.len(), self.mistakes, self.calls, photographs),
+            players: self.players.as_deref().unwrap_or(&player_in_room),
+            can_photograph,
+        };
+        planner
+            .plan(sheets)
+            .or_fail(Exit::Usage, "the drill has too few precincts")
+            .advise("lower --faults, --calls or --photographs")
+    }
+}
