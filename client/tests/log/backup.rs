@@ -2,16 +2,17 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::{
-    BackupFacts, Damage, FileRetention, Inventory, ReadError, WriteError, read, write,
-};
+use admin::auditor::backup::{Damage, FileRetention, Inventory, ReadError, read, write};
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{verify, verify_checkpoint};
+use admin::auditor::log::verify::verify;
+use cluster_client::CliResult;
 use testkit::Fixture;
 use tlog::{TreeSize, UnixSeconds};
 
-use crate::log::made::{election, fixture, write_log};
+use crate::log::made::{fixture, write_log};
+use crate::log::verify::files;
+use crate::tally;
 
 /// Creates a log with this many leaves and a backup of it, in one folder.
 fn log_with_backup(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBuf, Inventory) {
@@ -23,24 +24,25 @@ fn log_with_backup(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBu
     (folder, file, inventory)
 }
 
-fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteError> {
-    let signed = Folder::at(log).checkpoint().unwrap().unwrap();
-    let election = election(fixture);
-    let cosignatures = verify_checkpoint(&signed, &election).unwrap();
-    let facts = BackupFacts {
-        election: &election,
-        checkpoint: signed.checkpoint(),
-        cosignatures: &cosignatures,
-        taken_at: UnixSeconds::new(1_800_000_000),
-    };
-    write(log, file, &facts)
+pub(crate) fn save(fixture: &Fixture, log: &Path, file: &Path) -> CliResult<Inventory> {
+    let folder = Folder::in_memory(log);
+    for path in files(log) {
+        let name = path.strip_prefix(log).unwrap().to_str().unwrap();
+        folder.write(name, &std::fs::read(&path).unwrap()).unwrap();
+    }
+    write(
+        &folder,
+        fixture.fingerprint(),
+        UnixSeconds::new(1_800_000_000),
+        file,
+    )
 }
 
 /// Reads a damaged backup. Returns the damaged part and the kind of damage.
 fn damage_of(file: &Path) -> (String, Damage) {
     match read(file, FileRetention::Discard).unwrap_err() {
         ReadError::Damaged { part, damage } => (part, damage),
-        error @ (ReadError::Disk(_) | ReadError::Unpack(_)) => panic!("{error}"),
+        ReadError::Disk(error) => panic!("{error}"),
     }
 }
 
@@ -48,19 +50,18 @@ fn damage_of(file: &Path) -> (String, Damage) {
 fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
     let (folder, file, inventory) = log_with_backup(&fixture, 300);
-    let out = folder.path().join("out");
-    let read = read(&file, FileRetention::Write(&out)).unwrap();
+    let copy = Folder::in_memory(&file);
+    let read = read(&file, FileRetention::Write(&copy)).unwrap();
     assert_eq!(read, inventory);
     assert_eq!(read.size, TreeSize::new(300));
     for item in &inventory.files {
         assert_eq!(
-            std::fs::read(out.join(&item.path)).unwrap(),
+            copy.read(&item.path).unwrap(),
             std::fs::read(folder.path().join("log").join(&item.path)).unwrap(),
             "{}",
             item.path
         );
     }
-    let copy = Folder::at(&out);
     let (bundle, election) = folder_bundle::open(&copy, Some(fixture.fingerprint())).unwrap();
     let verified = verify(&copy, &bundle, &election).unwrap();
     assert_eq!(verified.root, inventory.root);
@@ -91,16 +92,15 @@ fn another_program_unpacks_it() {
 #[test]
 fn one_that_was_compressed_since_is_what_was_saved() {
     let fixture = fixture(20);
-    let (folder, file, inventory) = log_with_backup(&fixture, 300);
+    let (_folder, file, inventory) = log_with_backup(&fixture, 300);
     let gzip = |file: &Path| {
         let done = std::process::Command::new("gzip").arg(file).status();
         assert!(done.unwrap().success());
         PathBuf::from(format!("{}.gz", file.display()))
     };
     let compressed = gzip(&file);
-    let out = folder.path().join("out");
     assert_eq!(
-        read(&compressed, FileRetention::Write(&out)).unwrap(),
+        read(&compressed, FileRetention::Discard).unwrap(),
         inventory
     );
     // A truncated or changed compressed file is refused as well.
@@ -197,6 +197,75 @@ fn a_file_that_is_there_is_not_written_over() {
     let (folder, file, _) = log_with_backup(&fixture, 9);
     let before = std::fs::read(&file).unwrap();
     let again = save(&fixture, &folder.path().join("log"), &file);
-    assert!(matches!(again, Err(WriteError::Exists(_))), "{again:?}");
+    assert!(again.unwrap_err().to_string().contains("exists"));
     assert_eq!(std::fs::read(&file).unwrap(), before);
+}
+
+/// A folder `backups` whose names are not in the order of the leaves. `b.tar` is the longest, but cut short.
+fn folder_of_backups(fixture: &Fixture) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    let backups = folder.path().join("backups");
+    std::fs::create_dir(&backups).unwrap();
+    for (name, leaves) in [("a.tar", 12), ("b.tar", 15), ("c.tar", 9)] {
+        let (_log, file, _) = log_with_backup(fixture, leaves);
+        let mut bytes = std::fs::read(file).unwrap();
+        if name == "b.tar" {
+            bytes.truncate(bytes.len() / 2);
+        }
+        std::fs::write(backups.join(name), bytes).unwrap();
+    }
+    for other in ["checkpoints.json", "._a.tar"] {
+        std::fs::write(backups.join(other), "no backup").unwrap();
+    }
+    folder
+}
+
+#[test]
+fn restore_takes_the_best_valid_backup_of_a_folder_without_a_temporary_copy() {
+    let fixture = fixture(8);
+    let folder = folder_of_backups(&fixture);
+    let tally = || {
+        let tally = tally().without_variables().folder(folder.path());
+        tally.variable("TMPDIR", folder.path().join("missing"))
+    };
+    let restore = |out: &str| tally().arg_line("backup restore backups --out").arg(out);
+    let restored = restore("copy").run().exits(0);
+    assert!(
+        restored.stdout.contains("unpacked `backups/a.tar`"),
+        "{restored:?}"
+    );
+    assert!(
+        restored.stderr.contains("`backups/b.tar` is damaged"),
+        "{restored:?}"
+    );
+    assert_eq!(restored.stderr.matches("passed over").count(), 1);
+    assert_eq!(
+        Folder::at(folder.path().join("copy"))
+            .leaves()
+            .unwrap()
+            .len(),
+        12
+    );
+    let fingerprint = format!("--fingerprint {}", fixture.fingerprint());
+    let verify = tally().arg_line("backup verify backups/a.tar");
+    verify.arg_line(&fingerprint).run().exits(0);
+
+    let (_log, foreign, _) = log_with_backup(&crate::log::made::fixture(9), 20);
+    std::fs::copy(foreign, folder.path().join("backups/d.tar")).unwrap();
+    let refused = restore("second").run().exits(2);
+    assert!(refused.stderr.contains("several elections"), "{refused:?}");
+    let json = restore("second").arg_line(&fingerprint).arg("--json");
+    let json = json.run().exits(0).only_json();
+    assert_eq!(json["backup"]["file"], "backups/a.tar");
+    assert_eq!(json["passed_over"].as_array().unwrap().len(), 2);
+
+    for name in ["a.tar", "c.tar", "d.tar"] {
+        std::fs::remove_file(folder.path().join("backups").join(name)).unwrap();
+    }
+    let refused = restore("third").run().exits(10);
+    assert!(
+        refused.stderr.contains("has no valid backup"),
+        "{refused:?}"
+    );
+    assert!(!folder.path().join("third").exists());
 }

@@ -146,3 +146,110 @@ async fn verify_does_not_call_a_wrong_address_or_a_partial_upload_invalid() {
     let text = verify(&server.url, &fixture, 3);
     assert!(text.contains("not have `tile/entries/000`"), "{text}");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_does_not_call_a_missing_or_short_file_invalid() {
+    let (fixture, folder) = archive();
+    let path = folder.path().to_str().unwrap();
+    let server = serve(folder.path()).await;
+    for (name, length) in [
+        ("checkpoint", 0),
+        ("bundle/roster.txt", 10),
+        ("bundle/roll.txt", 0),
+        ("bundle/policy.receipt.txt", 2),
+        ("tile/entries/000", 20_000),
+    ] {
+        let file = folder.path().join(name);
+        let sound = fs::read(&file).unwrap();
+        fs::write(&file, &sound[..length]).unwrap();
+        let text = verify(path, &fixture, 11);
+        assert!(text.contains(&format!("`{name}` is cut short")), "{text}");
+        verify(&server.url, &fixture, 3);
+        fs::remove_file(&file).unwrap();
+        let text = verify(path, &fixture, 11);
+        assert!(text.contains(name) && !text.contains("try again"), "{text}");
+        fs::write(file, sound).unwrap();
+    }
+    let text = verify(&format!("{path}/nowhere"), &fixture, 2);
+    assert!(text.contains("cannot read"), "{text}");
+}
+
+#[test]
+fn verify_refuses_a_changed_size_and_a_longer_entry() {
+    let (fixture, folder) = archive();
+    for (name, old, new) in [
+        ("checkpoint", "\n300\n", "\n301\n"),
+        ("checkpoint", "\n300\n", "\n3000000000000000\n"),
+        ("tile/entries/001.p/44", "\nvotes ", "\nvotes 1"),
+    ] {
+        let file = folder.path().join(name);
+        let sound = fs::read(&file).unwrap();
+        replace_in(&file, old.as_bytes(), new.as_bytes());
+        let text = verify(folder.path().to_str().unwrap(), &fixture, 10);
+        assert!(text.contains(&format!("`{name}`")), "{text}");
+        fs::write(file, sound).unwrap();
+    }
+}
+
+#[test]
+fn verify_notices_an_early_archive_over_a_later_one() {
+    let (fixture, folder) = archive();
+    for leaves in [280, 256, 40] {
+        write_log(&fixture, leaves, folder.path());
+        let text = verify(folder.path().to_str().unwrap(), &fixture, 11);
+        assert!(
+            text.contains("has later records than its checkpoint"),
+            "{text}"
+        );
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn verify_makes_no_temporary_copy_of_a_log_from_the_network() {
+    let (fixture, folder) = archive();
+    let server = serve(folder.path()).await;
+    let line = format!(
+        "log verify --fingerprint {} --from {}",
+        fixture.fingerprint(),
+        server.url
+    );
+    let tally = tally().variable("TMPDIR", folder.path().join("missing"));
+    tally.arg_line(&line).run().exits(0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn archive_names_the_files_that_it_replaces() {
+    let fixture = fixture(20);
+    let [source, copy] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    let server = serve(source.path()).await;
+    let line = format!(
+        "log archive --fingerprint {} --from {}",
+        fixture.fingerprint(),
+        server.url
+    );
+    let archive = || {
+        tally()
+            .arg_line(&line)
+            .arg(copy.path())
+            .run()
+            .exits(0)
+            .stderr
+    };
+    for leaves in [10, 10, 15] {
+        write_log(&fixture, leaves, source.path());
+        let text = archive();
+        assert!(!text.contains("replaced"), "{text}");
+    }
+    fs::write(copy.path().join("results/press.csv"), "forged").unwrap();
+    fs::remove_file(copy.path().join("bundle/roll.txt")).unwrap();
+    let text = archive();
+    assert!(
+        text.contains("replaced: `bundle/roll.txt` and `results/press.csv`\n"),
+        "{text}"
+    );
+
+    write_log(&fixture, 20, source.path());
+    fs::write(copy.path().join("bundle/roster.txt"), "forged\n").unwrap();
+    let text = archive();
+    assert!(text.contains("replaced: `bundle/roster.txt`\n"), "{text}");
+}

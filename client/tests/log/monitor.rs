@@ -46,7 +46,7 @@ async fn poll(monitor: &mut Monitor) -> Vec<Event> {
 
 fn agreed_sizes(events: &[Event]) -> Vec<u64> {
     let size = |event: &Event| match event {
-        Event::Agrees { size, .. } => Some(size.get()),
+        Event::Agrees { size, .. } => Some(*size),
         _ => None,
     };
     events.iter().filter_map(size).collect()
@@ -55,10 +55,11 @@ fn agreed_sizes(events: &[Event]) -> Vec<u64> {
 fn find_fork(events: &[Event]) -> (u64, u64, Vec<u8>) {
     let found = events.iter().find_map(|event| match event {
         Event::Forked {
-            sizes: (ours, theirs),
+            archive_size,
+            size,
             evidence,
             ..
-        } => Some((ours.get(), theirs.get(), std::fs::read(evidence).unwrap())),
+        } => Some((*archive_size, *size, std::fs::read(evidence).unwrap())),
         _ => None,
     });
     found.unwrap_or_else(|| panic!("no fork in {events:?}"))
@@ -212,7 +213,7 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
     };
     let first = leaf_events(&poll(&mut monitor).await);
     let expected: Vec<_> = [4, 24, 44]
-        .map(|index| (index, LeafKind::Submission, Some(unit.clone())))
+        .map(|index| (index, LeafKind::Submission, Some(unit.to_string())))
         .into();
     assert_eq!(first, expected);
     assert_eq!(leaf_events(&poll(&mut monitor).await), []);
@@ -337,4 +338,19 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
         }
         assert_eq!(find_fork(&poll(&mut monitor).await).0, size);
     }
+}
+
+#[test]
+fn event_has_the_released_json_fields() {
+    let entry = Event::Entry {
+        index: 4,
+        kind: LeafKind::Submission,
+        unit: None,
+    };
+    let source = "n1".to_owned();
+    let missing = Event::LeavesMissing { source, size: 9 };
+    assert_eq!(
+        serde_json::to_string(&[entry, missing]).unwrap(),
+        r#"[{"event":"entry","leaf":4,"kind":"submission"},{"event":"withheld","source":"n1","size":9}]"#
+    );
 }

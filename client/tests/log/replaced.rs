@@ -3,17 +3,17 @@
 
 use std::path::Path;
 
-use admin::auditor::backup::{BackupFacts, write};
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
+use admin::auditor::log::verify::{VerifyError, verify};
 use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest, Policy, VersionStart};
 use serde_json::Value;
 use testkit::{Fixture, Night, NightSize, Person};
-use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
+use tlog::{LeafIndex, SignedNote, sha256};
 
+use crate::log::backup::save;
 use crate::log::made::Writer;
 use crate::tally;
 
@@ -124,15 +124,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     let file = folder.path().join("night.tar");
     replaced.write_log(true, &log);
     let fingerprint = replaced.fixture.fingerprint();
-    let (_, election) = folder_bundle::open(&Folder::at(&log), Some(fingerprint)).unwrap();
-    let signed = Folder::at(&log).checkpoint().unwrap().unwrap();
-    let facts = BackupFacts {
-        election: &election,
-        checkpoint: signed.checkpoint(),
-        cosignatures: &verify_checkpoint(&signed, &election).unwrap(),
-        taken_at: UnixSeconds::new(1_800_000_000),
-    };
-    write(&log, &file, &facts).unwrap();
+    save(&replaced.fixture, &log, &file).unwrap();
     let first_bundle = folder.path().join("first");
     let presigned_bundle = folder.path().join("waiting");
     write_folder(&replaced.fixture.bundle(), &first_bundle).unwrap();

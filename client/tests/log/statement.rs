@@ -213,6 +213,21 @@ fn statement_has_times_in_zone_of_flag_or_archive() {
 }
 
 #[test]
+fn statement_says_that_it_was_made_without_readers() {
+    let (fixture, bundle) = election(9);
+    let mut log = Log::new(&fixture, &bundle);
+    log.certify();
+    for (flags, is_said) in [("", true), ("--readers https://results.example", false)] {
+        let (exit, output) = statement_with(&log.copy_cosigned_by(&[1, 2]), flags);
+        assert_eq!(
+            (exit, output.contains("without --readers")),
+            (0, is_said),
+            "{output}"
+        );
+    }
+}
+
+#[test]
 fn statement_gives_current_status_and_lists_amendments() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);

@@ -2,6 +2,7 @@
 //!
 //! ```text
 //! auditor      the public log and backups: fetched, archived, verified, monitored
+//! canary       sends test reports as a chair would
 //! certificate  makes and describes the nodes' TLS certificates
 //! cluster      starts a cluster, and retires it
 //! desks        headquarters over HTTPS: desks, staff cards, chairs' requests
@@ -12,6 +13,7 @@
 //! ```
 
 pub mod auditor;
+pub mod canary;
 pub mod certificate;
 pub mod cluster;
 pub mod desks;

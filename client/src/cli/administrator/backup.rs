@@ -7,18 +7,16 @@ mod save;
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::{FileRetention, Inventory, ReadError, read};
+use admin::auditor::backup::{self, Inventory, VerifiedBackup, read_inventory};
 use clap::{Args, Subcommand};
 use files::dates::timestamp;
 use receipt::{ElectionKind, Fingerprint};
-use serde_json::{Value, json};
+use serde::Serialize;
 
-pub(crate) use self::keep::unused_name;
-use crate::cli::auditor::log::source::temporary_folder;
-use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
+use crate::cli::auditor::log::verify::Verdict;
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliError, CliResult, Output, file_io, trust};
+use crate::cli::shared::{CliResult, Output, Progress, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
@@ -71,21 +69,39 @@ impl BackupCommand {
     }
 }
 
-fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
-    json!({
-        "file": file.display().to_string(),
-        "election": inventory.election.to_string(),
-        "kind": inventory.kind.to_string(),
-        "fingerprint": Fingerprint::of(inventory.genesis).to_string(),
-        "origin": inventory.origin.to_string(),
-        "manifest": inventory.manifest_version,
-        "taken": inventory.taken_at.get(),
-        "leaves": inventory.size.get(),
-        "root": inventory.root.to_hex(),
-        "level": inventory.level.as_str(),
-        "files": inventory.files.len(),
-        "bytes": inventory.total_bytes(),
-    })
+#[derive(Serialize)]
+struct BackupSummary {
+    file: String,
+    election: String,
+    kind: String,
+    fingerprint: String,
+    origin: String,
+    manifest: u64,
+    taken: u64,
+    leaves: u64,
+    root: String,
+    level: &'static str,
+    files: usize,
+    bytes: u64,
+}
+
+impl BackupSummary {
+    fn new(file: &Path, inventory: &Inventory) -> Self {
+        Self {
+            file: file.display().to_string(),
+            election: inventory.election.to_string(),
+            kind: inventory.kind.to_string(),
+            fingerprint: Fingerprint::of(inventory.genesis).to_string(),
+            origin: inventory.origin.to_string(),
+            manifest: inventory.manifest_version,
+            taken: inventory.taken_at.get(),
+            leaves: inventory.size.get(),
+            root: inventory.root.to_hex(),
+            level: inventory.level.as_str(),
+            files: inventory.files.len(),
+            bytes: inventory.total_bytes(),
+        }
+    }
 }
 
 fn describe(inventory: &Inventory) -> String {
@@ -113,88 +129,51 @@ fn describe(inventory: &Inventory) -> String {
 
 impl InspectBackup {
     fn run(self, output: Output) -> CliResult {
-        let inventory = read_backup(&self.file, FileRetention::Discard)?;
-        let json = inventory_json(&self.file, &inventory);
-        output.result("tally.backup-inspected/v1", &json, || {
+        let inventory = backup::inspect(&self.file)?;
+        let summary = BackupSummary::new(&self.file, &inventory);
+        output.result("tally.backup-inspected/v1", &summary, || {
             let description = describe(&inventory);
             format!("{description}\nevery file has the hash that was saved")
         })
     }
 }
 
+#[derive(Serialize)]
+struct BackupVerdict<V> {
+    #[serde(flatten)]
+    log: V,
+    backup: BackupSummary,
+}
+
 impl VerifyBackup {
     fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
-        let (inventory, log) = verify_file(&self.file, &self.trust)?;
-        let mut verdict = log.verdict_json(&self.trust);
-        if let Some(fields) = verdict.as_object_mut() {
-            fields.insert("backup".to_owned(), inventory_json(&self.file, &inventory));
-        }
-        output.result("tally.backup-verified/v1", &verdict, || {
-            format!("{}\n{}", describe(&inventory), log.describe(&self.trust))
+        let backup = verify(
+            output,
+            &self.file,
+            trust::expected_fingerprint(&self.trust)?,
+        )?;
+        let verdict = Verdict::new(&backup.log, &backup.election, &self.trust);
+        let json = BackupVerdict {
+            log: verdict.json(),
+            backup: BackupSummary::new(&self.file, &backup.inventory),
+        };
+        output.result("tally.backup-verified/v1", &json, || {
+            format!("{}\n{}", describe(&backup.inventory), verdict.text())
         })?;
         Ok(self.trust.exit_after_check())
     }
 }
 
-pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Inventory, VerifiedLog)> {
-    let temporary = temporary_folder()?;
-    let inventory = read_backup(file, FileRetention::Write(temporary.path()))?;
-    let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
-    Ok((inventory, log))
-}
-
-/// Reads a whole backup. If a file in it is damaged, the failure names the file.
-fn read_backup(file: &Path, retention: FileRetention<'_>) -> CliResult<Inventory> {
-    read(file, retention).map_err(|error| match &error {
-        ReadError::Disk(_) => {
-            CliError::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
-        }
-        ReadError::Unpack(error) => {
-            file_io::write_failure("cannot write the files of the backup", error)
-        }
-        ReadError::Damaged { .. } => CliError::invalid(format!("`{}` is damaged", file.display()))
-            .caused_by(&error)
-            .advise(
-                "use another copy of the backup; you can still read the undamaged files with `tar`",
-            ),
-    })
-}
-
-fn verify_unpacked(
+fn verify(
+    output: Output,
     file: &Path,
-    inventory: &Inventory,
-    folder: &Path,
-    trust: &BundleFlags,
-) -> CliResult<VerifiedLog> {
-    if let Some(fingerprint) = trust::expected_fingerprint(trust)?
-        && !fingerprint.matches(&inventory.genesis)
-    {
-        let what = format!("`{}` belongs to another election", file.display());
-        let actual = Fingerprint::of(inventory.genesis);
-        let why = format!("its fingerprint is {actual}, the one given is {fingerprint}");
-        return Err(CliError::invalid(what).why(why).advise(
-            "take the backup of this election; a rehearsal and the live election have different fingerprints",
-        ));
-    }
-    let log = verify_folder(folder, trust)?;
-    let verified = &log.verified;
-    let election = &log.election;
-    let version = election.version_in_force(&inventory.origin, verified.size);
-    let manifest = version.map(|version| version.manifest().version);
-    let is_consistent = inventory.genesis == *election.genesis()
-        && inventory.election == *election.id()
-        && inventory.kind == election.kind()
-        && manifest == Some(verified.manifest_version)
-        && inventory.manifest_version == verified.manifest_version
-        && inventory.size == verified.size
-        && inventory.root == verified.root
-        && inventory.level == verified.level;
-    if !is_consistent {
-        let what = format!("the inventory of `{}` is not valid", file.display());
-        return Err(CliError::invalid(what)
-            .why("its log is not the one that the inventory describes")
-            .advise("the inventory was changed; use another copy of the backup"));
-    }
-    Ok(log)
+    fingerprint: Option<Fingerprint>,
+) -> CliResult<VerifiedBackup> {
+    // The verification reports an inventory that cannot be read.
+    let leaves = read_inventory(file)
+        .ok()
+        .and_then(|it| it.size.get().try_into().ok());
+    let _progress = leaves.map(|leaves| Progress::start(output, "verifying", leaves, "leaves"));
+    backup::verify(file, fingerprint)
 }

@@ -13,7 +13,7 @@ use admin::members::View;
 use admin::redaction::{Redaction, is_secret_name};
 use clap::{Args, Subcommand};
 use cluster_client::connection::NodeAddress;
-use serde_json::json;
+use serde::Serialize;
 
 use super::doctor::Checkup;
 use super::status::StatusReport;
@@ -55,6 +55,12 @@ pub(crate) struct DebugBundle {
     add: Vec<PathBuf>,
     #[command(flatten)]
     network: NetworkFlags,
+}
+
+#[derive(Serialize)]
+struct WrittenBundle<'b> {
+    file: &'b str,
+    holds: &'b [String],
 }
 
 impl DebugBundle {
@@ -102,7 +108,10 @@ impl DebugBundle {
         file_io::write_private(&self.out, &bytes)?;
         let file = self.out.display().to_string();
         let names: Vec<String> = texts.into_iter().map(|(name, _)| name).collect();
-        let json = json!({ "file": file, "holds": names });
+        let json = WrittenBundle {
+            file: &file,
+            holds: &names,
+        };
         output.result("tally.debug/v1", &json, || {
             let names = names.join(", ");
             format!("`{file}` contains {names}.\nCheck it before you pass it on.")

@@ -1,34 +1,32 @@
 //! `tally statement`: the certified result as a PDF. A reprint also says what has happened since.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use admin::auditor::log::folder::Folder;
-use admin::auditor::log::verify::verify_and_read;
+use admin::auditor::log::verify::{verify_failure, verify_with_certified};
 use clap::Args;
 use files::dates::zone_name;
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
 use print::statement::{CoveredLog, Document};
 use results::OfficialStatus;
-use serde_json::json;
+use results::canvass::CanvassContest;
+use serde::Serialize;
 
 use super::canvass::summary_text;
-use super::log::verify::{LogSource, election_of, verify_failure};
-use super::log::{read_leaves, time_zone};
-use crate::cli::shared::args::BundleFlags;
+use super::log::verify::{LATER_LEAVES, LogSource};
+use super::log::{source, time_zone};
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, file_io, names, without_nulls,
-};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The command verifies the whole log, and prints the result as it was at the latest certification.
-The same version, time zone and options give the same bytes from every copy of the log. Without
-a certification, every page says DRAFT.
+The same version, time zone and options give the same bytes from every copy of the log. That
+includes --readers; a statement's last page has its options. Without a certification, every page
+says DRAFT.
 
 Exit codes: 1 if a figure, a name, the roster, a withdrawal or an outcome has changed since the
 certification (the PDF is written, and every page is marked), 10 if the log is not valid, 11 if data
@@ -58,9 +56,27 @@ pub(crate) struct PrintStatement {
 
 const READ_ERROR: &str = "cannot read the result from the log";
 
+const WITHOUT_READERS: &str = "made without --readers, so it differs from a statement that names the results site; to make \
+    the same file as another person, give the options on their last page";
+
+#[derive(Serialize)]
+struct PrintedStatement<'d> {
+    file: String,
+    sha256: String,
+    leaves: u64,
+    certified: bool,
+    corrected: bool,
+    official: &'static str,
+    time_zone: &'d str,
+    summary: &'d str,
+    outlook: &'d str,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    contests: &'d [CanvassContest],
+}
+
 impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (log, state) = self.source.read(output, replay_to_certification).await?;
+        let (log, state, progress) = self.replay_to_certification(output).await?;
         let view = View::new(&state);
         let zone = self.zone().await;
         let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
@@ -73,29 +89,26 @@ impl PrintStatement {
             .or_fail(Exit::Failed, READ_ERROR)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
+        drop(progress);
         if let Ok(Some(rules)) = view.shared_rules() {
             names::warn_of_unprintable_rules(&rules);
         }
         let official = log.official_status;
         self.write(&pdf, &log)?;
-        let file = self.out.display();
-        let hash = tlog::sha256(&pdf).to_hex();
-        let summary = &document.canvass.summary;
-        let outlook = &document.canvass.lead.outlook;
-        let contests = &document.canvass.contests;
-        let value = without_nulls(json!({
-            "file": file.to_string(),
-            "sha256": hash,
-            "leaves": log.size.get(),
-            "certified": official != OfficialStatus::Unofficial,
-            "corrected": official == OfficialStatus::Corrected,
-            "official": official.as_str(),
-            "time_zone": zone_name(&zone),
-            "summary": summary,
-            "outlook": outlook,
-            "contests": (!contests.is_empty()).then_some(contests),
-        }));
-        output.result("tally.statement/v1", &value, || {
+        let printed = PrintedStatement {
+            file: self.out.display().to_string(),
+            sha256: tlog::sha256(&pdf).to_hex(),
+            leaves: log.size.get(),
+            certified: official != OfficialStatus::Unofficial,
+            corrected: official == OfficialStatus::Corrected,
+            official: official.as_str(),
+            time_zone: zone_name(&zone),
+            summary: &document.canvass.summary,
+            outlook: &document.canvass.lead.outlook,
+            contests: &document.canvass.contests,
+        };
+        output.result("tally.statement/v1", &printed, || {
+            let PrintedStatement { file, sha256, .. } = &printed;
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);
             let heading = if log.later_records.is_empty() {
@@ -103,8 +116,11 @@ impl PrintStatement {
             } else {
                 "At the certification:\n"
             };
-            format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {hash}")
+            format!("{status_text}\n{heading}{canvass}\nwrote `{file}`, SHA-256 {sha256}")
         })?;
+        if document.site_url.is_none() {
+            output.say(WITHOUT_READERS);
+        }
         warn_of_later_records(&log, &document);
         if log.is_embargoed {
             warn(
@@ -112,6 +128,30 @@ impl PrintStatement {
             );
         }
         Ok(Exit::Failed.or_done_if(official != OfficialStatus::Corrected))
+    }
+
+    /// Verifies the whole log, and returns the state at its latest certification, or else at its end. The progress goes
+    /// on while the statement is drawn.
+    async fn replay_to_certification(
+        &self,
+        output: Output,
+    ) -> CliResult<(CoveredLog, Memory, Progress)> {
+        let (folder, bundle, election) = self.source.open(output).await?;
+        let progress = source::progress(output, "verifying", &election);
+        let (latest, certified) = verify_with_certified(&folder, &bundle, &election)
+            .map_err(|error| verify_failure(folder.path(), &error))?;
+        let view = View::new(&latest);
+        let log = CoveredLog::read(&view).or_fail(Exit::Failed, READ_ERROR)?;
+        let size = view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
+        if self.source.has_later_leaves(size) {
+            warn(LATER_LEAVES);
+        }
+        // A certification that has ended covers nothing.
+        let state = certified.filter(|_| log.size < size).unwrap_or(latest);
+        if View::new(&state).root().ok() != log.root {
+            return Err(CliError::new(Exit::Failed, READ_ERROR));
+        }
+        Ok((log, state, progress))
     }
 
     fn write(&self, pdf: &[u8], log: &CoveredLog) -> CliResult<()> {
@@ -127,7 +167,7 @@ impl PrintStatement {
             let advice = "for a statement that shows the correction, give --out another name; for a current one, close and certify again";
             return Err(CliError::new(Exit::Failed, what).advise(advice));
         }
-        let advice = "it differs from this statement; give --out another name";
+        let advice = "it differs from this statement, perhaps only by the options on its last page; give --out another name";
         file_io::expect_absent(&self.out, advice)?;
         if log.is_embargoed {
             file_io::write_private(&self.out, pdf)
@@ -176,23 +216,4 @@ fn status_text(official: OfficialStatus, document: &Document<'_>) -> String {
         ""
     };
     format!("{official}.{advice}\nThe statement says: {status_text}")
-}
-
-/// Verifies the whole log, and returns the state at its latest certification, or else at its end.
-fn replay_to_certification(path: &Path, trust: &BundleFlags) -> CliResult<(CoveredLog, Memory)> {
-    let folder = Folder::at(path);
-    let (bundle, election) = election_of(&folder, trust)?;
-    let log = verify_and_read(&folder, &bundle, &election, |_, state| {
-        CoveredLog::read(&View::new(state))
-    });
-    let log = log
-        .map_err(|error| verify_failure(path, &error))?
-        .or_fail(Exit::Failed, READ_ERROR)?;
-    let leaves = (0..log.size.get()).zip(read_leaves(path)?);
-    let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);
-    let state = state.or_fail(Exit::Invalid, READ_ERROR)?;
-    if View::new(&state).root().ok() != log.root {
-        return Err(CliError::invalid("the log changed while it was read"));
-    }
-    Ok((log, state))
 }

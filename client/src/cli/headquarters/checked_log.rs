@@ -1,9 +1,10 @@
 //! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
 //! cards have made.
 
-use admin::auditor::log::folder::Folder;
+use admin::auditor::log::download::{ActivationProof, download_longest};
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::source::LogLocation;
-use admin::auditor::log::verify::verify_and_read;
+use admin::auditor::log::verify::{verify_and_read, verify_failure};
 use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::TotalsRef;
@@ -11,9 +12,7 @@ use receipt::{Fingerprint, Leaf};
 use results::{Announcement, Visibility};
 use tlog::{LeafIndex, leaf_hash};
 
-use crate::cli::auditor::log::archive::download_log;
-use crate::cli::auditor::log::source::{ActivationProof, temporary_folder};
-use crate::cli::auditor::log::verify::{election_of, verify_failure};
+use crate::cli::auditor::log::source::progress;
 use crate::cli::shared::{CliError, CliResult, Exit, OrFail, SigningSession, Wording, describe};
 
 /// Fetches and verifies the whole log, which must have these totals. Returns what it says.
@@ -22,28 +21,22 @@ pub(super) async fn verify_and_describe(
     connections: &Connections,
     totals: &TotalsRef,
 ) -> CliResult<String> {
-    let temporary = temporary_folder()?;
-    let path = temporary.path();
+    let _progress = progress(session.output, "verifying", &session.election);
+    let sources = LogLocation::nodes(connections);
+    let proof = ActivationProof::ByReplay;
+    let archive = download_longest(session.output, &sources, &session.election, proof).await?;
+    let folder = archive.folder();
+    let failure = |error| verify_failure(folder.path(), &error);
     let fingerprint = Fingerprint::of(*session.election.genesis());
-    // Every node is asked, because one may hold back the newest leaves.
-    let mut downloads = Vec::new();
-    for source in LogLocation::nodes(connections).chunks(1) {
-        let download = download_log(path, source, fingerprint, ActivationProof::ByReplay);
-        downloads.push(download.await.map(drop));
-    }
-    downloads.into_iter().reduce(Result::or).transpose()?;
-    let folder = Folder::at(path);
-    let (bundle, election) = election_of(&folder, &session.options.remote.trust)?;
-    let text = verify_and_read(&folder, &bundle, &election, |verified, state| {
+    let (bundle, election) = folder_bundle::open(folder, Some(fingerprint)).map_err(failure)?;
+    let text = verify_and_read(folder, &bundle, &election, |verified, state| {
         let view = View::new(state);
         if view.leaf(totals.index)?.map(|it| leaf_hash(&it)) != Some(totals.hash) {
             return Ok(None);
         }
-        let cosigners: Vec<String> = verified.signers.into_iter().map(|(name, _)| name).collect();
         let heading = format!(
-            "This computer has verified all {} entries of the log, which {} have signed. By them:",
-            verified.size,
-            caucus::listed(&cosigners, "and")
+            "This computer has verified all {} entries of the log, which most nodes have signed. By them:",
+            verified.size
         );
         let outcomes = Announcement::of_contests(&view, Visibility::Everything)?;
         let outcomes = outcomes.iter().map(|it| format!("  {}", it.text()));
@@ -53,7 +46,7 @@ pub(super) async fn verify_and_describe(
             .chain(card_change_lines(&view)?);
         Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
     });
-    let text = text.map_err(|error| verify_failure(path, &error))?;
+    let text = text.map_err(failure)?;
     text.or_fail(Exit::Failed, "cannot read the log")?.ok_or_else(|| {
         CliError::invalid("the log that most nodes have signed lacks these totals; nothing was signed")
             .advise("try again; if it stays so, leave the first node out of --nodes, and tell the administrators")
@@ -133,8 +126,5 @@ fn change_text<T: Tables>(
     };
     let name = unit.unit.name;
     let id = unit.unit.id;
-    let index = leaf_change.leaf.index;
-    Ok(Some(format!(
-        "  {name} ({id}), entry {index}, {who}, {how}{cells}"
-    )))
+    Ok(Some(format!("  {name} ({id}), {who}, {how}{cells}")))
 }

@@ -4,8 +4,10 @@
 //! ```text
 //! tar        the ustar format with fixed settings: every byte follows from name and size
 //! inventory  the first file in it: which log, up to which leaf, every other file with its hash
-//! write      packs a folder into one file, durably
-//! read       checks one file byte by byte, and can unpack it into a folder
+//! write      saves the nodes' log in one file, durably
+//! keep       saves one after the other in a folder, and removes old ones
+//! read       checks one file byte by byte, and can unpack it
+//! verify     verifies the log in it, and finds the best backup in a folder
 //! ```
 //!
 //! The file is a `tar` that any `tar` unpacks:
@@ -24,32 +26,15 @@
 //! checks whether the log in it is valid.
 
 mod inventory;
+mod keep;
 mod read;
 mod tar;
+mod verify;
 mod write;
 
-use std::io;
-use std::path::{Path, PathBuf};
-
 pub use inventory::{INVENTORY, Inventory, ListedFile};
+pub use keep::{Keeper, encode_metrics, unused_name};
 pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
-pub use write::{BackupFacts, WriteError, write};
-
 pub use tar::tar_of_texts;
-
-#[derive(Debug, thiserror::Error)]
-#[error("{action} `{}`", path.display())]
-pub struct DiskError {
-    pub action: &'static str,
-    pub path: PathBuf,
-    #[source]
-    pub source: io::Error,
-}
-
-fn with_path<T>(action: &'static str, path: &Path, result: io::Result<T>) -> Result<T, DiskError> {
-    result.map_err(|source| DiskError {
-        action,
-        path: path.to_owned(),
-        source,
-    })
-}
+pub use verify::{PassedOver, VerifiedBackup, inspect, verify, verify_best};
+pub use write::{recorded_leaves, save, write};

@@ -5,6 +5,7 @@
 //! fetch           fetches a node's whole log into memory and recomputes the state from its leaves
 //! source          reads a log from a node over gRPC, or from a web server that has tiles
 //! archive         writes a log and its bundle into a folder, or continues a log there
+//! download        chooses the source to copy from
 //! readme          describes the folder for people
 //! folder          reads and writes the folder's files, by the paths of c2sp.org/tlog-tiles
 //! hashes          the tree over leaves that were read, and the contents of its tiles
@@ -30,6 +31,7 @@
 //! a source is trusted only as far as a checkpoint that satisfies the election's policy covers it.
 
 pub mod archive;
+pub mod download;
 mod embargo;
 mod examine;
 pub mod fetch;

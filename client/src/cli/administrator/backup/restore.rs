@@ -2,31 +2,34 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::{FileRetention, Inventory};
+use admin::auditor::backup::{PassedOver, VerifiedBackup, verify_best};
 use clap::Args;
 use cluster_client::shell;
 use files::whole::Access;
 use serde::Serialize;
-use serde_json::Value;
 
-use super::{describe, inventory_json, read_backup, verify_unpacked};
+use super::{BackupSummary, describe, verify};
 use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliResult, Output, file_io};
+use crate::cli::shared::{CliResult, Output, file_io, trust, warn};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-The folder is a copy of the log. `tally recover manifest` and `tally recover start` continue from
+Of a folder of backups, the command takes the valid one with the newest manifest and the most
+leaves, and names those that it had to pass over.
+
+The result is a copy of the log. `tally recover manifest` and `tally recover start` continue from
 it under a new log name. The backup does not have what was recorded after it. To find that, give
 the receipts and outboxes of the chairs, copies of the log from surviving nodes or campaigns, and
 the witnesses' last checkpoints. If you get more of them later, run `tally recover list`.
 
-Example:
+Examples:
+  tally backup restore backups --out copy --fingerprint CODE
   tally backup restore night.tar --out copy --fingerprint CODE \\
       --receipts outboxes --log campaign-archive --witness witness-folder")]
 pub(crate) struct RestoreBackup {
-    /// The backup file.
+    /// The backup file, or a folder of backups.
     file: PathBuf,
     /// The folder to unpack to. It must be new or empty, such as a mounted disk.
     #[arg(long, value_name = "DIR")]
@@ -40,7 +43,9 @@ pub(crate) struct RestoreBackup {
 #[derive(Serialize)]
 struct RestoredBackup {
     folder: String,
-    backup: Value,
+    backup: BackupSummary,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    passed_over: Vec<PassedOver>,
     #[serde(flatten)]
     summary: CopySummary,
 }
@@ -49,21 +54,33 @@ impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         file_io::expect_empty(&self.out)?;
+        let fingerprint = trust::expected_fingerprint(&self.trust)?;
+        let verify_file = |file: &Path| verify(output, file, fingerprint);
+        let (backup, passed_over) = if self.file.is_dir() {
+            verify_best(&self.file, fingerprint, verify_file)?
+        } else {
+            (verify_file(&self.file)?, Vec::new())
+        };
+        for unusable in &passed_over {
+            warn(&format!("passed over a backup: {unusable}"));
+        }
         // The log may have figures under an embargo.
         if self.out.exists() {
             file_io::make_private_folder(&self.out)?;
         }
-        let restore = |hidden: &Path| self.restore(output, hidden);
-        let (inventory, summary) = file_io::write_folder(&self.out, Access::Owner, restore)?;
+        let restore = |hidden: &Path| self.restore(output, &backup, hidden);
+        let summary = file_io::write_folder(&self.out, Access::Owner, restore)?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
-            backup: inventory_json(&self.file, &inventory),
+            backup: BackupSummary::new(&backup.file, &backup.inventory),
+            passed_over,
             summary,
         };
         output.result("tally.backup-restored/v1", &restored, || {
             format!(
-                "{}\nunpacked into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
-                describe(&inventory),
+                "{}\nunpacked `{}` into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
+                describe(&backup.inventory),
+                restored.backup.file,
                 restored.folder,
                 restored.summary.text(),
                 shell::path(&restored.folder),
@@ -71,11 +88,14 @@ impl RestoreBackup {
         })
     }
 
-    fn restore(&self, output: Output, folder: &Path) -> CliResult<(Inventory, CopySummary)> {
-        let inventory = read_backup(&self.file, FileRetention::Write(folder))?;
-        verify_unpacked(&self.file, &inventory, folder, &self.trust)?;
+    fn restore(
+        &self,
+        output: Output,
+        backup: &VerifiedBackup,
+        folder: &Path,
+    ) -> CliResult<CopySummary> {
+        backup.unpack(folder)?;
         let (opened, leaves) = open_copy(&self.trust, Some(folder))?;
-        let summary = self.evidence.summarize(&leaves, &opened.election, output)?;
-        Ok((inventory, summary))
+        self.evidence.summarize(&leaves, &opened.election, output)
     }
 }

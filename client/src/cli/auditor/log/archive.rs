@@ -1,19 +1,20 @@
 //! `tally log archive`: writes the log and its bundle to a folder.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use admin::auditor::log::archive::{Archive as LogArchive, ArchiveUpdate};
+use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
 use admin::auditor::log::folder::{Folder, RESULTS};
-use admin::auditor::log::source::LogLocation;
 use clap::Args;
-use serde_json::json;
+use serde::Serialize;
 
 use super::results_page::PageError;
-use super::source::{self, ActivationProof};
-use super::{results_page, time_zone};
+use super::{results_page, source, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::output::warn;
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io};
+
+/// How many replaced files the warning names.
+const MAX_NAMED_FILES: usize = 10;
 
 /// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
@@ -24,9 +25,10 @@ unchanged, and `tally log verify --from DIR` needs nothing else, even without th
 Its index.html is the results page, with the published results as they follow from these leaves.
 The second verifier recounts the folder with nothing but the fingerprint.
 
-Run the command again to fetch new leaves or to continue after an interruption. If the log is not
-the one in the folder, nothing is overwritten: the command saves both signed checkpoints in
-DIR/evidence and ends with 10. It ends with 11 if there is no checkpoint yet.
+Run the command again to fetch new leaves or to continue after an interruption. It names the files
+that it had to repair. If the log is not the one in the folder, nothing is overwritten: the command
+saves both signed checkpoints in DIR/evidence and ends with 10. It ends with 11 if there is no
+checkpoint yet.
 
 Examples:
   tally log archive night-log --fingerprint CODE
@@ -43,9 +45,20 @@ pub(crate) struct Archive {
     reader: ReadKeyFlag,
 }
 
+#[derive(Serialize)]
+struct ArchivedLog {
+    folder: String,
+    leaves: u64,
+    new: u64,
+    results_page: bool,
+    root: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    replaced: Vec<String>,
+}
+
 impl Archive {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
+        let fingerprint = source::expected_fingerprint(&self.remote.trust, Some(&self.folder))?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_embargoed = self.reader.is_under_embargo(&self.remote.network).await;
@@ -54,12 +67,20 @@ impl Archive {
         if is_embargoed {
             file_io::restrict_folder(&self.folder)?;
         }
-        let proof = ActivationProof::ByReceipt;
-        let (archive, old_size) = download_log(&self.folder, &sources, fingerprint, proof).await?;
+        let (bundle, election) =
+            fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
+        let progress = source::progress(output, "archiving", &election);
+        let archive = download(Folder::at(&self.folder), &sources, &bundle, &election).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
-            time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
+            time_zone::write(archive.folder(), &zone).or_unwritable(&self.folder)?;
         }
-        let has_page = write_page(&self.folder, fingerprint)?;
+        let has_page = write_page(archive.folder(), fingerprint);
+        drop(progress);
+        let mut replaced = archive.repaired_files();
+        // After a failure the old page is still there.
+        replaced.retain(|file| has_page.is_ok() || !results_page::has_file(file));
+        warn_of_replaced(&replaced);
+        let has_page = has_page?;
         if is_embargoed {
             warn(
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
@@ -68,19 +89,20 @@ impl Archive {
             file_io::unrestrict_folder(&self.folder)?;
         }
         let tree = archive.tree();
-        let folder = self.folder.display().to_string();
-        let leaves = tree.size().get();
-        let new_leaves = leaves.saturating_sub(old_size);
-        let root = tree.root_at(tree.size()).map(|root| root.to_hex());
-        let value = json!({
-            "folder": folder,
-            "leaves": leaves,
-            "new": new_leaves,
-            "results_page": has_page,
-            "root": root.unwrap_or_default(),
-        });
-        output.result("tally.log-archived/v1", &value, || {
-            let summary = format!("{leaves} leaves in `{folder}`, {new_leaves} of them new");
+        let archived = ArchivedLog {
+            folder: self.folder.display().to_string(),
+            leaves: tree.size().get(),
+            new: archive.new_leaves(),
+            results_page: has_page,
+            root: tree.root_at(tree.size()).map_or_default(|it| it.to_hex()),
+            replaced,
+        };
+        output.result("tally.log-archived/v1", &archived, || {
+            let folder = &archived.folder;
+            let summary = format!(
+                "{} leaves in `{folder}`, {} of them new",
+                archived.leaves, archived.new
+            );
             if !has_page || is_embargoed {
                 return summary;
             }
@@ -91,12 +113,12 @@ impl Archive {
 }
 
 /// Whether the archive has a results page. The log is worth keeping even if this program cannot show its results.
-fn write_page(path: &Path, fingerprint: receipt::Fingerprint) -> CliResult<bool> {
+fn write_page(folder: &Folder, fingerprint: receipt::Fingerprint) -> CliResult<bool> {
     let what = "the log was archived, but the results page was not renewed";
-    match results_page::write(&Folder::at(path), fingerprint) {
+    match results_page::write(folder, fingerprint) {
         Ok(()) => Ok(true),
         Err(PageError::Write(error)) => Err(file_io::write_failure(what, &error)),
-        Err(error) if path.join(RESULTS).exists() && !matches!(error, PageError::NotBuilt) => {
+        Err(error) if folder.has_folder(RESULTS) && !matches!(error, PageError::NotBuilt) => {
             Err(error).or_fail(Exit::Failed, what)
         }
         Err(error) => {
@@ -106,40 +128,15 @@ fn write_page(path: &Path, fingerprint: receipt::Fingerprint) -> CliResult<bool>
     }
 }
 
-/// Continues the folder from the first source that responds. Also returns how many leaves it had before.
-pub(in crate::cli) async fn download_log(
-    path: &Path,
-    sources: &[LogLocation],
-    fingerprint: receipt::Fingerprint,
-    proof: ActivationProof,
-) -> CliResult<(LogArchive, u64)> {
-    let folder = Folder::at(path);
-    let (bundle, election) = source::fetch_bundle(sources, fingerprint, proof).await?;
-    let mut archive = LogArchive::open(folder.clone())
-        .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
-        .advise("archive into an empty folder")?;
-    let old_size = archive.tree().size().get();
-    let mut failure = CliError::new(Exit::NoAnswer, "no source sent the log");
-    for source in sources {
-        match archive.follow(source, &election).await {
-            Ok(ArchiveUpdate::Grown { .. } | ArchiveUpdate::Same { .. }) => {
-                archive
-                    .write_bundle(&bundle, &election)
-                    .map_err(|error| source::archive_failure(&folder, &source.name(), &error))?;
-                return Ok((archive, old_size));
-            }
-            Ok(ArchiveUpdate::NoCheckpoint) => {
-                failure.exit = Exit::CannotVerify;
-                failure = failure.why(format!("{}: no checkpoint yet", source.name()));
-            }
-            Err(error) => {
-                let source_failure = source::archive_failure(&folder, &source.name(), &error);
-                if source_failure.exit != Exit::NoAnswer {
-                    return Err(source_failure);
-                }
-                failure = failure.why(format!("{}: {error}", source.name()));
-            }
-        }
+fn warn_of_replaced(files: &[String]) {
+    let named = files.iter().take(MAX_NAMED_FILES);
+    let mut names: Vec<String> = named.map(|file| format!("`{file}`")).collect();
+    let more = files.len().saturating_sub(MAX_NAMED_FILES);
+    names.extend((more > 0).then(|| format!("{more} more")));
+    if !names.is_empty() {
+        let names = caucus::listed(&names, "and");
+        warn(&format!(
+            "these files were missing or differed from the log, and were replaced: {names}"
+        ));
     }
-    Err(failure)
 }

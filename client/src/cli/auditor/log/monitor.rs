@@ -1,23 +1,22 @@
 //! `tally log monitor`: checks that all nodes and witnesses show the same log.
 
 use std::collections::BTreeMap;
+use std::mem::{Discriminant, discriminant};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use admin::auditor;
 use admin::auditor::log::archive::Archive;
+use admin::auditor::log::download::{ActivationProof, fetch_bundle};
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::monitor::{
-    Event, Monitor as Watch, MonitorError, MonitorTarget, UnitFilter,
-};
+use admin::auditor::log::monitor::{Event, Monitor as Watch, MonitorTarget, UnitFilter};
 use caucus::{CountyId, UnitId};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
-use serde_json::{Value, json};
+use serde::Serialize;
 
 use super::source;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, without_nulls};
+use crate::cli::shared::{CliResult, Exit, Output, ReadKeyFlag, file_io};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -66,18 +65,17 @@ pub(crate) struct Monitor {
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
+        let fingerprint = source::expected_fingerprint(&self.remote.trust, Some(&self.folder))?;
         let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) =
-            source::fetch_bundle(&sources, fingerprint, source::ActivationProof::ByReceipt).await?;
+            fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
         if self.reader.is_under_embargo(&self.remote.network).await {
             file_io::restrict_folder(&self.folder)?;
         }
-        let archive =
-            Archive::open(Folder::at(&self.folder)).map_err(|error| damaged_archive(&error))?;
+        let archive = Archive::open(Folder::at(&self.folder))?;
         let watched = MonitorTarget {
             sources,
             witnesses,
@@ -86,129 +84,50 @@ impl Monitor {
                 counties: self.county.iter().cloned().collect(),
             },
         };
-        let mut watch = Watch::open(archive, bundle, election, watched)
-            .map_err(|error| damaged_archive(&error))?;
+        let mut watch = Watch::open(archive, bundle, election, watched)?;
         let clock = SystemClock::start();
         let mut last_events = BTreeMap::new();
         loop {
             let was_embargoed = watch.is_embargoed();
-            let events = watch.poll(clock.unix()).await.map_err(monitor_failure)?;
+            let events = watch.poll(clock.unix()).await?;
             if watch.is_embargoed() && !was_embargoed {
                 output.say("the leaves are under embargo: checking that the checkpoints are of one growing log");
             }
-            for event in &events {
-                print_event(event, &mut last_events, output)?;
+            for event in events.iter().filter(|it| is_new(it, &mut last_events)) {
+                let text = event.to_string();
+                output.result("tally.log-event/v1", &EventLine { event, text }, || {
+                    event.to_string()
+                })?;
             }
-            let has_fork = events.iter().any(|it| matches!(it, Event::Forked { .. }));
-            if has_fork || self.once {
-                return Ok(exit_code(&events));
+            let exit = Event::exit_after(&events);
+            if exit == Exit::Invalid || self.once {
+                return Ok(exit);
             }
             clock.sleep(Duration::from_secs(self.every.max(1))).await;
         }
     }
 }
 
-/// The exit after a round: the most serious event decides.
-fn exit_code(events: &[Event]) -> Exit {
-    let has_event = |test: fn(&Event) -> bool| events.iter().any(test);
-    if has_event(|event| matches!(event, Event::Forked { .. })) {
-        Exit::Invalid
-    } else if has_event(|event| matches!(event, Event::Stale { .. } | Event::LeavesMissing { .. }))
-    {
-        Exit::Unhealthy
-    } else if has_event(|event| matches!(event, Event::Agrees { .. }))
-        && !has_event(Event::is_unproven)
-    {
-        Exit::Done
-    } else {
-        Exit::NoAnswer
-    }
+#[derive(Serialize)]
+struct EventLine<'e> {
+    #[serde(flatten)]
+    event: &'e Event,
+    text: String,
 }
 
-/// Prints an event, unless it repeats the last event of its source.
-fn print_event(
+/// Whether an event differs from the last one of its source, which it then replaces.
+fn is_new(
     event: &Event,
-    last_events: &mut BTreeMap<String, String>,
-    output: Output,
-) -> CliResult<()> {
-    let line = event_json(event);
-    let field = |name: &str| line.get(name).map_or_default(Value::to_string);
-    if line.get("source").is_some() {
-        let event_key = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
-        if last_events.insert(field("source"), event_key.clone()) == Some(event_key) {
-            return Ok(());
-        }
-    }
-    let text = line.get("text").and_then(Value::as_str);
-    let text = || text.unwrap_or_default().to_owned();
-    output.result("tally.log-event/v1", &line, text).map(|_| ())
-}
-
-/// An event as JSON. Its field `text` is for people.
-fn event_json(event: &Event) -> Value {
-    match event {
-        Event::Entry { index, kind, unit } => {
-            let unit = unit.as_ref().map(ToString::to_string);
-            let unit_text = unit.as_ref().map(|unit| format!(" of {unit}"));
-            let text = format!("leaf {index}: {kind}{}", unit_text.unwrap_or_default());
-            let kind = kind.to_string();
-            without_nulls(
-                json!({ "event": "entry", "leaf": index, "kind": kind, "unit": unit, "text": text }),
-            )
-        }
-        Event::Agrees { source, size } => json!({
-            "event": "agrees",
-            "source": source,
-            "size": size.get(),
-            "text": format!("{source}: {size} leaves of the same log"),
-        }),
-        Event::Stale {
-            source,
-            size,
-            age_seconds: age,
-        } => json!({
-            "event": "stale",
-            "source": source,
-            "size": size.get(),
-            "age_seconds": age,
-            "text": format!("{source}: its checkpoint of {size} leaves was cosigned {age} s ago"),
-        }),
-        Event::LeavesMissing { source, size } => json!({
-            "event": "withheld",
-            "source": source,
-            "size": size.get(),
-            "text": format!("{source}: it has seen {size} leaves, more than any node shows"),
-        }),
-        Event::Forked {
-            source,
-            sizes: (our_size, their_size),
-            evidence,
-        } => json!({
-            "event": "forked",
-            "source": source,
-            "size": their_size.get(),
-            "evidence": evidence.display().to_string(),
-            "text": format!(
-                "{source}: FORKED. Its checkpoint of {their_size} leaves and the archive's of {our_size} \
-                 belong to different logs; both are in `{}`",
-                evidence.display()
-            ),
-        }),
-        Event::Trouble { source, what } => {
-            json!({ "event": "trouble", "source": source, "text": format!("{source}: {what}") })
-        }
-    }
-}
-
-fn damaged_archive(error: &auditor::log::folder::FileError) -> CliError {
-    CliError::invalid("the archive is damaged")
-        .caused_by(error)
-        .advise("keep it, and continue with an empty folder")
-}
-
-fn monitor_failure(error: MonitorError) -> CliError {
-    match error {
-        MonitorError::File(error) => damaged_archive(&error),
-        MonitorError::Disk(_) => CliError::new(Exit::Failed, "cannot continue").caused_by(&error),
-    }
+    last_events: &mut BTreeMap<String, (Discriminant<Event>, Option<u64>, bool)>,
+) -> bool {
+    let (source, size) = match event {
+        Event::Entry { .. } => return true,
+        Event::Agrees { source, size }
+        | Event::Stale { source, size, .. }
+        | Event::LeavesMissing { source, size }
+        | Event::Forked { source, size, .. } => (source, Some(*size)),
+        Event::Trouble { source, .. } => (source, None),
+    };
+    let key = (discriminant(event), size, event.is_unproven());
+    last_events.insert(source.clone(), key) != Some(key)
 }

@@ -14,11 +14,11 @@ use std::path::Path;
 
 use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{VerifyError, verify_and_read};
+use admin::auditor::log::verify::{State, VerifyError, verify_and_read};
 use assets::pages::{PageFiles, security_policy};
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
-use receipt::{Fingerprint, Leaf, ShortCode};
+use receipt::{Fingerprint, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
@@ -30,6 +30,8 @@ use serde::Serialize;
 use tlog::LeafIndex;
 
 use crate::cli::shared::page_files::uncompressed_files;
+
+const PAGE: &str = "index.html";
 
 const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
     <meta http-equiv=\"refresh\" content=\"0; url=../index.html#check\">\n\
@@ -55,15 +57,16 @@ pub(super) enum PageError {
 
 /// The new documents. They replace the archive's old ones when all are written.
 struct Documents<'f> {
-    archive: &'f Path,
+    archive: &'f Folder,
     hidden: &'f Path,
 }
 
 impl Documents<'_> {
     fn write(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        let [old, new] = [self.archive, self.hidden].map(|it| it.join(RESULTS).join(name));
+        let file = format!("{RESULTS}/{name}");
+        let [old, new] = [self.archive.path(), self.hidden].map(|it| it.join(&file));
         // An unchanged document needs no room, and keeps its time for caches and for programs that upload.
-        if whole::has_bytes(&old, bytes) {
+        if !self.archive.record_change(&file, bytes) {
             std::fs::create_dir_all(whole::folder_of(&new))?;
             if std::fs::hard_link(old, &new).is_ok() {
                 return Ok(());
@@ -77,11 +80,16 @@ impl Documents<'_> {
     }
 }
 
+/// Whether a file of the archive appears only when the whole page is written.
+pub(super) fn has_file(file: &str) -> bool {
+    file == PAGE || file.starts_with(RESULTS)
+}
+
 /// Verifies the log in the folder, and writes the page with its published results.
 pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), PageError> {
     let page = Unfinished::folder(folder.path(), Access::Everyone)?;
     let documents = Documents {
-        archive: folder.path(),
+        archive: folder,
         hidden: page.path(),
     };
     let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
@@ -89,7 +97,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
         // When the first signer cosigned the checkpoint.
         let times = verified.signers.iter().map(|(_, time)| time.get());
         let as_of = times.min().unwrap_or_default();
-        write_documents(&documents, &View::new(state), as_of).map(|()| as_of)
+        write_documents(&documents, state, as_of).map(|()| as_of)
     })??;
     let Some(html) = PageFiles::get("board.html") else {
         page.replace_without_flush()?;
@@ -100,15 +108,17 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     }
     let html = archive_page(&String::from_utf8_lossy(&html.data), as_of);
     folder.write("check/index.html", CHECK_REDIRECT.as_bytes())?;
-    whole::write_inside(&page.path().join("index.html"), html, Access::Everyone)?;
+    folder.record_change(PAGE, html.as_bytes());
+    whole::write_inside(&page.path().join(PAGE), html, Access::Everyone)?;
     Ok(page.replace_without_flush()?)
 }
 
-fn write_documents<T: Tables>(
+fn write_documents(
     documents: &Documents<'_>,
-    view: &View<'_, T>,
+    state: &State<'_>,
     as_of: u64,
 ) -> Result<(), PageError> {
+    let view = &View::new(state);
     let mut colours = Colours::default();
     colours.update(view)?;
     let mut papers = PaperStates::default();
@@ -137,7 +147,7 @@ fn write_documents<T: Tables>(
             documents.write_json(&name, &Precinct::read_with_worth(view, &worth, &unit.id)?)?;
         }
     }
-    write_codes(documents, view)?;
+    write_codes(documents, state)?;
     // As on a node, a table without the name of a contest is that of the first.
     let first_contest = contests.first().unwrap_or(view);
     write_tables(documents, "", first_contest, as_of)
@@ -145,16 +155,14 @@ fn write_documents<T: Tables>(
 
 /// Writes the codes of all leaves about a precinct, and those of certifications with an empty precinct. They are split
 /// by their first symbol, so that a phone reads few.
-fn write_codes<T: Tables>(documents: &Documents<'_>, view: &View<'_, T>) -> Result<(), PageError> {
+fn write_codes(documents: &Documents<'_>, state: &State<'_>) -> Result<(), PageError> {
     let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
-    for index in 0..view.tree_size()?.get() {
-        let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
-        let leaf = Leaf::parse_entry(&entry).ok();
-        let unit = leaf.and_then(|(leaf, _)| leaf.unit().map(ToString::to_string));
-        if unit.is_some() || view.is_certification(LeafIndex::new(index))? {
-            let code = ShortCode::of_leaf(&tlog::leaf_hash(&entry)).to_string();
+    for (index, (hash, unit)) in (0_u64..).zip(state.leaves()) {
+        if unit.is_some() || View::new(state).is_certification(LeafIndex::new(index))? {
+            let code = ShortCode::of_leaf(&hash).to_string();
+            let unit = unit.map_or_default(ToString::to_string);
             let file = files.entry(code.chars().take(1).collect()).or_default();
-            file.insert(code.replace('-', ""), (unit.unwrap_or_default(), index));
+            file.insert(code.replace('-', ""), (unit, index));
         }
     }
     for (initial, codes) in files {

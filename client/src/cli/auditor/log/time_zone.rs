@@ -6,7 +6,7 @@ use admin::auditor::log::folder::Folder;
 use admin::auditor::log::source::WebSource;
 use files::dates::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
-use serde_json::Value;
+use serde::Deserialize;
 
 use super::source;
 use crate::cli::shared::args::NetworkFlags;
@@ -40,13 +40,18 @@ pub(in crate::cli) fn from_folder(folder: &Path) -> Option<TimeZone> {
     parse(name.trim()).ok()
 }
 
+#[derive(Deserialize)]
+struct NodeStatus {
+    time_zone: Option<String>,
+}
+
 /// A web server is an archive or a node.
 async fn from_web(web: &WebSource) -> Option<String> {
     if let Ok(Some(file)) = web.get(FILE).await {
         return String::from_utf8(file).ok();
     }
-    let status: Value = serde_json::from_slice(&web.get("v1/status").await.ok()??).ok()?;
-    status.get("time_zone")?.as_str().map(str::to_owned)
+    let status: NodeStatus = serde_json::from_slice(&web.get("v1/status").await.ok()??).ok()?;
+    status.time_zone
 }
 
 pub(super) fn write(folder: &Folder, zone: &TimeZone) -> std::io::Result<()> {

@@ -2,22 +2,25 @@
 
 use std::path::Path;
 
-use admin::auditor::log::folder::{FileError, Folder, RESULTS};
+use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
+use admin::auditor::log::folder::{BUNDLE, Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
-use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
+use admin::auditor::log::source::LogLocation;
+use admin::auditor::log::verify::{ValidLog, verify, verify_failure};
 use caucus::{ContestRules, ResultRow};
 use clap::Args;
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
-use serde_json::{Value, json};
+use serde::Serialize;
 use spreadsheet::past_results::Equivalents;
+use tlog::TreeSize;
 
-use super::archive;
-use super::source::{self, ActivationProof};
+use super::source;
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
-use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, ReadKeyFlag, trust, warn, without_nulls,
-};
+use crate::cli::shared::{Advise, CliResult, Exit, OrFail, Output, ReadKeyFlag, trust, warn};
+
+pub(in crate::cli) const LATER_LEAVES: &str = "The archive has later records than its checkpoint covers, and they were not \
+    checked. An earlier copy was put over a later one, or a copy was interrupted; `tally log archive` completes it.";
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]
@@ -30,7 +33,8 @@ The log's own bundle is used, because it has all manifest versions. It must belo
 election as the one in --bundle, if that is given. Give the fingerprint as it was published before
 the night: without it the bundle itself is not checked.
 
-Exit codes: 0 if the log is valid, 10 if it is not, 11 if data or the fingerprint are missing.
+Exit codes: 0 if the log is valid, 10 if signed content is wrong, 11 if a file is missing or cut
+short, if the folder has later leaves than its checkpoint covers, or without a fingerprint.
 
 Examples:
   tally log verify --from night-log --fingerprint CODE
@@ -54,21 +58,32 @@ pub(in crate::cli) struct LogSource {
 
 impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let log = self.source.read(output, verify_folder).await?;
+        let (folder, bundle, election) = self.source.open(output).await?;
+        let progress = source::progress(output, "verifying", &election);
+        let log = verify(&folder, &bundle, &election)
+            .map_err(|error| verify_failure(folder.path(), &error))?;
+        drop(progress);
         let trust = &self.source.remote.trust;
-        output.result("tally.log-verified/v1", &log.verdict_json(trust), || {
-            log.describe(trust)
-        })?;
+        let mut verdict = Verdict::new(&log, &election, trust);
+        let has_later_leaves = self.source.has_later_leaves(log.size);
+        let remark = has_later_leaves.then(|| format!("\u{2013} {LATER_LEAVES}"));
+        verdict.sentences.extend(remark);
+        output.result("tally.log-verified/v1", &verdict.json(), || verdict.text())?;
         if let Some(archive) = self.source.local_folder() {
             say_what_else_is_there(output, archive);
         }
-        Ok(trust.exit_after_check())
+        let exit = trust.exit_after_check();
+        Ok(if has_later_leaves {
+            Exit::CannotVerify
+        } else {
+            exit
+        })
     }
 }
 
 /// A valid log does not make its archive whole, or the archive's results true.
 fn say_what_else_is_there(output: Output, archive: &Path) {
-    if !Folder::at(archive).bundle_path().is_dir() {
+    if !archive.join(BUNDLE).is_dir() {
         warn(
             "the archive has no bundle, so that of --bundle was used; others cannot verify it until `tally log archive` completes it",
         );
@@ -87,70 +102,160 @@ impl LogSource {
         from.filter(|from| !source::is_web(from)).map(Path::new)
     }
 
-    /// Calls `read` with a folder that has the log. A log from the network is deleted afterwards.
-    pub(in crate::cli) async fn read<R>(
+    /// Whether the archive that was given goes on after its checkpoint of this size.
+    pub(in crate::cli) fn has_later_leaves(&self, size: TreeSize) -> bool {
+        let folder = self.local_folder();
+        folder.is_some_and(|path| Folder::at(path).has_leaves_after(size))
+    }
+
+    /// The log, not yet verified, and its election. The log's own bundle is used if it has one, because it has all
+    /// manifest versions. Another given bundle then only says which election is expected.
+    pub(in crate::cli) async fn open(
         &self,
         output: Output,
-        read: impl FnOnce(&Path, &BundleFlags) -> CliResult<R>,
-    ) -> CliResult<R> {
+    ) -> CliResult<(Folder, Bundle, Election)> {
         let trust = &self.remote.trust;
         trust.warn_if_short_fingerprint(output);
-        if let Some(folder) = self.local_folder() {
-            return read(folder, trust);
-        }
-        let temporary = source::temporary_folder()?;
-        let path = temporary.path();
-        let fingerprint = source::expected_fingerprint(trust, path)?;
+        let folder = match self.local_folder() {
+            Some(path) => std::fs::read_dir(path)
+                .map(|_| Folder::at(path))
+                .or_unreadable(path)
+                .advise("give a folder that `tally log archive` wrote")?,
+            None => self.fetch(output).await?,
+        };
+        let opened = if folder.has_folder(BUNDLE) || trust.bundle.is_none() {
+            folder_bundle::open(&folder, trust::expected_fingerprint(trust)?)
+        } else {
+            let saved = trust::open_bundle(trust)?;
+            let fingerprint = Fingerprint::of(*saved.election.genesis());
+            folder_bundle::open_with(&folder, &saved.bundle, fingerprint)
+                .map(|election| (saved.bundle, election))
+        };
+        let (bundle, election) = opened.map_err(|error| verify_failure(folder.path(), &error))?;
+        Ok((folder, bundle, election))
+    }
+
+    async fn fetch(&self, output: Output) -> CliResult<Folder> {
+        let fingerprint = source::expected_fingerprint(&self.remote.trust, None)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        archive::download_log(path, &sources, fingerprint, ActivationProof::ByReplay).await?;
-        read(path, trust)
+        let (bundle, election) =
+            fetch_bundle(&sources, fingerprint, ActivationProof::ByReplay).await?;
+        let _progress = source::progress(output, "fetching", &election);
+        let names: Vec<String> = sources.iter().map(LogLocation::name).collect();
+        let folder = Folder::in_memory(names.join(","));
+        let archive = download(folder, &sources, &bundle, &election).await?;
+        Ok(archive.folder().clone())
     }
 }
 
-pub(in crate::cli) struct VerifiedLog {
-    pub(in crate::cli) verified: ValidLog,
-    pub(in crate::cli) election: Election,
+/// What a command says of a valid log.
+pub(in crate::cli) struct Verdict<'l> {
+    verified: &'l ValidLog,
+    election: &'l Election,
+    is_pinned: bool,
+    sentences: Vec<String>,
 }
 
-impl VerifiedLog {
-    pub(in crate::cli) fn verdict_json(&self, trust: &BundleFlags) -> Value {
-        let verified = &self.verified;
+#[derive(Serialize)]
+struct VerdictJson<'v, R> {
+    holds: bool,
+    leaves: u64,
+    root: String,
+    checkpoint_size: u64,
+    level: &'static str,
+    signers: Vec<&'v str>,
+    manifest: u64,
+    pinned: bool,
+    units_reported: u64,
+    units_held: u64,
+    statewide: Vec<R>,
+    sentences: &'v [String],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    contests: Vec<ContestJson<R>>,
+}
+
+#[derive(Serialize)]
+struct ContestJson<R> {
+    contest: String,
+    contest_name: String,
+    statewide: Vec<R>,
+}
+
+impl<'l> Verdict<'l> {
+    pub(in crate::cli) fn new(
+        verified: &'l ValidLog,
+        election: &'l Election,
+        trust: &BundleFlags,
+    ) -> Self {
+        let leaves = verified.size;
+        let manifest = verified.manifest_version;
+        let cosigners = match verified.level {
+            ReceiptLevel::Receipt => "a majority of the nodes",
+            ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
+        };
+        let mut sentences = vec![
+            format!(
+                "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
+            ),
+            format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
+        ];
+        let edits = verified.edits.iter();
+        let edits = edits.map(|edit| edit.in_words(election.latest().rules()));
+        sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
+        if trust.fingerprint.is_none() {
+            let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
+            sentences.push(remark.to_owned());
+        }
+        Self {
+            verified,
+            election,
+            is_pinned: trust.fingerprint.is_some(),
+            sentences,
+        }
+    }
+
+    pub(in crate::cli) fn json(&self) -> impl Serialize {
+        let verified = self.verified;
         let rules = self.election.latest().rules();
         let row = |row: &ResultRow| row_json(rules, row);
         let contests = rules.parts().filter_map(|contest_rules| {
             let contest = contest_rules.contest()?;
-            let rows: Value = self.rows_of(contest_rules).map(|row| row_json(contest_rules, &row)).collect();
-            Some(json!({ "contest": contest.id.as_str(), "contest_name": contest.name, "statewide": rows }))
+            let rows = self.rows_of(contest_rules);
+            Some(ContestJson {
+                contest: contest.id.to_string(),
+                contest_name: contest.name.clone(),
+                statewide: rows.map(|row| row_json(contest_rules, &row)).collect(),
+            })
         });
-        without_nulls(json!({
-            "holds": true,
-            "leaves": verified.size.get(),
-            "root": verified.root.to_hex(),
-            "checkpoint_size": verified.size.get(),
-            "level": verified.level.as_str(),
-            "signers": self.signers(),
-            "manifest": verified.manifest_version,
-            "pinned": trust.fingerprint.is_some(),
-            "units_reported": verified.reported_units,
-            "units_held": verified.held_units,
-            "statewide": verified.statewide.iter().map(row).collect::<Vec<_>>(),
-            "sentences": self.verdict_lines(trust),
-            "contests": rules.has_contests().then(|| contests.collect::<Value>()),
-        }))
+        VerdictJson {
+            holds: true,
+            leaves: verified.size.get(),
+            root: verified.root.to_hex(),
+            checkpoint_size: verified.size.get(),
+            level: verified.level.as_str(),
+            signers: self.signers(),
+            manifest: verified.manifest_version,
+            pinned: self.is_pinned,
+            units_reported: verified.reported_units,
+            units_held: verified.held_units,
+            statewide: verified.statewide.iter().map(row).collect(),
+            sentences: &self.sentences,
+            contests: contests.collect(),
+        }
     }
 
-    pub(in crate::cli) fn describe(&self, trust: &BundleFlags) -> String {
-        let verified = &self.verified;
+    pub(in crate::cli) fn text(&self) -> String {
+        let verified = self.verified;
         let mut units = self.election.latest().roster().units();
         let canary = if units.any(|unit| unit.id.is_canary()) {
-            "; here the canary counts as a unit"
+            "; here the canary counts as a precinct"
         } else {
             ""
         };
         format!(
-            "{}\nroot {}\ncosigned by {}\n{} units reported, {} under review{canary}\n{}",
-            self.verdict_lines(trust).join("\n"),
+            "{}\nroot {}\ncosigned by {}\n{} precincts reported, {} under review{canary}\n{}",
+            self.sentences.join("\n"),
             verified.root.to_hex(),
             self.signers().join(", "),
             verified.reported_units,
@@ -191,76 +296,5 @@ impl VerifiedLog {
     fn signers(&self) -> Vec<&str> {
         let signers = self.verified.signers.iter();
         signers.map(|(name, _)| name.as_str()).collect()
-    }
-
-    fn verdict_lines(&self, trust: &BundleFlags) -> Vec<String> {
-        let leaves = self.verified.size;
-        let manifest = self.verified.manifest_version;
-        let cosigners = match self.verified.level {
-            ReceiptLevel::Receipt => "a majority of the nodes",
-            ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
-        };
-        let mut sentences = vec![
-            format!(
-                "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
-            ),
-            format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
-        ];
-        let edits = self.verified.edits.iter();
-        let edits = edits.map(|edit| edit.in_words(self.election.latest().rules()));
-        sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
-        if trust.fingerprint.is_none() {
-            let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
-            sentences.push(remark.to_owned());
-        }
-        sentences
-    }
-}
-
-/// Verifies an archived log with the bundle in its folder.
-pub(in crate::cli) fn verify_folder(path: &Path, trust: &BundleFlags) -> CliResult<VerifiedLog> {
-    let folder = Folder::at(path);
-    let (bundle, election) = election_of(&folder, trust)?;
-    let verified =
-        verify(&folder, &bundle, &election).map_err(|error| verify_failure(path, &error))?;
-    Ok(VerifiedLog { verified, election })
-}
-
-/// The election of a log. The log's own bundle is used if it has one, because it has all manifest versions. Another
-/// given bundle then only says which election is expected.
-pub(in crate::cli) fn election_of(
-    folder: &Folder,
-    trust: &BundleFlags,
-) -> CliResult<(Bundle, Election)> {
-    let opened = if folder.bundle_path().is_dir() || trust.bundle.is_none() {
-        folder_bundle::open(folder, trust::expected_fingerprint(trust)?)
-    } else {
-        let saved = trust::open_bundle(trust)?;
-        let fingerprint = Fingerprint::of(*saved.election.genesis());
-        folder_bundle::open_with(folder, &saved.bundle, fingerprint)
-            .map(|election| (saved.bundle, election))
-    };
-    opened.map_err(|error| verify_failure(folder.path(), &error))
-}
-
-pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> CliError {
-    let failure = |exit: Exit, verdict: &str| {
-        CliError::new(exit, format!("the log in `{}` {verdict}", path.display())).caused_by(error)
-    };
-    let unverifiable = failure(Exit::CannotVerify, "cannot be verified");
-    match error {
-        VerifyError::File(FileError::Unreadable { .. }) => unverifiable,
-        VerifyError::NoCheckpoint => {
-            unverifiable.advise("there is one when a majority of the nodes has cosigned; try again")
-        }
-        VerifyError::NeedsNewerBundle => {
-            unverifiable.advise("`tally election bundle DIR` fetches the newest bundle")
-        }
-        VerifyError::NewerProgram { .. } => unverifiable.advise(trust::UPDATE_ADVICE),
-        VerifyError::File(FileError::Wrong { .. })
-        | VerifyError::RulesBroken { .. }
-        | VerifyError::Bundle(_) => failure(Exit::Invalid, "is not valid")
-            .advise("keep this log and your receipts; they prove what was changed"),
-        VerifyError::Fault(_) => failure(Exit::Failed, "cannot be verified"),
     }
 }

@@ -101,6 +101,12 @@ impl Inventory {
         (is_sorted && inventory.text() == text).then_some(inventory)
     }
 
+    /// Of two backups of one election, the better one has the higher rank. A recovered log has a later manifest, and
+    /// may be shorter than the one that it continues.
+    pub const fn rank(&self) -> (u64, TreeSize) {
+        (self.manifest_version, self.size)
+    }
+
     pub fn total_bytes(&self) -> u64 {
         self.files
             .iter()
@@ -120,7 +126,7 @@ fn parse_item(text: &str) -> Option<ListedFile> {
 }
 
 /// Whether a path leads to a file below the folder into which it is unpacked, wherever that folder is.
-pub(super) fn is_safe_path(path: &str) -> bool {
+fn is_safe_path(path: &str) -> bool {
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     let is_safe =
         |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);

@@ -7,13 +7,12 @@ use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
 use cluster_client::bundle::LARGEST_FILE;
-use files::whole::{self, Access};
 use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 
 use super::inventory::{INVENTORY, Inventory, ListedFile};
 use super::tar::{self, BLOCK};
-use super::{DiskError, with_path};
+use crate::auditor::log::folder::Folder;
 
 /// The largest inventory: that of a hundred million leaves.
 const MAX_INVENTORY_BYTES: u64 = 128 << 20;
@@ -23,18 +22,14 @@ const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 pub enum FileRetention<'p> {
     /// They are only checked.
     Discard,
-    /// They are written into this folder, which must be temporary or unfinished.
-    Write(&'p Path),
+    /// They are written into this folder, which should be in memory.
+    Write(&'p Folder),
 }
 
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
-    /// Reading the backup failed.
     #[error(transparent)]
-    Disk(#[from] DiskError),
-    /// Writing a file from it failed.
-    #[error(transparent)]
-    Unpack(io::Error),
+    Disk(#[from] io::Error),
     #[error("{part}: {damage}")]
     Damaged { part: String, damage: Damage },
 }
@@ -65,16 +60,14 @@ pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, Read
     for item in &inventory.files {
         let bytes = reader.item(item)?;
         if let FileRetention::Write(folder) = retention {
-            let written = whole::write_inside(&folder.join(&item.path), bytes, Access::Everyone);
-            written.map_err(ReadError::Unpack)?;
+            folder.write(&item.path, &bytes)?;
         }
     }
     let trailer = reader.read_bytes(TRAILER_NAME, tar::TRAILER.len())?;
     if trailer != tar::TRAILER {
         return Err(damaged(TRAILER_NAME, Damage::Contents));
     }
-    let extra = reader.input.take(1).read_to_end(&mut Vec::new());
-    if with_path("read", file, extra)? > 0 {
+    if reader.input.take(1).read_to_end(&mut Vec::new())? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::TrailingBytes));
     }
     Ok(inventory)
@@ -101,16 +94,14 @@ fn decompress(file: File) -> io::Result<Box<dyn Read>> {
     Ok(Box::new(input))
 }
 
-struct Reader<'p> {
+struct Reader {
     input: Box<dyn Read>,
-    file: &'p Path,
 }
 
-impl<'p> Reader<'p> {
-    fn open(file: &'p Path) -> Result<Self, ReadError> {
-        let opened = with_path("open", file, File::open(file))?;
-        let input = with_path("read", file, decompress(opened))?;
-        Ok(Self { input, file })
+impl Reader {
+    fn open(file: &Path) -> io::Result<Self> {
+        let input = decompress(File::open(file)?)?;
+        Ok(Self { input })
     }
 
     fn inventory(&mut self) -> Result<Inventory, ReadError> {
@@ -166,7 +157,7 @@ impl<'p> Reader<'p> {
             }
             Ok(_) | Err(_) => {}
         }
-        if with_path("read", self.file, length_read)? < length {
+        if length_read? < length {
             return Err(damaged(name, Damage::Truncated));
         }
         Ok(bytes)

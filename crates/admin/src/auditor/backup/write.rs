@@ -1,126 +1,126 @@
-//! Packs a folder with a log into one file. The file gets its name after all of it was synced to disk and
-//! read back.
+//! Saves the nodes' log in one file. The file gets its name after all of it was synced to disk and read back.
 
-use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::io::{self, Write as _};
+use std::path::Path;
+use std::time::Duration;
 
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::connection::Connections;
+use cluster_client::{CliResult, Exit, Narrator, OrFail, file_io};
 use files::whole::{Access, Unfinished};
-use receipt::Election;
+use proto::v1::NodeStatus;
+use receipt::{Election, Fingerprint};
 use tlog::{UnixSeconds, sha256};
 
-use super::inventory::{INVENTORY, Inventory, ListedFile, is_safe_path};
-use super::read::{FileRetention, ReadError, read};
-use super::{DiskError, tar, with_path};
-use crate::auditor::log::verify::CosignedHead;
+use super::inventory::{INVENTORY, Inventory, ListedFile};
+use super::read::{FileRetention, read};
+use super::tar;
+use crate::auditor::log::archive::Archive;
+use crate::auditor::log::download::{ActivationProof, download_longest};
+use crate::auditor::log::folder::Folder;
+use crate::auditor::log::folder_bundle;
+use crate::auditor::log::source::LogLocation;
+use crate::auditor::log::verify::{VerifyError, verify_checkpoint, verify_failure};
+use crate::members::{View, poll_until};
 
-/// The facts about the folder's checkpoint.
-#[derive(Debug)]
-pub struct BackupFacts<'f> {
-    pub election: &'f Election,
-    pub checkpoint: &'f tlog::Checkpoint,
-    /// The level and the signers of its cosignatures.
-    pub cosignatures: &'f CosignedHead,
-    pub taken_at: UnixSeconds,
-}
+/// A node completes a checkpoint that it has cosigned within a second.
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-#[derive(Debug, thiserror::Error)]
-pub enum WriteError {
-    /// A file of this name exists. It is not overwritten.
-    #[error("`{}` already exists", .0.display())]
-    Exists(PathBuf),
-    #[error(transparent)]
-    Disk(#[from] DiskError),
-    /// A file in the folder has a name or a size that no file of a log has.
-    #[error("`{0}` is not a file of a log")]
-    NotLogFile(String),
-    /// The file that was written is damaged when it is read back.
-    #[error("what was written cannot be read back")]
-    ReadBack(#[source] ReadError),
-}
-
-/// Packs the folder into `file`, which must not exist.
-pub fn write(folder: &Path, file: &Path, facts: &BackupFacts<'_>) -> Result<Inventory, WriteError> {
-    if file.exists() {
-        return Err(WriteError::Exists(file.to_owned()));
-    }
-    let inventory = build_inventory(folder, facts)?;
-    let has_embargo = facts.election.latest().rules().has_embargo();
-    let access = if has_embargo {
-        Access::Group
-    } else {
-        Access::Everyone
+/// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
+pub async fn recorded_leaves(connections: &Connections) -> u64 {
+    let max_size = async |size: fn(&NodeStatus) -> u64| {
+        let view = View::fetch(connections).await;
+        view.statuses().map(size).max().unwrap_or(0)
     };
-    let backup = with_path("make", file, Unfinished::file(file, &[], access))?;
-    pack(folder, &backup, &inventory)?;
-    read(backup.path(), FileRetention::Discard).map_err(WriteError::ReadBack)?;
-    with_path("finish", file, backup.finish())?;
+    let recorded = max_size(|node| node.tree_size).await;
+    let is_covered = async || {
+        let checkpointed = max_size(|node| node.checkpoint_size).await;
+        (checkpointed >= recorded).then_some(()).ok_or(())
+    };
+    // If none comes, the backup is saved without these leaves.
+    let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
+    recorded
+}
+
+/// Saves the longest log of these sources in a new file. Also returns that log.
+pub async fn save(
+    narrator: impl Narrator,
+    sources: &[LogLocation],
+    election: &Election,
+    file: &Path,
+) -> CliResult<(Inventory, Archive)> {
+    let archive = download_longest(narrator, sources, election, ActivationProof::ByReceipt).await?;
+    let fingerprint = Fingerprint::of(*election.genesis());
+    let now = SystemClock::start().unix();
+    Ok((write(archive.folder(), fingerprint, now, file)?, archive))
+}
+
+/// Packs a folder in memory into `file`, which must not exist.
+pub fn write(
+    folder: &Folder,
+    fingerprint: Fingerprint,
+    taken_at: UnixSeconds,
+    file: &Path,
+) -> CliResult<Inventory> {
+    const NOT_SAVED: &str = "the backup was not saved";
+    let (inventory, access) = describe(folder, fingerprint, taken_at)
+        .map_err(|error| verify_failure(folder.path(), &error))?;
+    let unwritten = |error: io::Error| file_io::write_failure(NOT_SAVED, &error);
+    let backup = file_io::begin(file, &[], access)?;
+    pack(folder, &backup, &inventory).map_err(unwritten)?;
+    read(backup.path(), FileRetention::Discard)
+        .or_fail(Exit::Failed, format!("{NOT_SAVED}: it cannot be read back"))?;
+    backup.finish().map_err(unwritten)?;
     Ok(inventory)
 }
 
-fn build_inventory(folder: &Path, facts: &BackupFacts<'_>) -> Result<Inventory, WriteError> {
-    let mut paths = Vec::new();
-    list_files(folder, "", &mut paths)?;
-    paths.sort();
-    let mut files = Vec::with_capacity(paths.len());
-    for path in paths {
-        let source = folder.join(&path);
-        let bytes = with_path("read", &source, std::fs::read(&source))?;
+/// The inventory of a folder, and who may read its backup.
+fn describe(
+    folder: &Folder,
+    fingerprint: Fingerprint,
+    taken_at: UnixSeconds,
+) -> Result<(Inventory, Access), VerifyError> {
+    let (_, election) = folder_bundle::open(folder, Some(fingerprint))?;
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    let cosignatures = verify_checkpoint(&signed, &election)?;
+    let mut files = Vec::new();
+    for path in folder.names_in_memory("") {
+        let bytes = folder.read(&path)?;
         files.push(ListedFile {
             bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
             hash: sha256(&bytes),
             path,
         });
     }
-    let election = facts.election;
-    let checkpoint = facts.checkpoint;
-    let cosignatures = facts.cosignatures;
-    Ok(Inventory {
+    let checkpoint = signed.checkpoint();
+    let inventory = Inventory {
         election: election.id().clone(),
         kind: election.kind(),
         genesis: *election.genesis(),
         origin: checkpoint.origin.clone(),
         manifest_version: cosignatures.manifest_version,
-        taken_at: facts.taken_at,
+        taken_at,
         size: checkpoint.size,
         root: checkpoint.root,
         level: cosignatures.level,
         files,
-    })
-}
-
-fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
-    let folder = root.join(prefix);
-    for entry in with_path("list", &folder, std::fs::read_dir(&folder))? {
-        let entry = with_path("list", &folder, entry)?;
-        let name = entry.file_name().to_string_lossy().into_owned();
-        let path = match prefix {
-            "" => name,
-            prefix => format!("{prefix}/{name}"),
-        };
-        if !is_safe_path(&path) {
-            return Err(WriteError::NotLogFile(path));
-        }
-        if with_path("look at", &folder, entry.file_type())?.is_dir() {
-            list_files(root, &path, paths)?;
-        } else {
-            paths.push(path);
-        }
+    };
+    if election.latest().rules().has_embargo() {
+        return Ok((inventory, Access::Group));
     }
-    Ok(())
+    Ok((inventory, Access::Everyone))
 }
 
-fn pack(folder: &Path, backup: &Unfinished, inventory: &Inventory) -> Result<(), WriteError> {
-    let target = backup.target();
+fn pack(folder: &Folder, backup: &Unfinished, inventory: &Inventory) -> io::Result<()> {
     let mut writer = backup.handle();
-    let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
-        let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::NotLogFile(path.into()))?;
-        Ok(with_path("write", target, writer.write_all(&frame))?)
+    let mut append = |path: &str, bytes: &[u8]| {
+        let unfit = || io::Error::other(format!("`{path}` is not a file of a log"));
+        writer.write_all(&tar::frame(path, bytes).ok_or_else(unfit)?)
     };
     append(INVENTORY, inventory.text().as_bytes())?;
     for item in &inventory.files {
-        let source = folder.join(&item.path);
-        let bytes = with_path("read", &source, std::fs::read(&source))?;
+        let bytes = folder.read(&item.path).map_err(io::Error::other)?;
         append(&item.path, &bytes)?;
     }
-    Ok(with_path("write", target, writer.write_all(&tar::TRAILER))?)
+    writer.write_all(&tar::TRAILER)
 }

@@ -18,7 +18,8 @@ use tlog::{
     prove_inclusion,
 };
 
-use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder, RESULTS};
+use super::folder::{BUNDLE, CHECKPOINT, Change, FileError, Folder, RESULTS, TILES};
+use super::folder_bundle::RECEIPT;
 use super::hashes::HashTree;
 use super::source::LogLocation;
 use super::verify::{VerifyError, verify_checkpoint};
@@ -29,6 +30,8 @@ pub struct Archive {
     folder: Folder,
     /// How many leaves were searched for amendments. A monitor writes the bundle whenever the log grows.
     searched_leaves: AtomicU64,
+    size_at_open: TreeSize,
+    had_results: bool,
     tree: HashTree,
     checkpoint: Option<SignedCheckpoint>,
 }
@@ -107,8 +110,10 @@ impl Archive {
             }
         }
         Ok(Self {
+            had_results: folder.has_folder(RESULTS),
             folder,
             searched_leaves: AtomicU64::new(0),
+            size_at_open: tree.size(),
             tree,
             checkpoint,
         })
@@ -125,6 +130,29 @@ impl Archive {
 
     pub const fn checkpoint(&self) -> Option<&SignedCheckpoint> {
         self.checkpoint.as_ref()
+    }
+
+    /// How many leaves were added since it was opened.
+    pub const fn new_leaves(&self) -> u64 {
+        self.tree
+            .size()
+            .get()
+            .saturating_sub(self.size_at_open.get())
+    }
+
+    /// The files that were found missing or changed since it was opened, and were written again. New leaves change the
+    /// results and the receipts anyway, so these count only if there are none.
+    pub fn repaired_files(&self) -> Vec<String> {
+        let is_unchanged = self.new_leaves() == 0 && self.had_results;
+        let is_repair = |(file, change): &(String, Change)| {
+            let is_signed =
+                file.starts_with(TILES) || (file.starts_with(BUNDLE) && !file.ends_with(RECEIPT));
+            // The files that a later manifest adds have its number after a hyphen.
+            let was_expected = *change == Change::Replaced || !file.contains('-');
+            self.size_at_open.get() > 0 && (is_unchanged || (is_signed && was_expected))
+        };
+        let changes = self.folder.changes().into_iter();
+        changes.filter(is_repair).map(|(file, _)| file).collect()
     }
 
     /// Fetches the leaves that the folder lacks. The source's checkpoint must satisfy the election's
@@ -262,7 +290,7 @@ impl Archive {
     }
 
     /// Removes partial files that were replaced by full ones since the tree had `old_size` leaves. Until then,
-    /// readers with an earlier checkpoint fetch them. If removing fails, they do no harm.
+    /// readers with an earlier checkpoint fetch them.
     fn remove_partial_files(&self, old_size: TreeSize, new_size: TreeSize) {
         let tiles = Tile::all_of(new_size)
             .into_iter()
@@ -273,8 +301,7 @@ impl Archive {
             .filter(|entry_bundle| entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size))
             .map(|entry_bundle| entry_bundle.path());
         for full_path in tiles.chain(entry_bundles) {
-            let partial = self.folder.path().join(format!("{full_path}.p"));
-            let _ = std::fs::remove_dir_all(partial);
+            self.folder.remove_partial_files(&full_path);
         }
     }
 
@@ -309,12 +336,12 @@ impl Archive {
         }
         copy.files
             .retain(|_, file| Bundle::amendment_in(file).is_none());
-        bundle::write_folder(&copy, &self.folder.bundle_path())?;
+        self.folder.write_bundle(&copy)?;
         self.write_amendments(signed)?;
         let readme = super::readme::Readme::new(election, signed.checkpoint());
         self.folder.write("README.txt", readme.text().as_bytes())?;
         // With documents, this file is the results page, and a web server may be serving it.
-        if !self.folder.path().join(RESULTS).is_dir() {
+        if !self.folder.has_folder(RESULTS) {
             self.folder.write("index.html", readme.page().as_bytes())?;
         }
         Ok(())
@@ -376,7 +403,7 @@ enum LeftoverLeaves {
 
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.
-pub fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
+pub(super) fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let ours = fork.ours.checkpoint();
     let theirs = fork.theirs.checkpoint();
     let our_size = ours.size;

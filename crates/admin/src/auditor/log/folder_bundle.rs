@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use cluster_client::bundle;
 use receipt::leaf::{Amend, UnknownKind};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
-use tlog::{Hash, LeafIndex, SignedNote};
+use tlog::{Hash, LeafIndex, SignedCheckpoint, SignedNote};
 
-use super::folder::{BUNDLE, FileError, Folder, unreadable};
+use super::folder::{BUNDLE, FileError, Folder};
 use super::hashes::HashTree;
 use super::verify::{VerifyError, read_tree, verify_checkpoint};
 
@@ -19,19 +19,26 @@ pub fn open(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
-    let tree = read_checkpoint_tree(folder)?;
-    let files = bundle::read_files(&folder.bundle_path());
-    let files = files.map_err(|source| unreadable(BUNDLE, source))?;
+    open_own(folder, fingerprint).map_err(|error| error.or_incomplete(folder))
+}
+
+fn open_own(
+    folder: &Folder,
+    fingerprint: Option<Fingerprint>,
+) -> Result<(Bundle, Election), VerifyError> {
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    let files = folder.bundle_files()?;
     let manifests = manifests(&files)?;
-    let receipts = receipts(&files, &manifests, &tree)?;
     let first_note = first_manifest(&manifests)
         .ok_or_else(|| bundle_file_error("manifest-1.note", "there is no first manifest"))?;
     let expected = fingerprint.unwrap_or_else(|| Fingerprint::of(first_note.text_hash()));
-    let bundle = Bundle::from_files(files.into_values());
+    let bundle = Bundle::from_files(files.values().cloned());
+    let tree = read_signed_tree(folder, &signed, &bundle, expected)?;
+    let receipts = receipts(&files, &manifests, &tree)?;
     for (_, manifest) in &manifests {
         let mut named_files = bundle::files_by_kind(manifest).into_iter();
         if let Some((kind, _)) = named_files.find(|(_, hash)| !bundle.files.contains_key(hash)) {
-            let what = "it is missing, or it is not the file that the manifest names";
+            let what = "it is not the file that the manifest names";
             return Err(bundle_file_error(&bundle::file_name(kind, manifest.version), what).into());
         }
     }
@@ -50,14 +57,26 @@ pub fn open_with(
     bundle: &Bundle,
     fingerprint: Fingerprint,
 ) -> Result<Election, VerifyError> {
-    let tree = read_checkpoint_tree(folder)?;
+    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    let tree = read_signed_tree(folder, &signed, bundle, fingerprint)?;
     let bundle = with_leaf_indices(bundle, &tree);
     Ok(Election::open(&bundle, fingerprint)?)
 }
 
-fn read_checkpoint_tree(folder: &Folder) -> Result<HashTree, VerifyError> {
-    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
-    read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
+/// The tree that the checkpoint covers. If its size was changed, tiles seem to be missing; then the signatures tell.
+fn read_signed_tree(
+    folder: &Folder,
+    signed: &SignedCheckpoint,
+    bundle: &Bundle,
+    fingerprint: Fingerprint,
+) -> Result<HashTree, VerifyError> {
+    let checkpoint = signed.checkpoint();
+    read_tree(folder, checkpoint.size, &checkpoint.root).map_err(|error| {
+        let election = Election::open(bundle, fingerprint).ok();
+        let forgery = election.and_then(|election| verify_checkpoint(signed, &election).err());
+        let forgery = forgery.filter(|it| matches!(it, VerifyError::File(_)));
+        forgery.unwrap_or(error)
+    })
 }
 
 /// Gives each manifest of the bundle the leaf index at which this tree has it. Receipts are not needed
@@ -86,7 +105,7 @@ fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
 const NOTE: &str = ".note";
 
 /// The ending of the names of their receipts.
-const RECEIPT: &str = ".receipt";
+pub(super) const RECEIPT: &str = ".receipt";
 
 /// The manifests, ascending by version. Two can have the same number: a version that was lost, and the one that
 /// replaced it.
@@ -126,9 +145,15 @@ fn receipts(
         let proof = receipt.proof();
         let size = checkpoint.size;
         let root = checkpoint.root;
-        let is_of_this_log = tree.leaf(index.get()) == Some(*hash.as_hash())
-            && tree.root_at(size) == Some(root)
-            && proof.verify(index, size, hash, &root).is_ok();
+        let is_proven = proof.verify(index, size, hash, &root).is_ok();
+        if is_proven && size > tree.size() {
+            let file = format!("{BUNDLE}/{name}");
+            let what = "is newer than the checkpoint; an earlier archive may have been copied over a later one";
+            return Err(FileError::Incomplete { file, what });
+        }
+        let is_of_this_log = is_proven
+            && tree.leaf(index.get()) == Some(*hash.as_hash())
+            && tree.root_at(size) == Some(root);
         if !is_of_this_log {
             let what = "it is not a receipt of a leaf of this log";
             return Err(bundle_file_error(name, what));

@@ -7,13 +7,15 @@
 //! While an embargo closes the leaves, `embargo.rs` compares checkpoints instead.
 
 use std::collections::BTreeSet;
-use std::io;
+use std::fmt::Display;
 use std::path::PathBuf;
 
 use caucus::{CountyId, UnitId};
 use cluster_client::answer::NodeFailure;
 use cluster_client::cause::causes;
+use cluster_client::{CliResult, Exit, OrFail as _, file_io};
 use receipt::{Bundle, Election, Leaf, LeafKind};
+use serde::{Serialize, Serializer};
 use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
 use super::archive::{Archive, ArchiveError, ArchiveUpdate, write_fork_evidence};
@@ -43,48 +45,51 @@ pub struct UnitFilter {
     pub counties: BTreeSet<CountyId>,
 }
 
-#[derive(Debug)]
+/// What a poll has found. `source` is a node, a web server or a witness.
+#[derive(Debug, derive_more::Display, Serialize)]
+#[serde(tag = "event", rename_all = "lowercase")]
 pub enum Event {
+    #[display("leaf {index}: {kind}{}", unit.as_ref().map_or_default(|it| format!(" of {it}")))]
     Entry {
+        #[serde(rename = "leaf")]
         index: u64,
+        #[serde(serialize_with = "as_text")]
         kind: LeafKind,
-        unit: Option<UnitId>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        unit: Option<String>,
     },
-    /// The checkpoint of a source or a witness is of the same log.
-    Agrees {
-        /// The source or witness.
-        source: String,
-        /// How many leaves it covers.
-        size: TreeSize,
-    },
-    /// A source's newest checkpoint is old although the caucuses are open.
+    /// Its checkpoint of `size` leaves is of the same log.
+    #[display("{source}: {size} leaves of the same log")]
+    Agrees { source: String, size: u64 },
+    /// The newest cosignature of its checkpoint is old although the caucuses are open.
+    #[display("{source}: its checkpoint of {size} leaves was cosigned {age_seconds} s ago")]
     Stale {
         source: String,
-        /// How many leaves its checkpoint covers.
-        size: TreeSize,
-        /// How old its newest cosignature is.
+        size: u64,
         age_seconds: u64,
     },
-    /// A witness has a checkpoint with more leaves than any node shows.
-    LeavesMissing {
-        source: String,
-        /// How many leaves it has seen.
-        size: TreeSize,
-    },
+    #[display("{source}: it has seen {size} leaves, more than any node shows")]
+    #[serde(rename = "withheld")]
+    LeavesMissing { source: String, size: u64 },
     /// Two signed checkpoints cannot both be of one log.
+    #[display(
+        "{source}: FORKED. Its checkpoint of {size} leaves and the archive's of {archive_size} belong to different logs; \
+         both are in `{}`",
+        evidence.display()
+    )]
     Forked {
         source: String,
-        /// How many leaves the first and the second cover.
-        sizes: (TreeSize, TreeSize),
-        /// The file with both checkpoints.
+        size: u64,
+        archive_size: u64,
         evidence: PathBuf,
     },
-    /// A source or witness gives no usable answer.
-    Trouble {
-        /// The source or witness.
-        source: String,
-        what: String,
-    },
+    /// It gives no usable answer.
+    #[display("{source}: {what}")]
+    Trouble { source: String, what: String },
+}
+
+fn as_text<S: Serializer>(value: &impl Display, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(value)
 }
 
 impl Event {
@@ -93,15 +98,21 @@ impl Event {
     pub fn is_unproven(&self) -> bool {
         matches!(self, Self::Trouble { what, .. } if what.contains(embargo::UNPROVEN))
     }
-}
 
-#[derive(Debug, thiserror::Error)]
-pub enum MonitorError {
-    /// A file of the archive is damaged.
-    #[error(transparent)]
-    File(#[from] FileError),
-    #[error("write the archive")]
-    Disk(#[from] io::Error),
+    /// The exit after a round: the most serious event decides.
+    pub fn exit_after(events: &[Self]) -> Exit {
+        let has_event = |test: fn(&Self) -> bool| events.iter().any(test);
+        if has_event(|it| matches!(it, Self::Forked { .. })) {
+            Exit::Invalid
+        } else if has_event(|it| matches!(it, Self::Stale { .. } | Self::LeavesMissing { .. })) {
+            Exit::Unhealthy
+        } else if has_event(|it| matches!(it, Self::Agrees { .. })) && !has_event(Self::is_unproven)
+        {
+            Exit::Done
+        } else {
+            Exit::NoAnswer
+        }
+    }
 }
 
 #[derive(Debug)]
@@ -142,7 +153,7 @@ impl Monitor {
     }
 
     /// Polls every source and witness once. `now` decides which checkpoints are stale.
-    pub async fn poll(&mut self, now: UnixSeconds) -> Result<Vec<Event>, MonitorError> {
+    pub async fn poll(&mut self, now: UnixSeconds) -> CliResult<Vec<Event>> {
         let mut events = Vec::new();
         self.is_embargoed = false;
         for source in self.watched.sources.clone() {
@@ -162,14 +173,14 @@ impl Monitor {
     }
 
     /// Checks that the released leaves are those that were cosigned during the embargo.
-    fn compare_with_embargoed(&self) -> Result<Option<Event>, MonitorError> {
+    fn compare_with_embargoed(&self) -> CliResult<Option<Event>> {
         let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
         let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
             return Ok(None);
         };
         let source = embargo::FILE.to_owned();
-        let size = saved.checkpoint().size;
-        if size > ours.checkpoint().size {
+        let size = saved.checkpoint().size.get();
+        if size > ours.checkpoint().size.get() {
             return Ok((!self.is_embargoed).then_some(Event::LeavesMissing { source, size }));
         }
         let error = self.archive.compare(&saved).err();
@@ -187,7 +198,7 @@ impl Monitor {
         source: &LogLocation,
         now: UnixSeconds,
         events: &mut Vec<Event>,
-    ) -> Result<Event, MonitorError> {
+    ) -> CliResult<Event> {
         let name = source.name();
         let mut outcome = self.archive.follow(source, &self.election).await;
         if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo_notice().is_some())
@@ -211,16 +222,11 @@ impl Monitor {
             }
             Err(error) => return self.error_event(name, error),
         };
-        Ok(self.agreement_event(source, size, now).await)
+        Ok(self.agreement_event(source, size.get(), now).await)
     }
 
     /// The source agrees, or it agrees but its checkpoint is old.
-    async fn agreement_event(
-        &self,
-        source: &LogLocation,
-        size: TreeSize,
-        now: UnixSeconds,
-    ) -> Event {
+    async fn agreement_event(&self, source: &LogLocation, size: u64, now: UnixSeconds) -> Event {
         let name = source.name();
         let bytes = source.checkpoint().await.ok().flatten();
         let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
@@ -246,7 +252,7 @@ impl Monitor {
         open_hours.contains(&now) && self.phase == NightPhase::Running
     }
 
-    async fn poll_witness(&self, witness: &WebSource) -> Result<Option<Event>, MonitorError> {
+    async fn poll_witness(&self, witness: &WebSource) -> CliResult<Option<Event>> {
         let Some(ours) = embargo::newest(&self.archive)? else {
             return Ok(None);
         };
@@ -266,11 +272,11 @@ impl Monitor {
                 return Ok(Some(Event::Trouble { source, what }));
             }
         };
-        let size = signed.checkpoint().size;
-        if size > ours.checkpoint().size {
+        let size = signed.checkpoint().size.get();
+        if size > ours.checkpoint().size.get() {
             return Ok(Some(Event::LeavesMissing { source, size }));
         }
-        let result = if size > self.archive.tree().size() {
+        let result = if size > self.archive.tree().size().get() {
             embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
         } else {
             self.archive.compare(&signed)
@@ -294,15 +300,17 @@ impl Monitor {
     }
 
     /// Turns an archive's error into an event, or returns it if the monitor cannot continue.
-    fn error_event(&self, source: String, error: ArchiveError) -> Result<Event, MonitorError> {
+    fn error_event(&self, source: String, error: ArchiveError) -> CliResult<Event> {
+        let folder = self.archive.folder();
         Ok(match error {
             ArchiveError::Forked(fork) => Event::Forked {
                 source,
-                sizes: (fork.ours.checkpoint().size, fork.theirs.checkpoint().size),
-                evidence: write_fork_evidence(self.archive.folder(), &fork)?,
+                size: fork.theirs.checkpoint().size.get(),
+                archive_size: fork.ours.checkpoint().size.get(),
+                evidence: write_fork_evidence(folder, &fork).or_unwritable(folder.path())?,
             },
             ArchiveError::File(error) => return Err(error.into()),
-            ArchiveError::Disk(error) => return Err(error.into()),
+            ArchiveError::Disk(error) => return Err(file_io::unwritten(folder.path())(error)),
             ArchiveError::Source(NodeFailure::Unavailable(what))
                 if what.contains(embargo::UNPROVEN) =>
             {
@@ -337,11 +345,10 @@ impl Monitor {
         if leaf.kind() == LeafKind::Close {
             self.phase = NightPhase::Closed;
         }
-        let unit = leaf.unit().cloned();
-        self.is_of_interest(unit.as_ref()).then(|| Event::Entry {
+        self.is_of_interest(leaf.unit()).then(|| Event::Entry {
             index,
             kind: leaf.kind(),
-            unit,
+            unit: leaf.unit().map(ToString::to_string),
         })
     }
 

@@ -17,7 +17,7 @@ use tlog::witness::AddCheckpoint;
 use tlog::{ConsistencyProof, EntryBundle, Hash, SignedNote, TreeSize, sha256};
 
 use super::fetch;
-use super::folder::{BUNDLE, CHECKPOINT, decode};
+use super::folder::{BUNDLE, CHECKPOINT, FileError, decode, ends_within_line};
 
 /// How long one file or one page of leaves may take.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -91,7 +91,7 @@ impl LogLocation {
                 let (bytes, _, _) = fetch::fetch_checkpoint(connections, *node).await?;
                 Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
             }
-            Self::Web(web) => web.get_text(CHECKPOINT).await,
+            Self::Web(web) => web.get_text(CHECKPOINT, None).await,
         }
     }
 
@@ -100,8 +100,7 @@ impl LogLocation {
             Self::Node { connections, node } => fetch_pages(connections, *node, entry_bundle).await,
             Self::Web(web) => {
                 let bytes = web.require(&entry_bundle.path()).await?;
-                decode(entry_bundle, &bytes)
-                    .map_err(|error| NodeFailure::Misbehaved(error.to_string()))
+                decode(entry_bundle, &bytes).map_err(|error| file_failure(&error))
             }
         }
     }
@@ -250,10 +249,20 @@ impl WebSource {
         Ok((!is_page).then_some(bytes))
     }
 
-    /// A text file as it was written, whatever line ends it has got since.
-    async fn get_text(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
-        let bytes = self.get(file).await?;
-        Ok(bytes.map(|bytes| repair_text(&bytes).into_owned()))
+    /// A text file as it was written, whatever line ends it has got since. With the right `hash` it may end anywhere.
+    async fn get_text(
+        &self,
+        file: &str,
+        hash: Option<Hash>,
+    ) -> Result<Option<Vec<u8>>, NodeFailure> {
+        let Some(bytes) = self.get(file).await? else {
+            return Ok(None);
+        };
+        let text = repair_text(&bytes).into_owned();
+        if ends_within_line(&bytes) && hash != Some(sha256(&text)) {
+            return Err(file_failure(&FileError::cut_short(file)));
+        }
+        Ok(Some(text))
     }
 
     async fn require(&self, file: &str) -> Result<Vec<u8>, NodeFailure> {
@@ -302,7 +311,7 @@ impl WebSource {
         let mut fetched_hashes = BTreeSet::new();
         for version in 1..=MAX_VERSIONS {
             let name = format!("{BUNDLE}/manifest-{version}.note");
-            let bytes = match self.get_text(&name).await? {
+            let bytes = match self.get_text(&name, None).await? {
                 Some(bytes) => bytes,
                 None if version == 1 => return Err(missing(&name)),
                 None => break,
@@ -310,12 +319,13 @@ impl WebSource {
             for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
                 if fetched_hashes.insert(hash) {
                     let file = format!("{BUNDLE}/{}", bundle::file_name(file_kind, version));
-                    files.push(self.get_text(&file).await?.ok_or_else(|| missing(&file))?);
+                    let text = self.get_text(&file, Some(hash)).await?;
+                    files.push(text.ok_or_else(|| missing(&file))?);
                 }
             }
             files.push(bytes);
             let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
-            files.extend(self.get_text(&receipt).await?);
+            files.extend(self.get_text(&receipt, None).await?);
         }
         Ok(Bundle::from_files(files))
     }
@@ -324,6 +334,13 @@ impl WebSource {
 /// A server that lacks a file has not sent a wrong one: its copy may be incomplete, or the address is wrong.
 fn missing(file: &str) -> NodeFailure {
     NodeFailure::Unavailable(format!("it does not have `{file}`"))
+}
+
+fn file_failure(error: &FileError) -> NodeFailure {
+    if matches!(error, FileError::Wrong { .. }) {
+        return NodeFailure::Misbehaved(error.to_string());
+    }
+    NodeFailure::Unavailable(error.to_string())
 }
 
 fn manifest_note(bytes: &[u8]) -> Result<SignedNote, NodeFailure> {

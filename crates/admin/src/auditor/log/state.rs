@@ -6,11 +6,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::ControlFlow;
 use std::sync::{Arc, OnceLock};
 
-use caucus::Roster;
+use caucus::{Roster, UnitId};
 use ledger::{
-    Absorb, CachedValue, Changes, Fault, KeyGroup, Memory, Row, Table, Tables, Value, Visit,
+    Absorb, CachedValue, Changes, ExaminedNote, Fault, KeyGroup, Memory, Row, Table, Tables, Value,
+    Visit,
 };
-use tlog::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
+use tlog::{EntryBundle, Hash, LeafHash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
 use super::hashes::HashTree;
@@ -37,6 +38,8 @@ pub struct State<'f> {
     ids: SubmissionIds,
     /// The offset of each leaf in its file, and its length.
     positions: Vec<(u32, u16)>,
+    /// The unit that each leaf is about. They are part of the history.
+    units: Vec<Option<UnitId>>,
     /// The leaves whose place is not known yet: those of the file that is being replayed, and the derived
     /// leaves that follow them.
     pending: BTreeMap<u64, Value>,
@@ -58,9 +61,25 @@ impl<'f> State<'f> {
             by_text: HashMap::new(),
             ids: SubmissionIds::default(),
             positions: Vec::new(),
+            units: Vec::new(),
             pending: BTreeMap::new(),
             digest: None,
             roster: OnceLock::new(),
+        }
+    }
+
+    /// The hash of each leaf, and the unit that it is about. This reads no leaf again.
+    pub fn leaves(&self) -> impl Iterator<Item = (LeafHash, Option<&UnitId>)> {
+        let hashes = (0..).map_while(|index| self.tree.leaf(index));
+        let units = self.units.iter().map(Option::as_ref);
+        hashes.map(LeafHash::from_hash).zip(units)
+    }
+
+    /// Call this before a file of leaves is replayed.
+    pub(super) fn begin_file(&mut self, leaves: &[ExaminedNote]) {
+        if self.history == History::Kept {
+            self.units
+                .extend(leaves.iter().map(|it| it.unit().cloned()));
         }
     }
 
@@ -91,8 +110,8 @@ impl<'f> State<'f> {
         let file = entry_bundle.path();
         let bytes = self
             .folder
-            .read_within(&file, u64::from(*offset), usize::from(*length))
-            .map_err(|error| storage_fault(error.to_string()))?;
+            .read_within(&file, *offset, *length)
+            .map_err(|error| storage_fault(format!("`{file}`: {error}")))?;
         let is_leaf = |bytes: &Vec<u8>| Some(*leaf_hash(bytes).as_hash()) == self.tree.leaf(index);
         // In a file whose line ends were changed, the leaf has another position.
         let leaf = Some(bytes).filter(is_leaf).or_else(|| {

@@ -6,11 +6,16 @@
 //! files of leaves are in memory at a time. What remains of a leaf is its hashes, its position and the
 //! record that its signer used its id: less than a KiB.
 
+use std::path::Path;
+
 use caucus::{AppliedEdit, Basis, ResultRow};
-use ledger::{Fault, Replay, ReplayError, View};
+use cluster_client::{CliError, Exit, UPDATE_ADVICE};
+use ledger::{Absorb, ExaminedNote, Fault, Memory, Replay, ReplayError, View};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Leaf, LeafKind, ReceiptLevel};
-use tlog::{EntryBundle, Hash, SignedCheckpoint, Tile, TreeSize, UnixSeconds, leaf_hash};
+use tlog::{
+    EntryBundle, Hash, LeafIndex, SignedCheckpoint, Tile, TreeSize, UnixSeconds, leaf_hash,
+};
 
 use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
@@ -73,6 +78,38 @@ pub enum VerifyError {
     Fault(#[from] Fault),
 }
 
+impl VerifyError {
+    pub(super) fn or_incomplete(self, folder: &Folder) -> Self {
+        if let Self::File(error) = self {
+            return folder.or_incomplete(error).into();
+        }
+        self
+    }
+}
+
+/// The failure of a command that has verified the log from `source`. Only signed content that is wrong is invalid.
+pub fn verify_failure(source: &Path, error: &VerifyError) -> CliError {
+    let failure = |exit: Exit, verdict: &str| {
+        CliError::new(exit, format!("the log in `{}` {verdict}", source.display())).caused_by(error)
+    };
+    let unverifiable = failure(Exit::CannotVerify, "cannot be verified");
+    match error {
+        VerifyError::File(FileError::Unreadable { .. } | FileError::Incomplete { .. })
+        | VerifyError::NoCheckpoint => {
+            unverifiable.advise("give a whole copy of a folder that `tally log archive` wrote")
+        }
+        VerifyError::NeedsNewerBundle => {
+            unverifiable.advise("`tally election bundle DIR` fetches the newest bundle")
+        }
+        VerifyError::NewerProgram { .. } => unverifiable.advise(UPDATE_ADVICE),
+        VerifyError::File(FileError::Wrong { .. })
+        | VerifyError::RulesBroken { .. }
+        | VerifyError::Bundle(_) => failure(Exit::Invalid, "is not valid")
+            .advise("keep this log and your receipts; they prove what was changed"),
+        VerifyError::Fault(_) => failure(Exit::Failed, "cannot be verified"),
+    }
+}
+
 pub fn verify(
     folder: &Folder,
     bundle: &Bundle,
@@ -97,6 +134,34 @@ pub fn verify_and_read<R>(
     verify_with(folder, bundle, election, History::Kept, read)
 }
 
+/// Verifies the folder with all leaves in memory. Returns the state at its end, and the state after its latest
+/// certification if the log continues after that.
+pub fn verify_with_certified(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+) -> Result<(Memory, Option<Memory>), VerifyError> {
+    let (tree, _) = cosigned_tree(folder, bundle, election)?;
+    let mut certified = None;
+    let empty = Replay::new(&bundle.files, Memory::new());
+    let state = replay(folder, election, &tree, empty, |replay, leaves| {
+        for leaf in leaves {
+            let is_totals = leaf.bytes().starts_with(b"precinct-tally/totals/");
+            replay.push_examined(leaf)?;
+            if is_totals {
+                let view = View::new(replay.state());
+                let size = view.tree_size()?;
+                // The totals follow the close that derives them.
+                if view.is_certification(LeafIndex::new(size.get().saturating_sub(2)))? {
+                    certified = (size < tree.size()).then(|| replay.state().clone());
+                }
+            }
+        }
+        Ok(())
+    })?;
+    Ok((state, certified))
+}
+
 fn verify_with<R>(
     folder: &Folder,
     bundle: &Bundle,
@@ -104,6 +169,40 @@ fn verify_with<R>(
     history: History,
     read: impl FnOnce(ValidLog, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
+    let (tree, cosignatures) = cosigned_tree(folder, bundle, election)?;
+    let empty = Replay::new(&bundle.files, State::new(folder, &tree, history));
+    let state = replay(folder, election, &tree, empty, |replay, leaves| {
+        let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
+        replay.state_mut().begin_file(&leaves);
+        for leaf in leaves {
+            replay.push_examined(leaf)?;
+        }
+        replay.state_mut().finish_file(&lengths);
+        Ok(())
+    })?;
+    let view = View::new(&state);
+    let counts = view.unit_counts()?;
+    let results = view.results_for_readers(Basis::Reported)?;
+    let verified = ValidLog {
+        size: tree.size(),
+        root: view.root()?,
+        level: cosignatures.level,
+        signers: cosignatures.signers,
+        manifest_version: cosignatures.manifest_version,
+        reported_units: counts.reported,
+        held_units: counts.held,
+        edits: view.edits()?,
+        statewide: results.map_or_default(|results| results.statewide),
+    };
+    Ok(read(verified, &state))
+}
+
+/// The folder's tree, checked against its checkpoint, and who has cosigned that.
+fn cosigned_tree(
+    folder: &Folder,
+    bundle: &Bundle,
+    election: &Election,
+) -> Result<(HashTree, CosignedHead), VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     let checkpoint = signed.checkpoint();
     let cosignatures = verify_checkpoint(&signed, election).map_err(|error| {
@@ -118,31 +217,12 @@ fn verify_with<R>(
         if is_outdated {
             VerifyError::NeedsNewerBundle
         } else {
-            error
+            error.or_incomplete(folder)
         }
     })?;
     let tree = read_tree(folder, checkpoint.size, &checkpoint.root)?;
     check_manifest_positions(bundle, election, &tree)?;
-    let state = replay(folder, bundle, election, &tree, history)?;
-    let view = View::new(&state);
-    if view.tree_size()? != checkpoint.size || view.root()? != checkpoint.root {
-        let what = "the state recomputed from the leaves is not the one that it covers";
-        return Err(FileError::invalid(CHECKPOINT, what).into());
-    }
-    let counts = view.unit_counts()?;
-    let results = view.results_for_readers(Basis::Reported)?;
-    let verified = ValidLog {
-        size: checkpoint.size,
-        root: checkpoint.root,
-        level: cosignatures.level,
-        signers: cosignatures.signers,
-        manifest_version: cosignatures.manifest_version,
-        reported_units: counts.reported,
-        held_units: counts.held,
-        edits: view.edits()?,
-        statewide: results.map_or_default(|results| results.statewide),
-    };
-    Ok(read(verified, &state))
+    Ok((tree, cosignatures))
 }
 
 /// A checkpoint that enough nodes cosigned.
@@ -278,14 +358,14 @@ fn check_manifest_positions(
 }
 
 /// Replays the leaves and returns the state that they lead to. Every core reads and examines leaves, and
-/// one core applies them.
-fn replay<'f>(
-    folder: &'f Folder,
-    bundle: &Bundle,
+/// one core applies them: `push_file` gives the leaves of each file to the replay.
+fn replay<'b, S: Absorb + Send>(
+    folder: &Folder,
     election: &Election,
-    tree: &'f HashTree,
-    history: History,
-) -> Result<State<'f>, VerifyError> {
+    tree: &HashTree,
+    mut replay: Replay<'b, S>,
+    mut push_file: impl FnMut(&mut Replay<'b, S>, Vec<ExaminedNote>) -> Result<(), ReplayError> + Send,
+) -> Result<S, VerifyError> {
     let rule_error = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
         ReplayError::Leaf { index, .. } => {
@@ -295,17 +375,16 @@ fn replay<'f>(
         }
     };
     let keys = examine::known_keys(election);
-    let state = State::new(folder, tree, history);
-    let mut replay = Replay::new(&bundle.files, state);
     examine::examine_in_order(folder, tree, &keys, |leaves| {
-        let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
-        for leaf in leaves {
-            replay.push_examined(leaf).map_err(rule_error)?;
-        }
-        replay.state_mut().finish_file(&lengths);
-        Ok::<_, VerifyError>(())
+        push_file(&mut replay, leaves).map_err(rule_error)
     })?;
-    replay.finish().map_err(rule_error)
+    let state = replay.finish().map_err(rule_error)?;
+    let view = View::new(&state);
+    if view.tree_size()? != tree.size() || Some(view.root()?) != tree.root_at(tree.size()) {
+        let what = "the state recomputed from the leaves is not the one that it covers";
+        return Err(FileError::invalid(CHECKPOINT, what).into());
+    }
+    Ok(state)
 }
 
 /// The error if a leaf was refused only because the bundle or this program is out of date. A bundle that lacks a

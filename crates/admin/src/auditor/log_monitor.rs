@@ -10,29 +10,28 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use admin::auditor::log::fetch::fetch_checkpoint;
-use admin::auditor::log::source::LogLocation;
-use admin::auditor::log::verify::verify_checkpoint;
-use admin::health::Comparison;
-use admin::members::View;
-use admin::members::view::RespondingNode;
 use cluster_client::answer::NodeFailure;
-use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
 use cluster_client::disk::{Directory, read_if_any, write_durably};
+use cluster_client::{Narrator, bundle};
 use files::dates::timestamp;
 use futures::future::join_all;
 use receipt::{Election, ElectionKind, Fingerprint};
 use serde::{Deserialize, Serialize};
 use tlog::{Checkpoint, Hash, SignedCheckpoint, TreeSize, UnixSeconds};
 
-use crate::cli::shared::{current_report, warn};
+use super::log::fetch::fetch_checkpoint;
+use super::log::source::LogLocation;
+use super::log::verify::verify_checkpoint;
+use crate::health::Comparison;
+use crate::members::View;
+use crate::members::view::RespondingNode;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug)]
-pub(crate) struct LogMonitor {
+pub struct LogMonitor {
     folder: PathBuf,
     connections: Connections,
     fingerprint: Fingerprint,
@@ -58,18 +57,20 @@ struct History {
     lost_since: Option<u64>,
 }
 
-pub(super) struct NodeLog {
+/// What one node says about its log.
+#[derive(Debug)]
+pub struct NodeLog {
     source: LogLocation,
     /// The node was ready before it told its size.
     is_ready: bool,
     incarnation: String,
-    pub(super) size: TreeSize,
+    pub size: TreeSize,
     root: Option<Hash>,
     checkpoint: Option<SignedCheckpoint>,
 }
 
 impl LogMonitor {
-    pub(crate) fn new(folder: PathBuf, connections: Connections, fingerprint: Fingerprint) -> Self {
+    pub fn new(folder: PathBuf, connections: Connections, fingerprint: Fingerprint) -> Self {
         Self {
             folder,
             connections,
@@ -80,13 +81,17 @@ impl LogMonitor {
         }
     }
 
-    /// Checks until it is dropped, and tells each result. A new loss is also printed.
-    pub(crate) async fn watch(mut self, on_result: impl Fn(Comparison)) -> Infallible {
+    /// Checks until it is dropped, and tells each result. A new loss is also a warning.
+    pub async fn watch(
+        mut self,
+        narrator: impl Narrator,
+        on_result: impl Fn(Comparison),
+    ) -> Infallible {
         let mut was_lost = false;
         loop {
             let comparison = Box::pin(self.check()).await;
             if let (Comparison::Differs(sentence), false) = (&comparison, was_lost) {
-                warn(&format!("{sentence}; follow ops/runbooks/TallyLogLost.md"));
+                narrator.warn(&format!("{sentence}; follow ops/runbooks/TallyLogLost.md"));
             }
             was_lost = comparison.differs();
             on_result(comparison);
@@ -95,7 +100,7 @@ impl LogMonitor {
     }
 
     /// Compares the log once, and remembers its newest checkpoint.
-    pub(crate) async fn check(&mut self) -> Comparison {
+    pub async fn check(&mut self) -> Comparison {
         // A folder that cannot be used must not hide a loss, so the check is made all the same.
         let read_result = self.read();
         let proven_size = self.compare().await;
@@ -125,7 +130,7 @@ impl LogMonitor {
         let logs = self.valid_logs().await?;
         let election = self.election.as_ref()?;
         let record = &mut self.record;
-        let majority = current_report::majority(&self.connections, election);
+        let majority = self.connections.majority_of(election);
         let checkpoints = logs.iter().filter_map(|it| it.checkpoint.as_ref());
         let mut checkpoints: Vec<_> = checkpoints.collect();
         checkpoints.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
@@ -238,7 +243,7 @@ impl History {
 }
 
 impl NodeLog {
-    pub(super) async fn fetch(
+    pub async fn fetch(
         connections: &Connections,
         node: RespondingNode<'_>,
     ) -> Result<Self, NodeFailure> {
@@ -257,11 +262,7 @@ impl NodeLog {
     }
 
     /// Whether the node proves that its log begins with this tree.
-    pub(super) async fn begins_with(
-        &self,
-        size: TreeSize,
-        root: &Hash,
-    ) -> Result<bool, NodeFailure> {
+    pub async fn begins_with(&self, size: TreeSize, root: &Hash) -> Result<bool, NodeFailure> {
         if size >= self.size {
             return Ok(size == self.size && self.root == Some(*root));
         }
