@@ -17,6 +17,13 @@ import { verify } from "./verify.js";
 /** The bundle cannot be trusted, for this reason. */
 export class BadBundle extends Error {}
 
+/** No file has a hash that a manifest names. `file` is the name that `tally` gives it. */
+export class MissingFile extends BadBundle {
+  constructor(message: string, readonly file: string) {
+    super(message);
+  }
+}
+
 export interface Version {
   manifest: Manifest;
   note: SignedNote;
@@ -255,7 +262,11 @@ function withFiles(link: Link, files: ReadonlyMap<string, Uint8Array>, parsed: M
     const known = parsed.get(`${what} ${hash}`);
     if (known !== undefined) return known as T;
     const bytes = files.get(hash);
-    if (bytes === undefined) throw new BadBundle(`the ${what} of manifest version ${manifest.version} is missing`);
+    if (bytes === undefined) {
+      const kind = what.split(" ").reverse().join(".");
+      const name = manifest.version === 1n ? `${kind}.txt` : `${kind}-${manifest.version}.txt`;
+      throw new MissingFile(`the ${what} of manifest version ${manifest.version} is missing`, name);
+    }
     const text = fromUtf8(bytes);
     try {
       if (text === null) throw new BadFile("not text");

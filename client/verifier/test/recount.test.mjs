@@ -285,8 +285,29 @@ test("recount refuses an archive with a changed entry, a short file or too few c
   const shorten = (bytes) => bytes.slice(0, -1);
   const keepOneNode = (bytes) => utf8(fromUtf8(bytes).replace(/^— \S+\/n[23] .*\n/gm, ""));
   assert.throws(damaged("entries", flip), { exit: 10, why: /do not lead to the root/ });
-  assert.throws(damaged("entries", shorten), { exit: 10, why: /does not have \d+ entries/ });
+  assert.throws(damaged("entries", shorten), { exit: 11, why: /is cut short/ });
+  const lengthen = (bytes) => Uint8Array.from([...bytes.slice(0, 5000), 0x31, ...bytes.slice(5000)]);
+  assert.throws(damaged("entries", lengthen), { exit: 10, why: /does not have \d+ entries/ });
+  const grow = (bytes) => utf8(fromUtf8(bytes).replace("\n32\n", "\n33\n"));
+  assert.throws(damaged("checkpoint", grow), { exit: 10, why: /invalid signature/ });
+  for (const name of ["checkpoint", "manifest-1.note", "roster.txt", "roll.txt", "policy.receipt.txt"]) {
+    for (const length of [0, 10]) {
+      const cutShort = damaged(name, (bytes) => bytes.slice(0, length));
+      assert.throws(cutShort, { exit: 11, why: /cut short/ }, name);
+    }
+  }
   assert.throws(damaged("checkpoint", keepOneNode), { exit: 10, why: /too few nodes/ });
+});
+
+test("recount cannot verify an archive that lacks a file, or has entries after its checkpoint", () => {
+  const { read, list } = folder("caucus");
+  const recountWith = (archive) => () => run("caucus", [caucus("certified")], archive);
+  for (const name of ["manifest-1.note", "roster.txt", "roll.txt", "policy.receipt.txt"]) {
+    const without = { read, list: (path) => list(path).filter((one) => one !== name) };
+    assert.throws(recountWith(without), { exit: 11, why: /is missing/ }, name);
+  }
+  const overwritten = { list, read: (path) => read(path.replace(".p/40", ".p/32")) };
+  assert.throws(recountWith(overwritten), { exit: 11, why: /later entries/ });
 });
 
 /** @type {(bytes: Uint8Array) => Uint8Array} */
@@ -346,7 +367,8 @@ test("recount.mjs confirms a night, and gives a cause and a remedy for each wron
     [[archive, results, "--bundle", ...pin], 2, "--bundle"],
     [[archive, results, "--fingerprint", "ABCD"], 2, "mistyped"],
     [[archive, results, ...otherPin], 10, "does not have the fingerprint"],
-    [[at("caucus"), results, ...pin], 2, "cannot read the archive's `checkpoint`"],
+    [[at("caucus"), results, ...pin], 11, "cannot read the archive's `checkpoint`"],
+    [[at("nowhere"), results, ...pin], 2, "cannot read the archive"],
     [[archive, at("missing.json"), ...pin], 2, "cannot read"],
     [[archive, at("caucus/archive/checkpoint"), ...pin], 2, "is not a results file"],
     [[archive, at("../../package.json"), ...pin], 2, "its `schema` is not"],

@@ -5,13 +5,13 @@
  */
 import { asWritten, base64, equal, fromUtf8, sha256 } from "../bytes.js";
 import { type Fingerprint, fingerprintOf, pins } from "../code.js";
-import { BadBundle, type Election, inForce, openBundle, type Version } from "../election.js";
+import { BadBundle, type Election, inForce, MissingFile, openBundle, type Version } from "../election.js";
 import { isManifestText } from "../leaf.js";
 import { leafHash, rootOf } from "../merkle.js";
 import { claims, Malformed, parseCheckpoint, type SignedCheckpoint } from "../note.js";
 import { satisfied } from "../policy.js";
 import { parseReceipt } from "../receipt.js";
-import { causeOf, EXIT, invalidArchive, Problem } from "./problem.js";
+import { causeOf, EXIT, incompleteArchive, invalidArchive, Problem, WHOLE_COPY } from "./problem.js";
 
 /** Paths are relative to the folder. Both functions throw if the path cannot be read. */
 export interface Folder {
@@ -33,15 +33,25 @@ export interface Archive {
 const ENTRIES_IN_FILE = 256;
 
 export function openArchive(folder: Folder, pinned: Fingerprint): Archive {
-  const checkpoint = required("checkpoint", EXIT.usage, () => asWritten(folder.read("checkpoint")));
-  const names = required("bundle", EXIT.usage, () => folder.list("bundle")).filter((name) => !name.startsWith("."));
-  const files = names.map((name) => required("bundle", EXIT.usage, () => asWritten(folder.read(`bundle/${name}`))));
-  const election = electionOf(files, pinned);
-  const { signed, version } = verifiedCheckpoint(checkpoint, election);
+  required(".", EXIT.usage, () => folder.list("."));
+  const read = (path: string): Uint8Array => required(path, EXIT.incomplete, () => folder.read(path));
+  const checkpoint = read("checkpoint");
+  const names = required("bundle", EXIT.incomplete, () => folder.list("bundle")).filter((it) => !it.startsWith("."));
+  const bundle = new Map(names.map((name) => [name, read(`bundle/${name}`)]));
+  const signedFiles = [...bundle].filter(([name]) => /\.(note|receipt)$/.test(name));
+  const cut = [["checkpoint", checkpoint] as const, ...signedFiles].find(([, file]) => endsWithinLine(file));
+  if (cut !== undefined) throw incompleteArchive(`\`${cut[0]}\` is cut short`);
+  const files = [...bundle.values()].map(asWritten);
+  const election = electionOf(files, bundle, pinned);
+  const { signed, version } = verifiedCheckpoint(asWritten(checkpoint), election);
   const entries = readEntries(folder, Number(signed.checkpoint.size));
   const hashes = entries.map(leafHash);
   if (!equal(rootOf(hashes), signed.checkpoint.root)) {
     throw invalidArchive("its entries do not lead to the root that the nodes have signed");
+  }
+  if (hasEntriesAfter(folder, entries.length)) {
+    const cause = "an earlier copy was put over a later one, or a copy was interrupted";
+    throw incompleteArchive(`it has later entries than its checkpoint covers: ${cause}`);
   }
   const damaged = names.find((name, at) => isDamaged(name, files[at] ?? new Uint8Array(), hashes));
   if (damaged !== undefined) throw invalidArchive(`\`bundle/${damaged}\` is not what its name says`);
@@ -68,17 +78,28 @@ function required<T>(path: string, exit: number, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    const now = "name the folder that `tally log archive FOLDER` wrote first, and copy it with all its files";
-    throw new Problem(exit, `cannot read the archive's \`${path}\``, causeOf(error), now);
+    throw new Problem(exit, `cannot read the archive's \`${path}\``, causeOf(error), WHOLE_COPY);
   }
 }
 
-function electionOf(files: Uint8Array[], pinned: Fingerprint): Election {
+/**
+ * Whether a text is empty or ends within a line. An editor may have removed the line feed after a signature, which ends
+ * with `=`, or saved UTF-16, which ends with a zero.
+ */
+const endsWithinLine = (text: Uint8Array): boolean => !/[\n\r\t=\0]/.test(String.fromCharCode(...text.slice(-1)));
+
+/** `stored` has the same files by name, as they are on disk. */
+function electionOf(files: Uint8Array[], stored: Map<string, Uint8Array>, pinned: Fingerprint): Election {
   let election: Election;
   try {
     election = openBundle(files, null);
   } catch (error) {
-    throw error instanceof BadBundle ? invalidArchive(`its bundle: ${error.message}`) : error;
+    if (!(error instanceof BadBundle)) throw error;
+    const name = error instanceof MissingFile ? error.file : "manifest-1.note";
+    if (endsWithinLine(stored.get(name) ?? new Uint8Array())) {
+      throw incompleteArchive(`\`bundle/${name}\` is missing or cut short`);
+    }
+    throw invalidArchive(`its bundle: ${error.message}`);
   }
   if (pins(pinned, election.genesis)) return election;
   throw new Problem(
@@ -113,12 +134,34 @@ function readEntries(folder: Folder, size: number): Uint8Array[] {
     const width = Math.min(ENTRIES_IN_FILE, size - entries.length);
     const path = entriesPath(entries.length / ENTRIES_IN_FILE, width);
     const file = required(path, EXIT.incomplete, () => folder.read(path));
-    // Git on Windows takes some of these files for text, and puts a carriage return before each line feed.
-    const found = split(file) ?? split(file.filter((byte, at) => byte !== 0x0d || file[at + 1] !== 0x0a));
-    if (found?.length !== width) throw invalidArchive(`\`${path}\` does not have ${width} entries`);
-    entries.push(...found);
+    entries.push(...decode(path, file, width));
   }
   return entries;
+}
+
+function decode(path: string, file: Uint8Array, width: number): Uint8Array[] {
+  const isWhole = ({ found, rest }: Split): boolean => found.length === width && rest === 0;
+  // Every entry ends with a line feed, so an entry that was edited to another length does not look like this.
+  const isCut = ({ found }: Split): boolean => found.length < width && found.every((entry) => entry.at(-1) === 0x0a);
+  const stored = split(file);
+  if (isWhole(stored)) return stored.found;
+  // Git on Windows takes some of these files for text, and puts a carriage return before each line feed.
+  const restored = split(file.filter((byte, at) => byte !== 0x0d || file[at + 1] !== 0x0a));
+  if (isWhole(restored)) return restored.found;
+  if (isCut(stored) || isCut(restored)) throw incompleteArchive(`\`${path}\` is cut short`);
+  throw invalidArchive(`\`${path}\` does not have ${width} entries`);
+}
+
+function hasEntriesAfter(folder: Folder, size: number): boolean {
+  for (let width = (size % ENTRIES_IN_FILE) + 1; width <= ENTRIES_IN_FILE; width++) {
+    try {
+      folder.read(entriesPath(Math.floor(size / ENTRIES_IN_FILE), width));
+      return true;
+    } catch {
+      // The archive has no file of this width.
+    }
+  }
+  return false;
 }
 
 /** File 1234 is `x001/234`. If it is not full, `.p/` and its width follow. */
@@ -128,14 +171,20 @@ export function entriesPath(index: number, width: number): string {
   return `tile/entries/${groups}${width < ENTRIES_IN_FILE ? `.p/${width}` : ""}`;
 }
 
-/** Each entry follows its length in two bytes. Null if the file ends within an entry. */
-function split(file: Uint8Array): Uint8Array[] | null {
-  const entries: Uint8Array[] = [];
+/** The whole entries of a file, and the number of bytes after them. */
+interface Split {
+  found: Uint8Array[];
+  rest: number;
+}
+
+/** Each entry follows its length in two bytes. */
+function split(file: Uint8Array): Split {
+  const found: Uint8Array[] = [];
   for (let at = 0; at < file.length;) {
     const end = at + 2 + 256 * (file[at] ?? 0) + (file[at + 1] ?? 0);
-    if (end > file.length) return null;
-    entries.push(file.subarray(at + 2, end));
+    if (end > file.length) return { found, rest: file.length - at };
+    found.push(file.subarray(at + 2, end));
     at = end;
   }
-  return entries;
+  return { found, rest: 0 };
 }

@@ -19,5 +19,11 @@ export const causeOf = (error: unknown): string => (error instanceof Error ? err
 
 const ARCHIVE_AGAIN = "fetch a new copy with `tally log archive FOLDER`; if it fails too, tell the party and keep both";
 
+export const WHOLE_COPY = "name the folder that `tally log archive FOLDER` wrote first, and copy it with all its files";
+
 export const invalidArchive = (why: string): Problem =>
   new Problem(EXIT.invalid, "the archive is not valid", why, ARCHIVE_AGAIN);
+
+/** A file that is missing or cut short does not show that signed content is wrong. */
+export const incompleteArchive = (why: string): Problem =>
+  new Problem(EXIT.incomplete, "the archive cannot be verified", why, WHOLE_COPY);
