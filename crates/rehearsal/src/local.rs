@@ -80,10 +80,8 @@ impl Settings {
             return folder.read_toml(SETTINGS_FILE);
         }
         let root = folder.root().display();
-        Err(
-            CliError::usage(format!("`tally rehearse` did not make the folder `{root}`"))
-                .advise("give a list of precincts, or the folder of a rehearsal"),
-        )
+        let what = format!("`tally rehearse` did not make the folder `{root}`");
+        Err(CliError::usage(what).advise("give a list of precincts, or the folder of a rehearsal"))
     }
 
     pub fn save(&self, folder: &Folder) -> CliResult<()> {
@@ -149,7 +147,7 @@ impl Rehearsal {
     pub fn drill_settings(&self, log: &VerifiedLog<'_>, minutes: u16) -> CliResult<PlanSettings> {
         let mut unreported = 0;
         for unit in log.roster()?.real_units() {
-            unreported += usize::from(!log.has_report(&unit.id)?);
+            unreported += usize::from(log.view.head(&unit.id)?.is_none());
         }
         let usual = Workload::usual(unreported);
         Ok(PlanSettings {

@@ -59,7 +59,7 @@ impl PlanSettings {
         let saved = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
-            leaves: log.size()?,
+            leaves: log.view.tree_size()?.get(),
             chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
             paper: self.paper,
             outage: self.has_outage,

@@ -11,7 +11,7 @@ use admin::desks::DeskClient;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
 use cluster_client::retry::RetrySchedule;
-use cluster_client::{Advise, CliError, CliResult, Client, Exit, Narrator, OrFail, file_io};
+use cluster_client::{Advise, CliError, CliResult, Client, Narrator, OrFail, file_io};
 use drill::{Event, Journal};
 use futures::TryStreamExt as _;
 use ledger::Release;
@@ -23,7 +23,7 @@ use crate::drill_folder::Drill;
 use crate::monitor::DrillMonitor;
 use crate::records::check_receipts;
 use crate::units::{UnitsOfRun, mark_played};
-use crate::verified_log::{READ_ERROR, VerifiedLog};
+use crate::verified_log::VerifiedLog;
 use crate::words::{first_few, label_of};
 
 /// The most steps that wait for an answer at one time.
@@ -95,11 +95,8 @@ impl<'d> DrillRun<'d> {
         }
         if !units.left_out.is_empty() {
             let roster = log.election.latest().roster();
-            let labels: Vec<_> = units
-                .left_out
-                .iter()
-                .map(|id| label_of(roster, id))
-                .collect();
+            let ids = units.left_out.iter();
+            let labels: Vec<_> = ids.map(|id| label_of(roster, id)).collect();
             narrator.warn(&format!(
                 "left out, because of a report, a new card or another drill since the plan was made: {}",
                 first_few(&labels)
@@ -214,23 +211,20 @@ fn check_log(narrator: impl Narrator, log: &VerifiedLog<'_>, drill: &Drill) -> C
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
-    let receipts = check_receipts(&log.view, log.election, &drill.outbox_entries()?)
-        .or_fail(Exit::Failed, READ_ERROR)?;
+    let receipts = check_receipts(&log.view, log.election, &drill.outbox_entries()?)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated_plan(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
-    let closed = log.view.first_close().or_fail(Exit::Failed, READ_ERROR)?;
-    if closed.is_some() {
+    if log.view.first_close()?.is_some() {
         narrator.warn("this rehearsal was closed, so all reports will be marked as late");
     }
-    let gate = || log.view.gate(&Scope::All).or_fail(Exit::Failed, READ_ERROR);
-    if log.view.is_embargoed().or_fail(Exit::Failed, READ_ERROR)? {
+    if log.view.is_embargoed()? {
         narrator.warn(
             "the figures are under embargo; the score checks the totals once two publishers have ended it",
         );
-    } else if gate()?.release != Release::Released {
+    } else if log.view.gate(&Scope::All)?.release != Release::Released {
         narrator.warn(
             "results are not published; let two publishers choose \"Show results\", or the score cannot check all totals",
         );

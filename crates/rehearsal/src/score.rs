@@ -11,7 +11,7 @@ use ledger::View;
 use crate::drill_folder::Drill;
 use crate::records::{check_receipts, read_records, reported_by_others};
 use crate::score_page::ScorePage;
-use crate::verified_log::{READ_ERROR, VerifiedLog, require_some};
+use crate::verified_log::{VerifiedLog, require_some};
 
 /// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
 #[derive(Debug)]
@@ -43,8 +43,8 @@ impl ScoreInputs {
     pub fn score(&self, log: &VerifiedLog<'_>) -> CliResult<Option<ScorePage<'_>>> {
         let Self { drill, journal, .. } = self;
         let plan = &drill.saved.plan;
-        let size = log.size()?;
-        let mut records = require_some(read_records(&log.view))?;
+        let size = log.view.tree_size()?.get();
+        let mut records = require_some(read_records(&log.view)?)?;
         let totals = match self.exports.first() {
             None => None,
             Some((export, _)) if export.tree_size > size => return Ok(None),
@@ -52,17 +52,11 @@ impl ScoreInputs {
             Some((export, _)) => self.check_totals(&records_at(log, export.tree_size)?),
         };
         // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
-        let others = reported_by_others(
-            &log.view,
-            drill.saved.leaves,
-            drill.id_seed(),
-            &plan.steps(),
-        );
-        for unit in others.or_fail(Exit::Failed, READ_ERROR)? {
+        let steps = plan.steps();
+        for unit in reported_by_others(&log.view, drill.saved.leaves, drill.id_seed(), &steps)? {
             records.units.remove(&unit);
         }
-        let receipts = check_receipts(&log.view, log.election, &self.outbox)
-            .or_fail(Exit::Failed, READ_ERROR)?;
+        let receipts = check_receipts(&log.view, log.election, &self.outbox)?;
         if receipts.verified + receipts.problems.len() < journal.receipt_count() {
             let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
             return Err(CliError::new(Exit::CannotVerify, what)
@@ -91,9 +85,9 @@ impl ScoreInputs {
 
 /// The records after the first `size` leaves.
 fn records_at(log: &VerifiedLog<'_>, size: u64) -> CliResult<Records> {
-    let leaves = log.folder.leaves().or_fail(Exit::Failed, READ_ERROR)?;
+    let what = "cannot read the log";
+    let leaves = log.folder.leaves().or_fail(Exit::Failed, what)?;
     let first_leaves = (0..size).zip(leaves).map(|(_, leaf)| leaf);
-    let state =
-        ledger::replay(first_leaves, &log.bundle.files).or_fail(Exit::Invalid, READ_ERROR)?;
-    require_some(read_records(&View::new(&state)))
+    let state = ledger::replay(first_leaves, &log.bundle.files).or_fail(Exit::Invalid, what)?;
+    require_some(read_records(&View::new(&state))?)
 }

@@ -5,15 +5,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use caucus::{Roster, UnitId, counted};
-use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
+use cluster_client::{Advise, CliError, CliResult, Narrator, OrFail, file_io};
 use drill::{Journal, Plan};
 use files::whole::{self, Access};
-use ledger::Fault;
 use receipt::{Election, VoucherCode};
 use setup::UnitKeys;
 
 use crate::keys::read_unit_keys;
-use crate::verified_log::{READ_ERROR, VerifiedLog};
+use crate::verified_log::VerifiedLog;
 use crate::words::{first_few, unit_label};
 
 /// The list of units that a drill has begun to play. It lies beside the chairs' keys, which all drills share. The log
@@ -38,10 +37,10 @@ pub(crate) fn playable_units(
     let mut without_cards = Vec::new();
     let played = read_played(chairs)?;
     for unit in roster.units() {
-        if unit.id.is_canary() || played.contains(&unit.id) || log.has_report(&unit.id)? {
+        if unit.id.is_canary() || played.contains(&unit.id) || log.view.head(&unit.id)?.is_some() {
             continue;
         }
-        match unused_codes(log, chairs, &unit.id).or_fail(Exit::Failed, READ_ERROR)? {
+        match unused_codes(log, chairs, &unit.id)? {
             Some(codes) => {
                 playable.insert(unit.id.clone(), codes);
             }
@@ -69,7 +68,7 @@ fn unused_codes(
     log: &VerifiedLog<'_>,
     chairs: &Path,
     unit: &UnitId,
-) -> Result<Option<Vec<VoucherCode>>, Fault> {
+) -> CliResult<Option<Vec<VoucherCode>>> {
     let keys = match read_unit_keys(chairs, unit) {
         Ok(keys) if are_in_force(log, &keys)? => keys,
         Ok(_) | Err(_) => return Ok(None),
@@ -113,9 +112,7 @@ impl UnitsOfRun {
             let keys = read_unit_keys(chairs, id)
                 .advise("give the folder of the chairs' keys with --chairs DIR")?;
             let should_play = if journal.0.is_empty() {
-                !log.has_report(id)?
-                    && !played.contains(id)
-                    && are_in_force(log, &keys).or_fail(Exit::Failed, READ_ERROR)?
+                log.view.head(id)?.is_none() && !played.contains(id) && are_in_force(log, &keys)?
             } else {
                 !skipped.contains(id.as_str())
             };
@@ -130,7 +127,7 @@ impl UnitsOfRun {
 }
 
 /// Whether the chair's and the secretary's key may still sign.
-fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> Result<bool, Fault> {
+fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> CliResult<bool> {
     let is_in_force = |key: &tlog::VerifierKey| {
         log.view
             .keys_in_force(key.name().as_str())

@@ -1,22 +1,18 @@
 //! Makes a rehearsal whose nodes run ready for people, and watches its health.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use admin::auditor::log_monitor::LogMonitor;
 use admin::cluster::ClusterStart;
 use admin::desks::DeskClient;
 use admin::health::{LatestHealth, Monitor, Targets, Verdict};
-use admin::members::{View, poll_until};
+use admin::members::View;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::{CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
 
 use super::{Proxy, Rehearsal, START_STEP};
 use crate::keys::read_key;
-
-/// How long nodes that have just started may take to become healthy.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 const NO_CONNECTIONS: &str = "cannot set up the connections";
 
@@ -35,7 +31,8 @@ impl Rehearsal {
             self.resend_kept_acts(narrator, &client).await?;
             self.folder.run_if_changed(START_STEP, "", || Ok(()))?;
         }
-        for problem in Verdict::of_nodes(&wait_for(&connections, is_healthy).await).faults() {
+        let view = View::settle(&connections, is_healthy).await;
+        for problem in Verdict::of_nodes(&view).faults() {
             narrator.warn(&problem);
         }
         Ok(())
@@ -50,9 +47,9 @@ impl Rehearsal {
             election: &self.election,
             key: &read_key(&self.key_file("admin", 1))?,
         };
-        wait_for(connections, |view| view.silent().next().is_none()).await;
+        View::settle(connections, |view| view.silent().next().is_none()).await;
         start.initialize(&SystemClock::start()).await?;
-        wait_for(connections, is_healthy).await;
+        View::settle(connections, is_healthy).await;
         Ok(())
     }
 
@@ -94,18 +91,4 @@ impl Rehearsal {
 
 fn is_healthy(view: &View) -> bool {
     Verdict::of_nodes(view).faults().is_empty()
-}
-
-/// Asks the nodes for their status until it is as expected, or until they have had time to settle.
-async fn wait_for(connections: &Connections, is_expected: fn(&View) -> bool) -> View {
-    let poll = async || {
-        let view = View::fetch(connections).await;
-        if is_expected(&view) {
-            Ok(view)
-        } else {
-            Err(view)
-        }
-    };
-    let (Ok(view) | Err(view)) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
-    view
 }
