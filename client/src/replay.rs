@@ -21,7 +21,6 @@ mod sheets;
 
 pub use generated_release::record_generated_release;
 pub use keys::Keys;
-pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, replay_release};
 pub use replayer::{AppliedNote, Replayer, Standings};
 
@@ -58,6 +57,6 @@ pub enum Error {
     #[error("recompute the state from its leaves")]
     Replay(#[from] ledger::ReplayError),
     /// A key file is missing or damaged.
-    #[error("read `{path}`: {why}")]
-    Key { path: String, why: String },
+    #[error("{}: {}", .0.what, .0.why.join(": "))]
+    Key(cluster_client::CliError),
 }

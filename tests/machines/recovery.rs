@@ -90,7 +90,7 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         "tally recover list --from after --receipts receipts",
     );
     assert!(
-        missing.contains("no further leaf is known to be missing"),
+        missing.contains("nothing else is known to be missing"),
         "{missing}"
     );
     assert_eq!(

@@ -180,7 +180,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
         party.send_test_report();
         let doctor = run_in_shell(&party.laptop, "tally doctor || true");
         assert!(
-            doctor.contains("gives readers no current results: at 10.32.0.1"),
+            doctor.contains("gives no results: at 10.32.0.1"),
             "{doctor}"
         );
         let visit = time_first_visit(party, "chromium", name, &code).unwrap();
@@ -308,7 +308,7 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
     let terms = || {
         run_in_shell(
             &party.laptop,
-            "tally status | awk '$1 ~ /^n[0-9]/ { print $4 }'",
+            "tally cluster status | awk '$2 ~ /:[0-9]+$/ { print $5 }'",
         )
     };
     let before = terms();

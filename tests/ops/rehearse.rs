@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use tests::manual::{Step, steps};
+use tests::manual::{Step, blocks, steps};
 use tests::ports;
 use tests::programs;
 
@@ -185,6 +185,39 @@ fn rehearse_and_setup_make_no_key_on_a_windows_drive() {
     let output = Laptop::new().run(0, script);
     for text in ["cannot keep secrets", "`cd ~`", "code 2"] {
         assert_eq!(output.matches(text).count(), 2, "{output}");
+    }
+}
+
+/// Runs its command when it is dropped, so that a failed test leaves no node behind.
+struct Cleanup(Command);
+
+impl Drop for Cleanup {
+    fn drop(&mut self) {
+        let _ = self.0.status();
+    }
+}
+
+#[test]
+fn recovery_of_the_manual_starts_new_nodes_at_the_addresses_on_the_cards() {
+    let blocks = blocks(include_str!("../../docs/recovery.md")).into_iter();
+    let blocks = blocks.filter(|block| block.section == "Practise in a rehearsal");
+    let texts: Vec<String> = blocks.map(|block| block.text).collect();
+    let [manifest, start, stop] = <[String; 3]>::try_from(texts).unwrap();
+    let laptop = Laptop::new();
+    let rehearsal = laptop.rehearse("--no-embargo");
+    let run = |script: &str| laptop.run(0, &format!(". rehearsal/tally.env\n{script}"));
+    run(&format!("tally log archive copy\n{manifest}"));
+    let _nodes = Cleanup(laptop.shell(&stop));
+    let refusal = laptop.run(1, &start);
+    assert!(refusal.contains("end the rehearsal"), "{refusal}");
+
+    drop(rehearsal);
+    let started = laptop.run(0, &start);
+    assert!(started.contains("on 3 nodes"), "{started}");
+    for pages in ["$TALLY_PAGES", "$TALLY_SECOND_PAGES"] {
+        let url = format!("{pages}/v1/units/alder-library/sheet");
+        let sheet = run(&format!("curl -fs --noproxy '*' {url}"));
+        assert!(sheet.contains("Library"), "{sheet}");
     }
 }
 

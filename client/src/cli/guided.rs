@@ -4,12 +4,12 @@
 mod changes;
 mod cluster;
 mod drill;
-mod folder;
 mod print;
 mod rehearse;
 mod setup;
 mod step;
 
+use ::setup::folder;
 use clap::Subcommand;
 
 pub(crate) use self::drill::DrillCommand;

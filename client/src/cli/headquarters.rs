@@ -28,7 +28,7 @@ pub(crate) mod void;
 use std::path::Path;
 
 use ::mailbox::subprocess;
-use admin::desks::DeskError;
+use admin::desks::desk_failure;
 use clap::Subcommand;
 use cluster_client::shell;
 use headquarters::{Signable, parse_signed_text, text_to_sign};
@@ -70,14 +70,6 @@ impl HeadquartersCommand {
             }
         }
     }
-}
-
-pub(crate) fn desk_failure(what: &str, error: &DeskError) -> CliError {
-    let exit = match error {
-        DeskError::Refused { .. } => Exit::Refused,
-        DeskError::Unavailable(_) => Exit::NoAnswer,
-    };
-    CliError::new(exit, what).caused_by(error)
 }
 
 /// Reads a request that another person signed with `--sign-only`. Returns its content, its text and the signatures.

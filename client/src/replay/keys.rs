@@ -5,8 +5,10 @@ use std::path::Path;
 
 use caucus::{ElectionId, Roster, UnitId};
 use cluster_client::disk::files_with_extension;
+use cluster_client::{CliResult, OrFail};
+use receipt::Election;
 use receipt::leaf::Role;
-use receipt::{Election, VoucherCode};
+use rehearsal::{read_key, read_unit_keys};
 use setup::{KeyedElection, UnitKeys};
 use tlog::{Hash, SignerKey};
 
@@ -38,13 +40,15 @@ impl Keys {
     pub fn read(folder: &Path, election: &Election, roster: &Roster) -> Result<Keys, Error> {
         let mut people = BTreeMap::new();
         for role in Role::of_rules(election.latest().rules()) {
-            let keys = read_keys(&folder.join("keys").join(role.to_string()))?;
+            let keys =
+                read_keys(&folder.join("keys").join(role.to_string())).map_err(Error::Key)?;
             people.insert(role, keys);
         }
         let chairs = folder.join("chairs");
         let mut units = BTreeMap::new();
         for unit in roster.units() {
-            units.insert(unit.id.clone(), unit_keys(&chairs, &unit.id)?);
+            let keys = read_unit_keys(&chairs, &unit.id).map_err(Error::Key)?;
+            units.insert(unit.id.clone(), keys);
         }
         Ok(Keys {
             election: election.id().clone(),
@@ -74,37 +78,8 @@ impl Keys {
     }
 }
 
-/// Reads a unit's keys and telephone codes from the folder `chairs`.
-pub(crate) fn unit_keys(chairs: &Path, unit: &UnitId) -> Result<UnitKeys, Error> {
-    let file = |extension: &str| chairs.join(format!("{unit}.{extension}"));
-    Ok(UnitKeys {
-        a: read_key(&file("key"))?,
-        b: read_key(&file("b.key"))?,
-        s: read_key(&file("s.key"))?,
-        vouchers: read_vouchers(&file("vouchers"))?,
-    })
-}
-
 /// The keys in a folder, in the order of their file names.
-fn read_keys(folder: &Path) -> Result<Vec<SignerKey>, Error> {
-    let files = files_with_extension(folder, "key").map_err(|error| key_error(folder, &error))?;
+fn read_keys(folder: &Path) -> CliResult<Vec<SignerKey>> {
+    let files = files_with_extension(folder, "key").or_unreadable(folder)?;
     files.iter().map(|file| read_key(file)).collect()
-}
-
-fn read_key(file: &Path) -> Result<SignerKey, Error> {
-    let text = std::fs::read_to_string(file).map_err(|error| key_error(file, &error))?;
-    SignerKey::from_secret_text(text.trim_end()).map_err(|error| key_error(file, &error))
-}
-
-fn read_vouchers(file: &Path) -> Result<Vec<VoucherCode>, Error> {
-    let text = std::fs::read_to_string(file).map_err(|error| key_error(file, &error))?;
-    let parse = |line| VoucherCode::parse(line).map_err(|error| key_error(file, &error));
-    text.lines().map(parse).collect()
-}
-
-fn key_error(path: &Path, why: &dyn std::fmt::Display) -> Error {
-    Error::Key {
-        path: path.display().to_string(),
-        why: why.to_string(),
-    }
 }

@@ -75,7 +75,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     assert_eq!(statement(&copy, "UTC").0, 0);
     let text = text_of(&copy);
     for expected in [
-        "Santorum wins Santorum has the most votes, 34 more than Romney. The 8 missing precincts could still change this.",
+        "Santorum wins No report from 8 of 1,774 precincts Santorum has the most votes, 34 more than Romney. The 8 missing precincts could still change this.",
         "1,766 sheets agree with the figures. 8 precincts are not checked against paper. That paper could change the outcome.",
         "139 signed records differ from the figures that count. Each was corrected or overruled.",
         "Candidate Votes Share Santorum 29,839 34.8% Elected Romney 29,805 34.8% Paul 26,036 30.4%",
@@ -281,7 +281,7 @@ fn statement_gives_current_status_and_lists_amendments() {
     log.certify();
     let text = check(&log, 0, "certified");
     for expected in [
-        "Nobody is elected Santorum (withdrawn) would be elected.",
+        "Nobody is elected No report from 8 of 9 precincts Santorum (withdrawn) would be elected.",
         "For the publishers to fill in by hand",
         "Santorum (withdrawn) 5 62.5% Not settled Romney 2 25.0% Ron Paul 1 12.5%",
         "“Paul” becomes “Ron Paul”: “the whole name”",
@@ -351,9 +351,9 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     assert!(pdf_of(&first) == pdf_of(&second));
     let text = text_of(&first);
     for expected in [
-        "Governor Ash wins Ash has the most votes, 216 more than Elm. The 8 missing precincts could still change this.",
+        "Governor Ash wins No report from 8 of 12 precincts Ash has the most votes, 216 more than Elm. The 8 missing precincts could still change this.",
         "House district 12 No votes were reported",
-        "Pine wins Pine has the most votes, 231 more than Yew. The missing precinct could still change this.",
+        "Pine wins No report from 1 of 5 precincts Pine has the most votes, 231 more than Yew. The missing precinct could still change this.",
         "4 of 12 precincts have reported: 0 confirmed, 4 reported once, 0 under review.",
         "Pine 697 59.9% Elected Yew 466 40.1% 4 of 5 precincts with this contest have reported.",
         "Answer Votes Share Yes",

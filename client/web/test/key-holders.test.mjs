@@ -68,8 +68,8 @@ async function certify(paula) {
   await hold(paula, "desk-key-holders-certify");
   const shown = night.tally(`certify ${night.both("publisher")}`);
   assert.match(shown, /has verified all \d+ entries of the log.*\n *Ana Pena leads Bo Best by 20 votes/);
-  assert.match(shown, /South \(P-2\), entry \d+, card 3 and card 4, by telephone, WITHOUT A CODE: Bo Best, Votes 10;/);
-  assert.match(shown, /North \(P-1\), entry \d+, the precinct's card.*Bo Best, Votes from 99 to 30/);
+  assert.match(shown, /South \(P-2\), card 3 and card 4, by telephone, WITHOUT A CODE: Bo Best, Votes 10;/);
+  assert.match(shown, /North \(P-1\), the precinct's card.*Bo Best, Votes from 99 to 30/);
 }
 
 async function saveStatement(paula) {

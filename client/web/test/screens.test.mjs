@@ -181,6 +181,7 @@ test("every screen agrees on one race, from its publication to a renaming after 
     await screens.act(unofficial, "close --reason over");
     await screens.deskPreview(certified, "certify");
     await screens.act(certified, "certify");
+    assert.match(screens.preview, /^Precincts without a report: \S/m);
     await screens.published(certified);
     await screens.certified(certified);
   });

@@ -24,6 +24,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use cluster_client::connection::{NodeAddress, OTHER_ELECTION, is_of_other_election};
+use cluster_client::{CliError, Exit};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use receipt::Fingerprint;
@@ -81,6 +82,14 @@ pub enum DeskError {
     Unavailable(String),
 }
 
+pub fn desk_failure(what: &str, error: &DeskError) -> CliError {
+    let exit = match error {
+        DeskError::Refused { .. } => Exit::Refused,
+        DeskError::Unavailable(_) => Exit::NoAnswer,
+    };
+    CliError::new(exit, what).caused_by(error)
+}
+
 #[derive(Deserialize)]
 struct RefusalBody {
     code: String,
@@ -134,6 +143,18 @@ impl DeskClient {
     pub async fn desk_of_each_node(&self) -> Vec<Desk> {
         let answers = self.ask_all::<Desk>(Method::GET, DESK_PATH, |it| it).await;
         answers.into_iter().flatten().collect()
+    }
+
+    /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong,
+    /// the others refuse the list, so a single node cannot cause weaker cards.
+    pub async fn time_for_card_proofs(&self) -> Option<u64> {
+        let desk_states = self.desk_of_each_node().await;
+        if !desk_states.iter().any(|state| state.proofs) {
+            return None;
+        }
+        let mut times: Vec<u64> = desk_states.iter().filter_map(|state| state.time).collect();
+        times.sort_unstable();
+        times.get(times.len() / 2).copied()
     }
 
     /// The name of the election's time zone, from the first node that has one.

@@ -9,6 +9,8 @@
 //! health       watches a night: the verdict and the health page
 //! members      the nodes of a running cluster: check, replace, restart
 //! order        signs the orders of administrators
+//! page_files   the pages inside this program, and their form on another web server
+//! recovery     continues an election from a copy of its log
 //! redaction    removes secrets from text that is given to other people
 //! ```
 
@@ -21,4 +23,6 @@ pub mod exposition;
 pub mod health;
 pub mod members;
 pub mod order;
+pub mod page_files;
+pub mod recovery;
 pub mod redaction;

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use proto::v1;
+use receipt::Election;
 use tokio::time::Instant;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
@@ -109,6 +110,12 @@ impl<T> Poll<T> {
 }
 
 impl Connections {
+    /// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
+    pub fn majority_of(&self, election: &Election) -> usize {
+        let address_majority = (self.addresses().count() / 2).saturating_add(1);
+        address_majority.min(election.latest().manifest().receipt_quorum())
+    }
+
     /// Asks every address at once. A node that has several of them is counted once.
     pub async fn ask_each_node<R: Request>(
         &self,

@@ -60,7 +60,8 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
     changes.replace_without_flush()
 }
 
-fn named_files(bundle: &Bundle) -> BTreeMap<String, &[u8]> {
+/// The files of a bundle, by the names that [`write_folder`] gives them.
+pub fn named_files(bundle: &Bundle) -> BTreeMap<String, &[u8]> {
     let mut files = BTreeMap::new();
     let mut names: BTreeMap<Hash, String> = BTreeMap::new();
     let mut versions = BTreeSet::new();

@@ -80,6 +80,25 @@ impl CliError {
     }
 }
 
+/// The failure if a node refuses figures that are under embargo.
+pub fn embargo_failure(action: &str, notice: &str) -> CliError {
+    CliError::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
+        "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
+         readers and headquarters read everything, and campaigns nothing\n\
+         a chair reads her own precinct, and so does a secretary once she has sent her entry",
+    )
+}
+
+/// What to do about a leaf of a later release.
+pub const UPDATE_ADVICE: &str =
+    "update this program; if it is the newest release, do not trust these files";
+
+impl From<ledger::Fault> for CliError {
+    fn from(fault: ledger::Fault) -> CliError {
+        CliError::new(Exit::Failed, "cannot read the log").caused_by(&fault)
+    }
+}
+
 /// Turns an error into a [`CliError`] that says what the command could not do.
 pub trait OrFail<T>: Sized {
     /// The value, or a failure with the error as its cause.

@@ -37,7 +37,7 @@ pub mod submission;
 pub mod text_repair;
 
 pub use exit::Exit;
-pub use failure::{Advise, CliError, CliResult, OrFail};
+pub use failure::{Advise, CliError, CliResult, OrFail, UPDATE_ADVICE, embargo_failure};
 pub use narrator::Narrator;
 pub use submission::client::{Client, verify_receipt, verify_receipt_for};
 pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};

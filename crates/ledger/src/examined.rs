@@ -11,7 +11,7 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::Refusal;
+use caucus::{Refusal, UnitId};
 use receipt::leaf::{Leaf, LeafKind};
 use tlog::{Hash, KeyError, KeyId, LeafHash, NoteError, SignatureLine, SignedNote, VerifierKey};
 
@@ -85,6 +85,11 @@ impl ExaminedNote {
 
     pub const fn leaf_hash(&self) -> &LeafHash {
         &self.hash
+    }
+
+    /// The unit that it is about.
+    pub fn unit(&self) -> Option<&UnitId> {
+        self.content.as_ref().ok()?.leaf.unit()
     }
 
     pub fn bytes(&self) -> &[u8] {

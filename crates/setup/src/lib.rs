@@ -48,7 +48,8 @@ pub use make::{
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, person_names};
-pub use recover::{RecoverError, RecoveryVersion, recovery_version, restored_keys};
+pub use recover::practice::{PracticeNodes, run_recovery_nodes};
+pub use recover::{RecoveryVersion, recovery_version, restored_keys, write_unsigned};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};

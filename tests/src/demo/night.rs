@@ -150,7 +150,7 @@ async fn report_all(
     };
     let mut playing = pin!(chairs.play(steps.collect(), &pace));
     let mut all = Vec::new();
-    while let Some(played) = playing.try_next().await? {
+    while let Some(played) = playing.try_next().await.map_err(anyhow::Error::msg)? {
         let StepReply::Receipted(effect, receipt) = played.answer else {
             bail!("unit {}: {:?}", played.step.unit, played.answer);
         };

@@ -15,7 +15,7 @@ use clap::{Args, Subcommand};
 use cluster_client::connection::NodeAddress;
 use serde::Serialize;
 
-use super::doctor::Checkup;
+use super::doctor;
 use super::status::StatusReport;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
@@ -68,15 +68,15 @@ impl DebugBundle {
         let connections = self.network.connect()?;
         let view = View::fetch_with_self_test(&connections).await;
         let verdict = health::Verdict::of_nodes(&view);
-        let checkup = Checkup::run(&connections, &view, verdict, &[], None).await;
+        let status = pretty_json(&StatusReport::new(&view, &verdict, &verdict))?;
+        let checkup = doctor::checkup(&self.network, &view, verdict, &[], true).await?;
         // If no node answers, there may be an embargo.
         let is_embargoed = view
             .statuses()
             .all(|it| it.embargo.is_some() || it.tree_size == 0);
-        let status = StatusReport::of_nodes(view).json();
         let mut texts = vec![
-            ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
-            ("status.json".to_owned(), format!("{status:#}\n")),
+            ("doctor.json".to_owned(), pretty_json(&checkup)?),
+            ("status.json".to_owned(), status),
         ];
         for address in &self.operations {
             for page in OPERATIONS_PAGES {
@@ -124,6 +124,11 @@ impl DebugBundle {
         let resolved = addresses.filter_map(|address| address.to_string().to_socket_addrs().ok());
         resolved.flatten().map(|address| address.ip()).collect()
     }
+}
+
+fn pretty_json(value: &impl Serialize) -> CliResult<String> {
+    let text = serde_json::to_string_pretty(value);
+    Ok(text.or_fail(Exit::Failed, "cannot write JSON")? + "\n")
 }
 
 /// Whether a text contains a receipt, or a note that may have figures.

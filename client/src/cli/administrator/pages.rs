@@ -5,12 +5,12 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::page_files::{exported_file, uncompressed_files};
 use clap::{Args, Subcommand};
 use cluster_client::connection::NodeAddress;
 use files::whole::Access;
 use serde::Serialize;
 
-use crate::cli::shared::page_files::{exported_file, uncompressed_files};
 use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io};
 
 /// Write the pages as files, for a web server that no node controls.

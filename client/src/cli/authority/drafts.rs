@@ -13,7 +13,7 @@ use receipt::Fingerprint;
 use setup::Draft;
 use tlog::b64;
 
-use super::manifest::{read_version, write_unsigned};
+use super::manifest::read_version;
 use super::safeguards::ProtectionOptions;
 use super::{embargo, immutable_files, plan};
 use crate::cli::shared::{
@@ -176,7 +176,7 @@ impl WriteSuccessors {
         let mut versions = Vec::new();
         for successor in &successors {
             let version_folder = added.path().join(successor.name());
-            write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
+            setup::write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
             versions.push(successor.name());
         }
         added.finish().map_err(file_io::unwritten(&folder))?;

@@ -57,15 +57,3 @@ pub(super) fn read_version(folder: &Path) -> CliResult<Manifest> {
         ))),
     }
 }
-
-/// Writes the text of a later version and its two policies into an unfinished folder, for the authority to sign.
-pub(crate) fn write_unsigned(
-    folder: &Path,
-    manifest: &Manifest,
-    policies: &[String; 2],
-) -> CliResult<()> {
-    let [receipt_policy, final_policy] = policies;
-    file_io::write_inside(&folder.join("policy.receipt.txt"), receipt_policy)?;
-    file_io::write_inside(&folder.join("policy.final.txt"), final_policy)?;
-    file_io::write_inside(&folder.join("manifest.txt"), manifest.text())
-}

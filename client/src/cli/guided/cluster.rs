@@ -1,7 +1,6 @@
 //! The nodes of the election in a guided command's folder.
 
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
 use admin::health::Verdict;
 use admin::members::View;
@@ -14,10 +13,6 @@ use crate::cli::block_on;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::expected_election::ExpectedElection;
 use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output};
-
-/// How long nodes that have just started may take to become healthy.
-const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// What a command needs to reach the nodes and to verify their answers.
 #[derive(Debug, Clone)]
@@ -60,19 +55,8 @@ impl Cluster {
         })
     }
 
-    /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
     pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> CliResult<View> {
-        block_on(async {
-            let connections = self.network()?.connect()?;
-            let started_at = Instant::now();
-            loop {
-                let view = View::fetch(&connections).await;
-                if is_expected(&view) || started_at.elapsed() > SETTLE_TIMEOUT {
-                    return Ok(view);
-                }
-                tokio::time::sleep(POLL_INTERVAL).await;
-            }
-        })
+        block_on(async { Ok(View::settle(&self.network()?.connect()?, is_expected).await) })
     }
 
     /// Waits for the nodes to become healthy, and returns the problems that remain.

@@ -1,6 +1,6 @@
 //! `tally headquarters cards`: makes cards from a list of people.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use admin::desks::{Card, DeskClient, enrolment_leaf, lists_with_codes, lists_with_keys};
 use clap::Args;
@@ -96,7 +96,7 @@ impl StaffCards {
         let no_key = || CliError::usage("no registrar's key was given");
         let registrar = registrars.first().ok_or_else(no_key)?;
         let holders = card_holders(&desks, &election, registrar).await?;
-        let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
+        let time = desks.time_for_card_proofs().await.ok_or_else(|| {
             CliError::new(Exit::NoAnswer, "no card was made")
                 .why("no node says that it checks the proofs of cards")
                 .advise("check the nodes and their rule level with `tally cluster status`")
@@ -294,26 +294,6 @@ enum SigningStart {
 }
 
 const ADMIT_ADVICE: &str = "The holders' signatures do not count yet. Run `tally headquarters admit` with two registrars' keys.";
-
-/// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
-/// others refuse the list, so a single node cannot cause weaker cards.
-pub(crate) async fn fetch_time_for_card_proofs(desks: &DeskClient) -> Option<u64> {
-    let desk_states = desks.desk_of_each_node().await;
-    if !desk_states.iter().any(|state| state.proofs) {
-        return None;
-    }
-    let mut times: Vec<u64> = desk_states.iter().filter_map(|state| state.time).collect();
-    times.sort_unstable();
-    times.get(times.len() / 2).copied()
-}
-
-/// New cards for the people in a list, numbered from 1.
-pub(crate) fn cards_for_list(list: &Path) -> CliResult<Vec<Card>> {
-    let people = (1..).zip(read_people(list, warn)?);
-    let cards = people
-        .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom));
-    Ok(cards.collect())
-}
 
 pub(crate) fn draw(
     election: &Election,

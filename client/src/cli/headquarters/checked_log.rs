@@ -43,6 +43,7 @@ pub(super) async fn verify_and_describe(
         let lines = [heading]
             .into_iter()
             .chain(outcomes)
+            .chain(super::certify::unreported_line(&view)?)
             .chain(card_change_lines(&view)?);
         Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
     });

@@ -4,7 +4,7 @@ use caucus::{Cell, ElectionRules, Unit, UnitId, Worksheet};
 use cluster_client::answer::NodeFailure;
 use cluster_client::connection::{Connections, Error};
 use proto::v1;
-use receipt::{Election, Leaf};
+use receipt::Leaf;
 use tlog::{LeafHash, leaf_hash};
 
 use super::describe::{self, row};
@@ -197,12 +197,6 @@ pub(super) async fn fetch_trace(
             (trace.tree_size, report_index)
         })),
     }
-}
-
-/// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
-pub(crate) fn majority(connections: &Connections, election: &Election) -> usize {
-    let address_majority = (connections.addresses().count() / 2).saturating_add(1);
-    address_majority.min(election.latest().manifest().receipt_quorum())
 }
 
 fn inconsistent_node(why: &str) -> CliError {

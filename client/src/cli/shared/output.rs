@@ -10,7 +10,6 @@ pub(crate) use caucus::counted;
 use files::printable;
 use files::printable::journal::{self, Priority};
 use serde::Serialize;
-use serde_json::Value;
 
 use super::{CliError, CliResult, Exit, Facts, OrFail};
 
@@ -158,13 +157,6 @@ pub(crate) fn unanswered(error: dialoguer::Error) -> CliError {
 /// A hash from a node in hexadecimal; empty if the bytes are no hash.
 pub(crate) fn hex(hash: &[u8]) -> String {
     tlog::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
-}
-
-pub(crate) fn without_nulls(mut object: Value) -> Value {
-    if let Some(fields) = object.as_object_mut() {
-        fields.retain(|_, value| !value.is_null());
-    }
-    object
 }
 
 /// Prints lines to standard output. Control characters are replaced only on a terminal, so files and programs get the

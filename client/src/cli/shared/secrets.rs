@@ -2,17 +2,15 @@
 //! terminal, never from an argument or an environment variable.
 
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 use clap::Args;
-use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile;
-use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
+use files::keyfile::{KeyFile, Passphrase, SecretKey};
+use setup::secrets::warn_if_exposed;
+pub(crate) use setup::secrets::{key_file_error, open_pem, read_without_warning, seal, seal_pem};
 use tlog::SignerKey;
 
-use super::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered, warn,
-};
+use super::{CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered, warn};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -163,12 +161,6 @@ impl Passphrases {
     }
 }
 
-/// Encrypts a key with a passphrase and a new salt; returns the text of its file.
-pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> CliResult<String> {
-    key.to_sealed(passphrase, &new_salt_and_iv())
-        .or_fail(Exit::Failed, "cannot encrypt the key")
-}
-
 /// Writes a new key to a new file that only its owner can read. Without a passphrase it is not encrypted.
 pub(crate) fn write_key(
     file: &Path,
@@ -183,65 +175,19 @@ pub(crate) fn key_text(key: &SecretKey, passphrase: Option<&Passphrase>) -> CliR
     passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))
 }
 
-/// As [`seal`], for the key of a certificate.
-pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> CliResult<String> {
-    keyfile::seal_pem(pem, passphrase, &new_salt_and_iv())
-        .or_fail(Exit::Failed, "cannot encrypt the key")
-}
-
-/// Decrypts the key of a certificate, which was read from `path`.
-pub(crate) fn open_pem(path: &Path, sealed_pem: &str, passphrase_text: &str) -> CliResult<String> {
-    let name = path.display().to_string();
-    Passphrase::parse(passphrase_text)
-        .and_then(|passphrase| keyfile::open_pem(&name, sealed_pem, &passphrase))
-        .or_fail(Exit::Usage, "the key of a certificate was not opened")
-        .advise("give the passphrase that was chosen for it in `tally cert`, or for the machines in `tally election setup`")
-}
-
-fn new_salt_and_iv() -> SaltAndIv {
-    SaltAndIv {
-        salt: SystemRandom.id(),
-        iv: SystemRandom.id(),
-    }
-}
-
-/// Reads a key file without decrypting it.
 pub(crate) fn read(path: &Path) -> CliResult<KeyFile> {
-    let file = read_without_warning(path)?;
-    warn_if_exposed(path, file.exposure());
-    Ok(file)
+    setup::secrets::read(path, warn)
 }
 
-pub(crate) fn read_without_warning(path: &Path) -> CliResult<KeyFile> {
-    keyfile::read(path).map_err(|error| key_file_error(path, &error))
-}
-
-/// Reads another secret, such as a certificate authority's key or a voucher.
 pub(crate) fn read_text(path: &Path) -> CliResult<String> {
-    let file = SecretFile::read(path).or_unreadable(path)?;
-    warn_if_exposed(path, file.exposure());
-    let text = file.text().or_unreadable(path)?;
-    Ok(text.to_owned())
+    setup::secrets::read_text(path, warn)
 }
 
 fn read_passphrase(path: &Path) -> CliResult<Passphrase> {
     let what = format!("there is no passphrase in `{}`", path.display());
     let passphrase = Passphrase::read(path).or_fail(Exit::Usage, what)?;
-    warn_if_exposed(path, passphrase.exposure());
+    warn_if_exposed(path, passphrase.exposure(), warn);
     Ok(passphrase)
-}
-
-/// Warns if other users can read a secret file, and how to fix it. The file is still accepted: a chair's key may be on
-/// a memory stick without file permissions, and the report must be sent.
-fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>) {
-    /// How many warnings are printed, for example for a whole folder of keys.
-    const MAX_WARNINGS: usize = 3;
-    static WARNING_COUNT: AtomicUsize = AtomicUsize::new(0);
-    if let Some(exposed) = exposed
-        && WARNING_COUNT.fetch_add(1, Ordering::Relaxed) < MAX_WARNINGS
-    {
-        warn(&format!("`{}`: {exposed}", path.display()));
-    }
 }
 
 /// Asks again after a mistyped passphrase, so that the other signers need not type theirs again.
@@ -279,28 +225,4 @@ fn passphrase_needed(path: &Path, file: &KeyFile) -> CliError {
     CliError::usage(format!("the key in `{}` is encrypted", path.display()))
         .why(format!("it is the key of {}", file.verifier().name()))
         .advise("give --passphrase-file FILE, or run the command at a terminal")
-}
-
-pub(crate) fn key_file_error(path: &Path, error: &keyfile::Error) -> CliError {
-    let file_name = path.display();
-    match error {
-        keyfile::Error::Read { source, .. } => {
-            CliError::usage(format!("cannot read `{file_name}`")).caused_by(source)
-        }
-        keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
-            CliError::usage(format!("the key in `{file_name}` was not opened"))
-                .caused_by(error)
-                .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
-        }
-        keyfile::Error::BadPlainKey(_)
-        | keyfile::Error::BadPublicKey(_)
-        | keyfile::Error::Damaged(_)
-        | keyfile::Error::OtherKey { .. }
-        | keyfile::Error::OtherKind { .. }
-        | keyfile::Error::BadPassphrase => {
-            CliError::usage(format!("`{file_name}` is not a secret key"))
-                .caused_by(error)
-                .advise("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
-        }
-    }
 }

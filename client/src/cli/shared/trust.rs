@@ -6,6 +6,7 @@ use std::sync::Arc;
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::connection::{self, Connections};
 use cluster_client::request::Request;
+use cluster_client::{UPDATE_ADVICE, embargo_failure};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
@@ -220,15 +221,6 @@ pub(crate) fn warn_not_checked(question: &str, error: &connection::Error) {
     }
 }
 
-/// The failure if a node refuses figures that are under embargo.
-pub(crate) fn embargo_failure(action: &str, notice: &str) -> CliError {
-    CliError::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
-        "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
-         readers and headquarters read everything, and campaigns nothing\n\
-         a chair reads her own precinct, and so does a secretary once she has sent her entry",
-    )
-}
-
 pub(crate) fn invalid_receipt(file: &Path, why: String) -> CliError {
     CliError::invalid(format!("the receipt `{}` is not valid", file.display()))
         .why(why)
@@ -236,10 +228,6 @@ pub(crate) fn invalid_receipt(file: &Path, why: String) -> CliError {
 }
 
 pub(crate) const VERIFY_ADVICE: &str = "`tally receipt verify FILE` shows every check";
-
-/// What to do about a leaf of a later release.
-pub(crate) const UPDATE_ADVICE: &str =
-    "update this program; if it is the newest release, do not trust these files";
 
 /// Fails if a receipt is for a leaf of a later release. Commands ask this before they call a receipt invalid.
 pub(crate) fn require_known_leaf_kind(

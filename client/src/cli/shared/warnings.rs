@@ -1,14 +1,11 @@
 //! Puts the nodes' warnings into words for a terminal. The nodes decide which apply, and how much each weighs.
 
+use admin::health::EARLY_REMEDY;
 use proto::v1::{ActEffect, Warning};
 use proto::warning::Code;
 use tlog::UnixSeconds;
 
 use super::{CliError, Exit, Wording, findings, warn};
-
-/// What to do about reports from before the election opened.
-pub(crate) const EARLY_REMEDY: &str =
-    "ask each chair, and take a trial report out with `tally void`";
 
 /// What to do if there are no current totals to certify.
 pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";

@@ -8,14 +8,14 @@ use std::path::Path;
 
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
-use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail};
+use cluster_client::{CliResult, Exit, Narrator, OrFail};
 use headquarters::readiness::{Check, Findings, Readiness};
 use proto::v1::NodeStatus;
 use receipt::Fingerprint;
 use tlog::{SignerKey, b64};
 
 pub use self::alerts::AlertCheck;
-use crate::desks::{DeskClient, DeskError};
+use crate::desks::{DeskClient, DeskError, desk_failure};
 use crate::health::doctor::Checkup;
 use crate::members::View;
 
@@ -117,12 +117,7 @@ async fn share_checks(
     let answers = answers.or_fail(Exit::Failed, NOT_SHARED)?;
     let stored_count = answers.iter().flatten().count();
     let list = first_checklist(answers).map_err(|error| {
-        let exit = match error {
-            DeskError::Refused { .. } => Exit::Refused,
-            DeskError::Unavailable(_) => Exit::NoAnswer,
-        };
-        let failure = CliError::new(exit, NOT_SHARED).caused_by(&error);
-        failure.advise("without --key the command only prints the list")
+        desk_failure(NOT_SHARED, &error).advise("without --key the command only prints the list")
     })?;
     let members = node.members.len();
     if stored_count < members {

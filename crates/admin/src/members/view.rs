@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
-use cluster_client::clock::Clock;
+use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::request::GetStatus;
 use futures::future::join_all;
@@ -21,6 +21,9 @@ pub const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
 const SELF_TEST_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// How long nodes that have just started may take to become healthy.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The message for a node whose genesis differs from that of the majority.
 pub const OTHER_ELECTION: &str =
@@ -44,6 +47,16 @@ pub struct RespondingNode<'v> {
 impl View {
     pub async fn fetch(connections: &Connections) -> View {
         fetch_view(connections, None).await
+    }
+
+    /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
+    pub async fn settle(connections: &Connections, is_expected: impl Fn(&View) -> bool) -> View {
+        let poll = async || match View::fetch(connections).await {
+            view if is_expected(&view) => Ok(view),
+            view => Err(view),
+        };
+        let (Ok(view) | Err(view)) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
+        view
     }
 
     /// The status with the newest member list, among the nodes that have a log.

@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use admin::auditor::backup::{PassedOver, VerifiedBackup, verify_best};
+use admin::recovery::CopySummary;
 use clap::Args;
 use cluster_client::shell;
 use files::whole::Access;
 use serde::Serialize;
 
 use super::{BackupSummary, describe, verify};
-use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
+use crate::cli::administrator::recover::{EvidenceFlags, open_copy};
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{CliResult, Output, file_io, trust, warn};
 
@@ -95,7 +96,7 @@ impl RestoreBackup {
         folder: &Path,
     ) -> CliResult<CopySummary> {
         backup.unpack(folder)?;
-        let (opened, leaves) = open_copy(&self.trust, Some(folder))?;
-        self.evidence.summarize(&leaves, &opened.election, output)
+        let copy = open_copy(&self.trust, Some(folder))?;
+        self.evidence.summarize(&copy, output)
     }
 }

@@ -15,6 +15,7 @@ use std::path::Path;
 use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{State, VerifyError, verify_and_read};
+use admin::page_files::uncompressed_files;
 use assets::pages::{PageFiles, security_policy};
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
@@ -28,8 +29,6 @@ use results::{
 };
 use serde::Serialize;
 use tlog::LeafIndex;
-
-use crate::cli::shared::page_files::uncompressed_files;
 
 const PAGE: &str = "index.html";
 

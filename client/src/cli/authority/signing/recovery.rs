@@ -7,7 +7,7 @@ use admin::auditor::log::folder::Folder;
 use jiff::tz::TimeZone;
 use receipt::{Leaf, Manifest, RecoveredPrefix};
 
-use crate::cli::auditor::log::{root_of, time_zone};
+use crate::cli::auditor::log::time_zone;
 use crate::cli::shared::time::in_words;
 use crate::cli::shared::{CliError, CliResult};
 
@@ -61,5 +61,5 @@ pub(super) fn changes(
 /// The leaves of a folder, if they are the recovered ones.
 fn recovered_leaves(folder: &Path, recovery: &RecoveredPrefix) -> Option<Vec<Vec<u8>>> {
     let leaves = Folder::at(folder).leaves().ok()?;
-    (root_of(&leaves) == recovery.root).then_some(leaves)
+    (admin::recovery::root_of(&leaves) == recovery.root).then_some(leaves)
 }

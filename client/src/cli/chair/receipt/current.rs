@@ -124,7 +124,7 @@ async fn find_leaf_index(
 ) -> CliResult<Option<u64>> {
     let poll = leaf_index::ask_all(connections, leaf).await;
     let indices = || poll.answers.iter().map(|(_, it)| it.answer);
-    let majority = current_report::majority(connections, election);
+    let majority = connections.majority_of(election);
     let is_common = |index: &Option<u64>| indices().filter(|it| it == index).count() >= majority;
     indices().find(is_common).ok_or_else(|| {
         let errors = poll
