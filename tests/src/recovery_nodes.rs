@@ -54,8 +54,7 @@ impl RecoveryNodes {
             nodes.push((plan, keys));
         }
         let lines = nodes.iter().map(|(_, keys)| keys.manifest_line()).collect();
-        let recovery = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)
-            .map_err(anyhow::Error::msg)?;
+        let recovery = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)?;
         let text = recovery.manifest.text();
         let people = &cluster.keyed_election.people;
         let signers = people.get(&Role::Authority).context("no authority")?;

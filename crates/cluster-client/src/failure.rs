@@ -130,6 +130,8 @@ impl<T> Advise for CliResult<T> {
     }
 }
 
+impl Error for CliError {}
+
 impl fmt::Display for CliError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "error: {}", self.what)?;

@@ -297,10 +297,10 @@ async fn resend(
             file_io::replace(&file, &receipted.receipt.to_bytes())?;
             // If an attempt without an answer has recorded a report that is not current, people must look at it.
             let is_own_retry = is_new && receipted.attempts > 1;
-            Ok(Ok(match receipted.effect {
-                Effect::AlreadyRecorded if is_own_retry => Effect::Rival,
-                effect => effect,
-            }))
+            if is_own_retry && receipted.effect == Effect::AlreadyRecorded {
+                return Ok(Ok(Effect::Rival));
+            }
+            Ok(Ok(receipted.effect))
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),

@@ -105,8 +105,8 @@ impl RestartNodes {
                 let line = format!("{node} is healthy after {took_ms} ms, version {version}");
                 output.say(&line);
                 nodes.push(RestartedNode {
-                    node,
-                    version,
+                    node: node.clone(),
+                    version: version.clone(),
                     took_ms,
                 });
             }
