@@ -19,7 +19,6 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
-use tokio::signal::unix::{SignalKind, signal};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
@@ -167,20 +166,13 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         hides_progress: cli.quiet,
         is_nested_command: false,
     };
-    match catch_file_size_signal().and_then(|()| dispatch(cli.command, output)) {
+    match dispatch(cli.command, output) {
         Ok(exit) => exit.into(),
         Err(failure) => {
             output.failure(&failure);
             failure.exit.into()
         }
     }
-}
-
-/// A write beyond the limit on file size would end the program without a message. With a handler for the signal, the
-/// write fails as on a full disk. Tokio never removes a handler, so it outlives this runtime.
-fn catch_file_size_signal() -> CliResult<()> {
-    let kind = SignalKind::from_raw(rustix::process::Signal::XFSZ.as_raw());
-    block_on(async { signal(kind).map(drop).or_fail(Exit::Failed, "cannot start") })
 }
 
 fn command() -> clap::Command {

@@ -1,8 +1,8 @@
-//! Every command that writes runs on a disk that is full at once or later. No part may have a final name, the exit
+//! Every command that writes runs on a full disk, and is killed within a write. No part may have a final name, the exit
 //! code is not 0, and the same command then succeeds.
 //!
-//! A limit on the size of files stands in for the disk. The write that passes it fails, whether or not
-//! the shell ignores the signal `SIGXFSZ`.
+//! A limit on the size of files stands in for the disk. The write that passes it fails if the signal `SIGXFSZ` is
+//! ignored. Otherwise the signal ends the program as Ctrl-C does.
 //!
 //! CI runs the tests `slow_*` only when it draws them.
 
@@ -362,12 +362,15 @@ async fn start_stage() -> Stage {
 }
 
 const FULL_AT_ONCE: &str = "trap '' XFSZ; exec prlimit --fsize=0";
-const FULL_SOON: &str = "exec prlimit --fsize=1024";
+const KILLING: &str = "exec prlimit --core=0 --fsize=1024";
 const FULL_LATER: &str = "trap '' XFSZ; exec prlimit --fsize=12000";
 const ROOMY: &str = "exec";
 
 /// What stands before a command in its runs. It is repeated until it succeeds.
-const DISKS: [&str; 4] = [FULL_AT_ONCE, FULL_SOON, FULL_LATER, ROOMY];
+const DISKS: [&str; 4] = [FULL_AT_ONCE, KILLING, FULL_LATER, ROOMY];
+
+/// The code of a command that was ended by `SIGXFSZ`.
+const KILLED: i32 = 128 + 25;
 
 type Files = BTreeMap<PathBuf, Vec<u8>>;
 
@@ -456,8 +459,10 @@ impl Scene {
             let mut files = files_in(&self.work);
             let hidden: Vec<_> = files.extract_if(.., |path, _| is_hidden(path)).collect();
             let mut problems = Vec::from_iter(exit_problem(step, disk, &outcome).map(String::from));
-            let left = hidden.iter().filter(|(path, _)| !is_outbox_style(path));
-            problems.extend(left.map(|(path, _)| format!("it left {}", path.display())));
+            if outcome.code != KILLED {
+                let left = hidden.iter().filter(|(path, _)| !is_outbox_style(path));
+                problems.extend(left.map(|(path, _)| format!("it left {}", path.display())));
+            }
             let is_done = outcome.code == 0 && (disk == ROOMY || !matches!(step, Tolerates(..)));
             if is_done {
                 problems.extend(kept_problems(step, &kept, &files));
@@ -491,7 +496,7 @@ fn exit_problem(step: Step, disk: &str, outcome: &Outcome) -> Option<&'static st
     if disk == ROOMY {
         return Some("it does not succeed when the disk has room again");
     }
-    let names_cause = printed.contains("File too large");
+    let names_cause = outcome.code == KILLED || printed.contains("File too large");
     (!names_cause || printed.contains("cannot read")).then_some("it does not name the cause")
 }
 

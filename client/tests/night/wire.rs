@@ -299,7 +299,8 @@ async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
     );
     let submit = format!("submit sheet.json --key a.key --wait 1 {options}");
 
-    let limited = testkit::Program::new("prlimit").args(["--fsize=0", env!("CARGO_BIN_EXE_tally")]);
+    let full_disk = "trap '' XFSZ; exec prlimit --fsize=0 \"$0\" \"$@\"";
+    let limited = testkit::Program::new("sh").args(["-c", full_disk, env!("CARGO_BIN_EXE_tally")]);
     let failed = limited.folder(&folder).arg_line(&submit).run().exits(1);
     assert!(failed.stderr.contains("File too large"), "{failed:?}");
     let files = std::fs::read_dir(folder.path().join("box")).unwrap();

@@ -157,23 +157,25 @@ impl DeskClient {
         times.get(times.len() / 2).copied()
     }
 
-    /// The name of the election's time zone, from the first node that has one.
-    pub async fn time_zone(&self) -> Option<String> {
+    /// The name of the election's time zone, from the first node that has one. Fails if no node answers.
+    pub async fn time_zone(&self) -> Result<Option<String>, DeskError> {
         #[derive(Deserialize)]
         struct Status {
-            time_zone: String,
+            time_zone: Option<String>,
         }
         let calls = self.nodes.iter().map(|node| {
             let request = self.client.get(format!("{node}/v1/status"));
             Box::pin(fetch_json::<Status>(request, self.election))
         });
         let mut answers: FuturesUnordered<_> = calls.collect();
+        let mut outcome = Err(DeskError::Unavailable("no node was asked".to_owned()));
         while let Some(answer) = answers.next().await {
-            if let Ok(status) = answer {
-                return Some(status.time_zone);
+            match answer.map(|status| status.time_zone) {
+                Ok(Some(zone)) => return Ok(Some(zone)),
+                other => outcome = outcome.or(other),
             }
         }
-        None
+        outcome
     }
 
     /// Sends the same request to every node, and returns each answer.

@@ -71,7 +71,7 @@ struct AuditJson<'a> {
     national_delegates: BTreeMap<String, u64>,
     not_seen: BTreeMap<&'static str, &'static str>,
     release: &'a str,
-    reproduction: BTreeMap<&'static str, Reproduced>,
+    reproduction: BTreeMap<&'static str, Reproduction>,
     satellites_beside: BTreeMap<&'static str, u64>,
     sde_exact: BTreeMap<&'static str, Exact>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -83,7 +83,7 @@ struct AuditJson<'a> {
 }
 
 #[derive(Serialize)]
-struct Reproduced {
+struct Reproduction {
     of: u64,
     percent: Option<String>,
     reproduced: u64,
@@ -172,7 +172,7 @@ impl Audit {
             let names = findings.iter().map(|it| it.subject.as_str());
             (code.as_str(), names.collect::<Vec<_>>())
         });
-        let reproduced = |rate: MatchRate| Reproduced {
+        let reproduced = |rate: MatchRate| Reproduction {
             of: rate.total,
             percent: rate.percent(),
             reproduced: rate.matching,

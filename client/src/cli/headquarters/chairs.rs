@@ -120,6 +120,7 @@ impl SendChairList {
             Some(zone.clone())
         } else {
             let name = self.remote.network.desk_client()?.time_zone().await;
+            let name = name.or_fail(Exit::NoAnswer, "cannot read the election's time zone")?;
             name.and_then(|name| parse_zone(&name).ok())
         };
         let manifest = election.latest().manifest();

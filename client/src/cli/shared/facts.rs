@@ -9,7 +9,7 @@ const LINE_WIDTH: usize = 80;
 /// Facts in the order in which they are shown.
 #[derive(Debug, Default)]
 pub(crate) struct Facts {
-    facts: Vec<(&'static str, Fact)>,
+    entries: Vec<(&'static str, Fact)>,
     json_only: Vec<&'static str>,
     text_only: Vec<&'static str>,
 }
@@ -25,7 +25,7 @@ impl Facts {
     /// Adds a fact. The output for people omits it if it is empty.
     #[must_use]
     pub(crate) fn with(mut self, name: &'static str, value: impl Serialize) -> Facts {
-        self.facts.push((name, Fact::new(value)));
+        self.entries.push((name, Fact::new(value)));
         self
     }
 
@@ -33,14 +33,14 @@ impl Facts {
     pub(crate) fn with_nonempty(mut self, name: &'static str, value: impl Serialize) -> Facts {
         let fact = Fact::new(value);
         if !fact.lines().is_empty() {
-            self.facts.push((name, fact));
+            self.entries.push((name, fact));
         }
         self
     }
 
     #[must_use]
     pub(crate) fn with_list(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
-        self.facts.push((name, Fact::List(items)));
+        self.entries.push((name, Fact::List(items)));
         self
     }
 
@@ -59,7 +59,7 @@ impl Facts {
     }
 
     fn without<'f>(&'f self, names: &'f [&'f str]) -> impl Iterator<Item = (&'f str, &'f Fact)> {
-        let facts = self.facts.iter().map(|(name, fact)| (*name, fact));
+        let facts = self.entries.iter().map(|(name, fact)| (*name, fact));
         facts.filter(move |(name, _)| !names.contains(name))
     }
 

@@ -69,7 +69,7 @@ impl Wording {
     }
 
     pub(crate) async fn with_zone_of(mut self, network: &NetworkFlags) -> Self {
-        let request = async { network.desk_client().ok()?.time_zone().await };
+        let request = async { network.desk_client().ok()?.time_zone().await.ok()? };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
         self.zone = name
             .ok()

@@ -21,6 +21,7 @@ pub struct FreezeResult {
     /// The nodes that have stored them; they inform the others.
     pub nodes: Vec<String>,
     pub refused: Vec<(String, NodeRefusal)>,
+    pub not_checked: Vec<String>,
 }
 
 impl Controls<'_> {
@@ -86,13 +87,14 @@ impl Controls<'_> {
             builds: builds.clone(),
             nodes: Vec::new(),
             refused: Vec::new(),
+            not_checked: Vec::new(),
         };
         for (node, answer) in view.responding().zip(answers) {
             let name = node.status.node.clone();
             match answer {
                 Ok(_) => result.nodes.push(name),
                 Err(Error::Refused(why)) => result.refused.push((name, why)),
-                Err(_) => {}
+                Err(_) => result.not_checked.push(name),
             }
         }
         match result.refused.first() {

@@ -86,6 +86,11 @@ fn print_result(output: Output, result: &FreezeResult) -> CliResult {
     for (node, why) in &result.refused {
         warn(&format!("{node} did not save this: {}", why.message));
     }
+    for node in &result.not_checked {
+        warn(&format!(
+            "{node} did not respond; whether it has saved this is not checked"
+        ));
+    }
     let builds: Vec<&str> = result.builds.names().collect();
     let json = FrozenJson {
         builds: &builds,

@@ -428,6 +428,6 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
     };
     match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
         Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(output)),
-        Err(None) => "no node leads".to_owned(),
+        Err(None) => "the nodes are not checked, because no leader responds".to_owned(),
     }
 }

@@ -10,6 +10,7 @@ use serde::Deserialize;
 
 use super::source;
 use crate::cli::shared::args::NetworkFlags;
+use crate::cli::shared::warn;
 
 /// The file of an archive with the zone's name. It is not signed.
 pub(in crate::cli) const FILE: &str = "time-zone";
@@ -24,7 +25,12 @@ pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
 /// The zone of the folder or web server `from`, or else of the nodes. `None` if they name no known zone.
 pub(in crate::cli) async fn read(from: Option<&str>, network: &NetworkFlags) -> Option<TimeZone> {
     let name = match from {
-        None => network.desk_client().ok()?.time_zone().await?,
+        None => {
+            let answer = network.desk_client().ok()?.time_zone().await;
+            let say_why =
+                |why: &_| warn(&format!("the election's time zone is not checked: {why}"));
+            answer.inspect_err(say_why).ok()??
+        }
         Some(address) if source::is_web(address) => {
             let servers = source::web_servers(&[address.to_owned()], network).ok()?;
             from_web(servers.first()?).await?

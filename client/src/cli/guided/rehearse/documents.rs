@@ -77,7 +77,8 @@ pub(super) fn draw(
     // Each amendment adds a file to the bundle.
     let inputs = format!("{addresses:?} {paper:?} {:?}", folder.list("bundle"));
     folder.run_if_changed("print", &inputs, || {
-        remove(&CARDS_AND_GUIDES).and(remove(&SHEETS))
+        remove(&CARDS_AND_GUIDES)?;
+        remove(&SHEETS)
     })?;
     let changes = fetch_changes(output, rehearsal)?;
     if changes.is_none() {
