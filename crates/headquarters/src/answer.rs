@@ -1,9 +1,9 @@
-//! Replies to commands.
+//! Replies to commands, and why a command ends early.
 
+use ledger::Fault;
 use serde::{Deserialize, Serialize};
 
-use crate::item_id::ItemId;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -139,5 +139,23 @@ fn wrong_pin(left: u8) -> String {
     match left {
         0 => "the card is locked after five wrong PINs; ask a registrar for a new one".to_owned(),
         left => format!("wrong PIN; tries left before the card is locked: {left}"),
+    }
+}
+
+/// Why a command ends early: it is refused, or the state cannot be read.
+#[derive(Debug, derive_more::From)]
+pub(crate) enum CommandError {
+    Refused(Refusal),
+    Fault(Fault),
+}
+
+impl CommandError {
+    /// Separates a refusal, which the caller may want to handle, from a fault, which it must pass on.
+    pub(crate) fn split_refusal<V>(result: Result<V, Self>) -> Result<Result<V, Refusal>, Fault> {
+        match result {
+            Ok(value) => Ok(Ok(value)),
+            Err(Self::Refused(refusal)) => Ok(Err(refusal)),
+            Err(Self::Fault(fault)) => Err(fault),
+        }
     }
 }

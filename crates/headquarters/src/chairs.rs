@@ -2,4 +2,3 @@
 
 pub(crate) mod messages;
 pub(crate) mod phone_list;
-pub(crate) mod readiness;

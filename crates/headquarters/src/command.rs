@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use tlog::{b64, sha256};
 
-use crate::item_id::ItemId;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{DisplaySettings, Ending};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::secret::SecretHash;
@@ -102,9 +101,8 @@ pub enum Command {
 
 /// What a signed-in person can do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Act"))]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, schemars(rename = "Act"))]
 pub enum DeskAction {
     /// Keeps the session alive.
     Stay,

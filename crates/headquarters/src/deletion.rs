@@ -11,8 +11,7 @@
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::signed_requests::Signable;
 use crate::state::rows::{DELETIONS, Deletions, ITEM_COUNTS, Rows};
 

@@ -8,10 +8,8 @@ mod missing_reports;
 mod plan;
 mod queue;
 mod simulation;
-mod staffing;
 
 pub use missing_reports::MissingReports;
-pub use plan::{Forecast, Plan};
-pub use queue::{CallId, CallQueue, CallStatistics, Lane};
+pub use plan::{Forecast, Plan, Staffing};
+pub use queue::CallQueue;
 pub use simulation::{Call, ServedCall, simulate};
-pub use staffing::Staffing;

@@ -29,16 +29,13 @@
 //! A row is JSON. Fields may be added, but an existing field never changes its meaning. The time comes from the
 //! commands, not from the node's clock.
 
-mod acts;
 mod answer;
 mod apply;
 mod calls;
 mod chairs;
 mod command;
 mod deletion;
-mod failure;
 pub mod hotline;
-mod item_id;
 mod items;
 mod old_rules;
 mod people;
@@ -58,7 +55,6 @@ pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, Sent
 pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
 pub use command::{Command, Contact, DeskAction, ImageInfo, Mail, NewCall};
 pub use deletion::Forget;
-pub use item_id::ItemId;
 pub use items::comments::CommentView;
 pub use people::pin::is_trivial_pin;
 pub use people::proof::{
@@ -70,7 +66,7 @@ pub use queries::{
     AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, PersonView,
     QueueView,
 };
-pub use queue::Queue;
+pub use queue::{ItemId, Queue};
 pub use signed_requests::{
     CallQuestion, ChairRequest, ChairRequestKind, ListedCard, ListedPerson, Signable, Staff,
     parse_signed_text, text_to_sign,

@@ -7,8 +7,7 @@ use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 use tlog::{Hash, SignedNote, VerifierKey, sha256};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::old_rules;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
@@ -70,7 +69,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 waiting_count = waiting_count.saturating_add(1);
             }
         }
-        let max = if self.rows.has_rule_level(RuleLevel::MANY_PROPOSALS)? {
+        let max = if self.rows.has_rule(RuleLevel::MANY_PROPOSALS)? {
             MAX_PROPOSALS
         } else {
             old_rules::MAX_PROPOSALS

@@ -3,20 +3,17 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::hotline::{CallId, Lane};
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 use tlog::{KeyId, KeyName, SignedNote, VerifierKey};
 
-use crate::answer::Refusal;
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, Refusal};
+use crate::hotline::CallQueue;
 use crate::people::sessions::has_expired;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::signed_requests::CallQuestion;
-use crate::state::call_order;
-use crate::state::counts::EndedItems;
-use crate::state::item::Item;
+use crate::state::counts::{EndedItems, PLANNED_CALL_LENGTH};
+use crate::state::item::{Caller, Item};
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
     ADMISSION_REQUESTS, CHANGE_COUNT, DELETIONS, Deletions, IMAGES, KnownImage, OWNERS_BY_CARD,
@@ -273,14 +270,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
-        let [chair_calls, other_calls, photos, reviews] = self.rows.item_counts()?.ended;
+        let counts = self.rows.item_counts()?;
         let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
-            let ended = match queue {
-                Queue::Calls => add_totals(chair_calls, other_calls),
-                Queue::Photos => photos,
-                Queue::Review => reviews,
-            };
+            let ended = counts.ended_in(queue);
             let (taken_items, waiting_items): (Vec<&Item>, Vec<&Item>) = items
                 .iter()
                 .filter(|item| item.queue() == queue && item.has_all_images())
@@ -302,8 +295,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 queue,
                 waiting,
                 later: to_u64(waiting_items.iter().filter(is_later).count()),
-                oldest_seconds: oldest
-                    .map(|arrived_at| self.rows.now.saturating_sub(arrived_at) / 1_000),
+                oldest_seconds: oldest.map(|at| self.rows.now.saturating_sub(at) / 1_000),
                 held: taken,
                 ended: u64::from(ended.items),
                 clear_in_seconds: seconds_to_clear(ended, waiting, taken),
@@ -367,15 +359,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     pub fn decision_view(&self, decision: Option<Decision>) -> Result<Option<DecisionView>, Fault> {
-        let Some(Decision { by, at }) = decision else {
-            return Ok(None);
-        };
-
-        Ok(Some(DecisionView {
-            number: by,
-            name: self.rows.name_of(Some(by))?.unwrap_or_default(),
-            at,
-        }))
+        let view = decision.map(|Decision { by: number, at }| {
+            let name = self.rows.name_of(Some(number))?.unwrap_or_default();
+            Ok(DecisionView { number, name, at })
+        });
+        view.transpose()
     }
 
     pub fn admission_requests(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
@@ -399,13 +387,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             }
         }
         let present = self.rows.present_people()?;
-        let queue = call_order::queue(&items, &self.rows.item_counts()?, &present);
+        let queue = CallQueue::of_items(&items, &self.rows.item_counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
-        let wait_behind = queue.chair_wait(now, call_order::PLANNED_CALL_LENGTH);
-        let places: BTreeMap<CallId, usize> = queue.waiting_calls(Lane::Chair).zip(0..).collect();
+        let wait_behind = queue.chair_wait(now, PLANNED_CALL_LENGTH);
+        let places: BTreeMap<ItemId, usize> = queue.waiting_calls(Caller::Chair).zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {
-            let ahead = places.get(&CallId(call.id.0)).copied();
+            let ahead = places.get(&call.id).copied();
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
@@ -448,13 +436,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 }
 
-pub(crate) const fn add_totals(one: EndedItems, other: EndedItems) -> EndedItems {
-    EndedItems {
-        items: one.items.saturating_add(other.items),
-        worked_ms: one.worked_ms.saturating_add(other.worked_ms),
-    }
-}
-
 pub(crate) fn to_u64(items: usize) -> u64 {
     u64::try_from(items).unwrap_or(u64::MAX)
 }
@@ -463,9 +444,6 @@ pub(crate) fn to_u64(items: usize) -> u64 {
 fn seconds_to_clear(ended: EndedItems, waiting: u64, taken: u64) -> Option<u64> {
     let open = u32::try_from(waiting.saturating_add(taken)).unwrap_or(u32::MAX);
     let total_time = ended.average_time().saturating_mul(open);
-    Some(
-        total_time
-            .checked_div(u32::try_from(taken).ok()?)?
-            .as_secs(),
-    )
+    let time_left = total_time.checked_div(u32::try_from(taken).ok()?)?;
+    Some(time_left.as_secs())
 }

@@ -1,4 +1,4 @@
-//! The three queues of headquarters.
+//! The three queues of headquarters, and the ids of the calls, photographs and reviews in them.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,3 +28,9 @@ impl Queue {
         }
     }
 }
+
+/// The number of an item. Items are numbered in the order in which they are created.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(inline))]
+#[serde(transparent)]
+pub struct ItemId(pub u64);

@@ -124,31 +124,19 @@ impl Readiness {
     /// The list if no node has sent one, with the cause and its remedy.
     pub fn unknown(cause: &str, remedy: &str) -> Self {
         let node_check = |topic| Check::not_checked(topic, cause, remedy);
-        let external_check = |topic, evidence, flags| {
+        let external_check = |topic, input, flags| {
             let remedy = format!("run `tally doctor --readiness {flags}`");
-            Check::not_checked(topic, evidence, remedy)
+            Check::not_checked(topic, format!("the {input} was not given"), remedy)
         };
         Self {
             verdict: Verdict::NotProven,
             checks: vec![
                 node_check(Topic::Nodes),
-                external_check(
-                    Topic::Phones,
-                    "the address that phones open was not given",
-                    "--page HOST",
-                ),
+                external_check(Topic::Phones, "address that phones open", "--page HOST"),
                 node_check(Topic::Build),
-                external_check(
-                    Topic::Backup,
-                    "the folder of the backups was not given",
-                    "--backups DIR",
-                ),
+                external_check(Topic::Backup, "folder of the backups", "--backups DIR"),
                 node_check(Topic::Canary),
-                external_check(
-                    Topic::Alerts,
-                    "the address of Prometheus was not given",
-                    "--prometheus URL",
-                ),
+                external_check(Topic::Alerts, "address of Prometheus", "--prometheus URL"),
                 node_check(Topic::Chairs),
                 node_check(Topic::Staff),
             ],

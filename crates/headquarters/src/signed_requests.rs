@@ -19,9 +19,8 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tlog::{SignedNote, VerifierKey, b64};
 
-use crate::answer::Refusal;
+use crate::answer::{CommandError, Refusal};
 use crate::command::ImageInfo;
-use crate::failure::CommandError;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::Rows;
 use crate::state::secret::SecretHash;
@@ -102,9 +101,8 @@ pub struct ChairRequest {
 
 /// What a chair requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Wish"))]
 #[serde(rename_all = "snake_case")]
-#[cfg_attr(test, schemars(rename = "Wish"))]
 pub enum ChairRequestKind {
     /// She wants to be called.
     Call {

@@ -5,13 +5,11 @@ use std::collections::BTreeMap;
 
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::items::lifecycle::add_remark;
 use crate::items::processing::check_cells;
 use crate::people::staff::Actor;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{Caller, Ending, ILLEGIBLE, Item, ItemContent, Question, Remark};
 use crate::state::rows::{ENDED_ITEMS, Rows};
 
@@ -27,7 +25,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
-        let item_waits = item_waits && self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
+        let item_waits = item_waits && self.rows.has_rule(RuleLevel::SETTLED_READINGS)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
@@ -40,7 +38,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let is_review_question = item_waits
             && item.queue() == Queue::Review
-            && self.rows.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
+            && self.rows.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
         item.questioned_report =
             is_review_question.then_some(self.rows.current_report_leaf(&item)?);
         // A new report does not answer a question about a photograph.
@@ -71,11 +69,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
-        let is_about_item = |it: &Remark| {
-            it.question
-                .as_ref()
-                .is_some_and(|question| question.about == about)
-        };
+        let is_about_item = |it: &Remark| it.question.as_ref().map(|it| it.about) == Some(about);
         if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());
         }

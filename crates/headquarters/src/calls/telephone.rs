@@ -4,12 +4,11 @@
 use ledger::{Fault, Tables};
 use receipt::VoucherCode;
 
-use crate::answer::{DeskReply, Refusal};
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::command::Contact;
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
 use crate::people::staff::{Actor, check_short_text};
+use crate::queue::ItemId;
 use crate::state::item::{Caller, Ending, Item, ItemContent};
 
 impl<T: Tables> Actor<'_, '_, T> {

@@ -13,9 +13,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{DeskReply, Refusal};
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::chairs::phone_list::CHAIRS;
-use crate::failure::CommandError;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::{Signable, parse_note};
@@ -251,7 +250,7 @@ impl<T: Tables> Rows<'_, T> {
                 "headquarters has not answered your other questions yet; ask to be called instead";
             return Err(Refusal::malformed(what).into());
         }
-        if item.holder.is_some() && self.has_rule_level(RuleLevel::QUESTIONS_STAY)? {
+        if item.holder.is_some() && self.has_rule(RuleLevel::QUESTIONS_STAY)? {
             item.seen_questions
                 .get_or_insert(item.chair_questions.len());
         }
@@ -270,7 +269,7 @@ impl<T: Tables> Rows<'_, T> {
         }
         let no_chair = || Refusal::malformed("no chair would get this message");
         let roster = ledger.shared_roster()?.ok_or_else(no_chair)?;
-        let is_by_county = self.has_rule_level(RuleLevel::WHOLE_COUNTIES)?;
+        let is_by_county = self.has_rule(RuleLevel::WHOLE_COUNTIES)?;
         let mut units = BTreeSet::new();
         for unit in roster.units() {
             let is_addressed = match to {

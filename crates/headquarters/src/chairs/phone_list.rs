@@ -13,9 +13,9 @@ use caucus::UnitId;
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::staff::{Actor, check_short_text};
+use crate::queries::Headquarters;
 use crate::signed_requests::Signable;
 use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::Role;
@@ -152,7 +152,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 continue;
             }
             let mut item = self.rows.new_call(id.to_string())?;
-            if self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
+            if self.rows.has_rule(RuleLevel::NEEDLESS_CALLS_END)?
                 && self.rows.ledger().head(&id)?.is_none()
             {
                 // It only asks for her report, so the report ends it.
@@ -216,7 +216,7 @@ impl<T: Tables> Rows<'_, T> {
         let mut chair = old_chair.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
-        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             chair.last_opened = Some(now);
         }
         if practised {
@@ -252,5 +252,43 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn new_call(&mut self, unit: String) -> Result<Item, Fault> {
         let content = ItemContent::call(String::new(), String::new(), Caller::Chair);
         self.new_item(content, Some(unit))
+    }
+}
+
+impl<T: Tables> Headquarters<'_, T> {
+    /// Every precinct with its chair, in the order of their ids.
+    pub fn chairs(&self) -> Result<Vec<ChairView>, Fault> {
+        let Some(roster) = self.rows.ledger().shared_roster()? else {
+            return Ok(Vec::new());
+        };
+        let counties = roster.counties();
+        let counties: BTreeMap<&str, &str> = counties
+            .map(|county| (county.id.as_str(), county.name.as_str()))
+            .collect();
+        let rules = self.rows.ledger().shared_rules()?;
+        let present = self.rows.present_people()?;
+        let items = self.rows.open_items()?.into_iter();
+        let mut calls: BTreeMap<String, Item> = items
+            .filter(Item::is_chair_call)
+            .filter_map(|call| Some((call.unit.clone()?, call)))
+            .collect();
+        let mut views = Vec::new();
+        for unit in roster.real_units() {
+            let mut view = self.rows.chair_view(&unit.id)?;
+            let area_id = roster.area_of(unit);
+            view.name.clone_from(&unit.name);
+            area_id.clone_into(&mut view.county_id);
+            let pools = rules.iter().flat_map(|rules| rules.pools());
+            let mut pools = pools.filter(|pool| pool.id.as_str() == area_id);
+            let county = counties.get(area_id).copied();
+            let county = county.or_else(|| Some(pools.next()?.name.as_str()));
+            county.unwrap_or(area_id).clone_into(&mut view.county);
+            if let Some(call) = calls.remove(unit.id.as_str()) {
+                let by = self.rows.name_of(call.present_holder(&present))?;
+                view.call = Some(CallOfChair { by });
+            }
+            views.push(view);
+        }
+        Ok(views)
     }
 }

@@ -1,7 +1,12 @@
 //! The order of calls. There are two lanes, so that callers without a precinct's code do not delay chairs.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
+
+use crate::queue::ItemId;
+use crate::state::counts::ItemCounts;
+use crate::state::item::{Caller, Item, ItemContent};
+use crate::state::person::PersonNumber;
 
 /// One of this many turns is for callers without a code, even while chairs wait. A chair who has lost her code
 /// therefore gets through.
@@ -11,19 +16,8 @@ const TURN_CYCLE: u32 = 10;
 /// average alone would be too low.
 const PLANNED_WEIGHT: u32 = 100;
 
-/// The id of a call, which the user of the queue assigns.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct CallId(pub u64);
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Lane {
-    /// A caller with the code of a precinct.
-    Chair,
-    Other,
-}
-
 /// A place in a lane. Calls are sorted by the time of their first request.
-type Position = (Duration, CallId);
+type Position = (Duration, ItemId);
 
 /// The waiting calls of a lane, and how long its ended calls took.
 #[derive(Debug, Clone, Default)]
@@ -36,19 +30,8 @@ struct LaneState {
 
 #[derive(Debug, Clone, Copy)]
 struct TakenCall {
-    lane: Lane,
+    lane: Caller,
     since: Duration,
-}
-
-/// Statistics over earlier calls, for restoring a queue.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct CallStatistics {
-    /// How many calls were taken.
-    pub taken_calls: u32,
-    /// How many calls of chairs have ended, and how long they took in total.
-    pub chair_calls: (u32, Duration),
-    /// The same for other callers.
-    pub other_calls: (u32, Duration),
 }
 
 /// All calls that wait or are being answered.
@@ -56,35 +39,66 @@ pub struct CallStatistics {
 pub struct CallQueue {
     chairs: LaneState,
     others: LaneState,
-    waiting: BTreeMap<CallId, (Lane, Position)>,
-    taken: BTreeMap<CallId, TakenCall>,
+    waiting: BTreeMap<ItemId, (Caller, Position)>,
+    taken: BTreeMap<ItemId, TakenCall>,
     turns: u32,
 }
 
 impl CallQueue {
     /// An empty queue that continues after earlier calls.
-    pub fn restore(history: CallStatistics) -> Self {
-        let mut queue = Self {
-            turns: history.taken_calls,
+    fn restore(counts: &ItemCounts) -> Self {
+        let [chairs, others, ..] = counts.ended.map(|ended| LaneState {
+            calls: BTreeMap::new(),
+            ended_calls: ended.items,
+            total_time: Duration::from_millis(ended.worked_ms),
+        });
+        Self {
+            chairs,
+            others,
+            turns: counts.turns,
             ..Self::default()
-        };
-        (queue.chairs.ended_calls, queue.chairs.total_time) = history.chair_calls;
-        (queue.others.ended_calls, queue.others.total_time) = history.other_calls;
+        }
+    }
+
+    /// The calls among these items. If the person who took a call is not `present`, the call waits again.
+    pub(crate) fn of_items<'a>(
+        items: impl IntoIterator<Item = &'a Item>,
+        counts: &ItemCounts,
+        present: &BTreeSet<PersonNumber>,
+    ) -> Self {
+        let mut queue = Self::restore(counts);
+        for item in items {
+            let ItemContent::Call { lane, .. } = item.content else {
+                continue;
+            };
+            if let Some(holder) = item.holder.filter(|_| item.is_being_worked_on(present)) {
+                queue.add_taken(item.id, lane, Duration::from_millis(holder.since));
+            } else {
+                let since = Duration::from_millis(item.arrived_at);
+                queue.add_waiting(item.id, lane, since, Duration::from_millis(item.not_before));
+            }
+        }
         queue
     }
 
     /// Adds a new call that waits, and that cannot be taken before `not_before`.
-    pub fn add_waiting(&mut self, call: CallId, lane: Lane, since: Duration, not_before: Duration) {
+    pub fn add_waiting(
+        &mut self,
+        call: ItemId,
+        lane: Caller,
+        since: Duration,
+        not_before: Duration,
+    ) {
         self.waiting.insert(call, (lane, (since, call)));
         self.lane_mut(lane).calls.insert((since, call), not_before);
     }
 
-    pub fn add_taken(&mut self, call: CallId, lane: Lane, since: Duration) {
+    pub fn add_taken(&mut self, call: ItemId, lane: Caller, since: Duration) {
         self.taken.insert(call, TakenCall { lane, since });
     }
 
     /// Adds a call. If it already waits, it moves to `lane` and keeps the place of its first request.
-    pub fn request(&mut self, call: CallId, lane: Lane, at: Duration) {
+    pub fn request(&mut self, call: ItemId, lane: Caller, at: Duration) {
         if self.taken.contains_key(&call) {
             return;
         }
@@ -93,12 +107,12 @@ impl CallQueue {
     }
 
     /// Takes the next call for a free station. No other station gets it.
-    pub fn take(&mut self, at: Duration) -> Option<CallId> {
+    pub fn take(&mut self, at: Duration) -> Option<ItemId> {
         let is_others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
         let lanes = if is_others_turn {
-            [Lane::Other, Lane::Chair]
+            [Caller::Other, Caller::Chair]
         } else {
-            [Lane::Chair, Lane::Other]
+            [Caller::Chair, Caller::Other]
         };
         let (lane, position) = lanes
             .into_iter()
@@ -110,7 +124,7 @@ impl CallQueue {
     }
 
     /// Ends a call that is settled.
-    pub fn finish(&mut self, call: CallId, at: Duration) {
+    pub fn finish(&mut self, call: ItemId, at: Duration) {
         if let Some(TakenCall { lane, since }) = self.taken.remove(&call) {
             let lane = self.lane_mut(lane);
             lane.ended_calls = lane.ended_calls.saturating_add(1);
@@ -119,14 +133,14 @@ impl CallQueue {
     }
 
     /// Removes a waiting call. Returns the time of its first request.
-    pub fn remove(&mut self, call: CallId) -> Option<Duration> {
+    pub fn remove(&mut self, call: ItemId) -> Option<Duration> {
         let (lane, position) = self.waiting.remove(&call)?;
         self.lane_mut(lane).calls.remove(&position);
         Some(position.0)
     }
 
     /// The waiting calls of a lane, in their order.
-    pub fn waiting_calls(&self, lane: Lane) -> impl Iterator<Item = CallId> {
+    pub fn waiting_calls(&self, lane: Caller) -> impl Iterator<Item = ItemId> {
         self.lane(lane).calls.keys().map(|(_, call)| *call)
     }
 
@@ -165,17 +179,17 @@ impl CallQueue {
         length.saturating_sub(at.saturating_sub(taken.since))
     }
 
-    fn lane(&self, lane: Lane) -> &LaneState {
+    fn lane(&self, lane: Caller) -> &LaneState {
         match lane {
-            Lane::Chair => &self.chairs,
-            Lane::Other => &self.others,
+            Caller::Chair => &self.chairs,
+            Caller::Other => &self.others,
         }
     }
 
-    fn lane_mut(&mut self, lane: Lane) -> &mut LaneState {
+    fn lane_mut(&mut self, lane: Caller) -> &mut LaneState {
         match lane {
-            Lane::Chair => &mut self.chairs,
-            Lane::Other => &mut self.others,
+            Caller::Chair => &mut self.chairs,
+            Caller::Other => &mut self.others,
         }
     }
 }
@@ -205,34 +219,34 @@ mod tests {
         Duration::from_secs(seconds)
     }
 
-    fn queue(calls: impl IntoIterator<Item = (u64, Lane)>) -> CallQueue {
+    fn queue(calls: impl IntoIterator<Item = (u64, Caller)>) -> CallQueue {
         let mut queue = CallQueue::default();
         for (number, lane) in calls {
-            queue.request(CallId(number), lane, at(number));
+            queue.request(ItemId(number), lane, at(number));
         }
         queue
     }
 
-    fn calls_ahead(queue: &CallQueue, lane: Lane, call: CallId) -> Option<usize> {
+    fn calls_ahead(queue: &CallQueue, lane: Caller, call: ItemId) -> Option<usize> {
         queue.waiting_calls(lane).position(|it| it == call)
     }
 
     #[test]
     fn a_call_is_given_to_one_station() {
-        let mut queue = queue((0..5).map(|number| (number, Lane::Chair)));
+        let mut queue = queue((0..5).map(|number| (number, Caller::Chair)));
         let taken: Vec<_> = (0..7).map(|_| queue.take(at(9))).collect();
-        let each = (0..5).map(|number| Some(CallId(number)));
+        let each = (0..5).map(|number| Some(ItemId(number)));
         assert_eq!(taken, each.chain([None, None]).collect::<Vec<_>>());
     }
 
     #[test]
     fn a_caller_who_is_called_back_keeps_the_place() {
         let mut queue = CallQueue::default();
-        let first = CallId(0);
-        queue.add_waiting(first, Lane::Chair, at(0), at(60));
-        queue.add_waiting(CallId(1), Lane::Chair, at(1), at(1));
-        assert_eq!(queue.take(at(20)), Some(CallId(1)));
-        assert_eq!(calls_ahead(&queue, Lane::Chair, first), Some(0));
+        let first = ItemId(0);
+        queue.add_waiting(first, Caller::Chair, at(0), at(60));
+        queue.add_waiting(ItemId(1), Caller::Chair, at(1), at(1));
+        assert_eq!(queue.take(at(20)), Some(ItemId(1)));
+        assert_eq!(calls_ahead(&queue, Caller::Chair, first), Some(0));
         assert_eq!(queue.take(at(60)), Some(first));
     }
 
@@ -240,22 +254,22 @@ mod tests {
     /// request.
     #[test]
     fn callers_without_a_code_get_one_turn_in_ten() {
-        let chairs = (0..40).map(|number| (number, Lane::Chair));
-        let others = (100..140).map(|number| (number, Lane::Other));
+        let chairs = (0..40).map(|number| (number, Caller::Chair));
+        let others = (100..140).map(|number| (number, Caller::Other));
         let mut queue = queue(chairs.chain(others));
         let taken = (0..20).filter_map(|_| queue.take(at(200)));
         let others: Vec<_> = taken.filter(|call| call.0 >= 100).collect();
-        assert_eq!(others, [CallId(100), CallId(101)]);
+        assert_eq!(others, [ItemId(100), ItemId(101)]);
 
-        let chair_without_code = CallId(130);
+        let chair_without_code = ItemId(130);
         assert_eq!(
-            calls_ahead(&queue, Lane::Other, chair_without_code),
+            calls_ahead(&queue, Caller::Other, chair_without_code),
             Some(28)
         );
-        queue.request(chair_without_code, Lane::Chair, at(210));
+        queue.request(chair_without_code, Caller::Chair, at(210));
         // Eighteen of the forty chairs were taken.
         assert_eq!(
-            calls_ahead(&queue, Lane::Chair, chair_without_code),
+            calls_ahead(&queue, Caller::Chair, chair_without_code),
             Some(22)
         );
     }
@@ -263,24 +277,24 @@ mod tests {
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.
     #[test]
     fn a_queue_goes_on_where_it_stood() {
-        let lanes = [Lane::Other, Lane::Chair, Lane::Chair];
+        let lanes = [Caller::Other, Caller::Chair, Caller::Chair];
         let calls = (0..30).zip(lanes.into_iter().cycle());
         let mut original = queue(calls.clone());
         let taken: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
-        let history = CallStatistics {
-            taken_calls: 12,
-            ..CallStatistics::default()
+        let counts = ItemCounts {
+            turns: 12,
+            ..ItemCounts::default()
         };
-        let mut after = CallQueue::restore(history);
+        let mut after = CallQueue::restore(&counts);
         for (number, lane) in calls {
-            if taken.contains(&CallId(number)) {
-                after.add_taken(CallId(number), lane, at(50));
+            if taken.contains(&ItemId(number)) {
+                after.add_taken(ItemId(number), lane, at(50));
             } else {
-                after.add_waiting(CallId(number), lane, at(number), at(number));
+                after.add_waiting(ItemId(number), lane, at(number), at(number));
             }
         }
         let wait_of_last = |queue: &CallQueue| {
-            let ahead = calls_ahead(queue, Lane::Chair, CallId(29));
+            let ahead = calls_ahead(queue, Caller::Chair, ItemId(29));
             ahead.and_then(queue.chair_wait(at(60), Duration::from_mins(8)))
         };
         assert!(wait_of_last(&original).is_some());
@@ -292,11 +306,11 @@ mod tests {
 
     #[test]
     fn a_caller_who_hangs_up_is_not_called() {
-        let mut queue = queue([(0, Lane::Chair), (1, Lane::Chair)]);
-        assert_eq!(queue.remove(CallId(0)), Some(at(0)));
-        assert_eq!(queue.take(at(5)), Some(CallId(1)));
-        assert_eq!(queue.remove(CallId(1)), None);
-        queue.finish(CallId(1), at(6));
+        let mut queue = queue([(0, Caller::Chair), (1, Caller::Chair)]);
+        assert_eq!(queue.remove(ItemId(0)), Some(at(0)));
+        assert_eq!(queue.take(at(5)), Some(ItemId(1)));
+        assert_eq!(queue.remove(ItemId(1)), None);
+        queue.finish(ItemId(1), at(6));
         assert_eq!(queue.take(at(7)), None);
     }
 }

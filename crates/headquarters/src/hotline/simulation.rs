@@ -4,13 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU32;
 use std::time::Duration;
 
-use crate::hotline::queue::{CallId, CallQueue, Lane};
+use crate::hotline::queue::CallQueue;
+use crate::queue::ItemId;
+use crate::state::item::Caller;
 
 /// A call that will come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Call {
     pub at: Duration,
-    pub lane: Lane,
+    pub lane: Caller,
     /// How long it will take.
     pub length: Duration,
 }
@@ -18,7 +20,7 @@ pub struct Call {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ServedCall {
     /// Its id, which is its index in the simulated calls.
-    pub id: CallId,
+    pub id: ItemId,
     pub call: Call,
     pub waited: Duration,
 }
@@ -28,14 +30,14 @@ pub struct ServedCall {
 pub fn simulate(
     calls: &[Call],
     stations: NonZeroU32,
-    mut on_wait: impl FnMut(&CallQueue, CallId, Duration),
+    mut on_wait: impl FnMut(&CallQueue, ItemId, Duration),
 ) -> Vec<ServedCall> {
-    let mut upcoming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
+    let mut upcoming: Vec<(ItemId, Call)> = (0..).map(ItemId).zip(calls.iter().copied()).collect();
     upcoming.sort_by_key(|(_, call)| call.at);
     let mut upcoming = upcoming.into_iter().peekable();
     let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
     let mut queue = CallQueue::default();
-    let mut active_calls: BTreeSet<(Duration, CallId)> = BTreeSet::new();
+    let mut active_calls: BTreeSet<(Duration, ItemId)> = BTreeSet::new();
     let mut waiting = BTreeMap::new();
     let mut served = Vec::with_capacity(calls.len());
     loop {
@@ -87,7 +89,7 @@ mod tests {
         };
         let calls = (0..number).map(|_| Call {
             at: Duration::from_secs(random(1_800) + random(1_800)),
-            lane: Lane::Chair,
+            lane: Caller::Chair,
             length: Duration::from_secs(240 + random(480)),
         });
         calls.collect()
@@ -98,7 +100,7 @@ mod tests {
     }
 
     fn chairs_p95_wait(served: &[ServedCall]) -> Duration {
-        let chairs = served.iter().filter(|one| one.call.lane == Lane::Chair);
+        let chairs = served.iter().filter(|one| one.call.lane == Caller::Chair);
         let mut waits: Vec<Duration> = chairs.map(|one| one.waited).collect();
         waits.sort_unstable();
         waits[waits.len() * 95 / 100]
@@ -110,7 +112,7 @@ mod tests {
         for number in [24, 50, 90] {
             let mut told_wait = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                let ahead = queue.waiting_calls(Lane::Chair).position(|it| it == id);
+                let ahead = queue.waiting_calls(Caller::Chair).position(|it| it == id);
                 let wait = ahead.and_then(queue.chair_wait(at, minutes(8)));
                 told_wait.insert(id, wait.unwrap());
             });
@@ -139,7 +141,7 @@ mod tests {
     fn junk_keeps_no_chair_waiting() {
         let chairs = peaked_hour(600);
         let junk = peaked_hour(6_000).into_iter().map(|call| Call {
-            lane: Lane::Other,
+            lane: Caller::Other,
             length: Duration::from_secs(20),
             ..call
         });

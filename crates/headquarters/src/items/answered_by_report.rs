@@ -47,10 +47,10 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Whether another report counts than the one that an item's questions are about.
     pub(crate) fn is_answered_by_report(&self, item: &Item) -> Result<bool, Fault> {
-        item.questioned_report.map_or(
-            Ok(false),
-            |leaf| Ok(self.current_report_leaf(item)? != leaf),
-        )
+        let Some(leaf) = item.questioned_report else {
+            return Ok(false);
+        };
+        Ok(self.current_report_leaf(item)? != leaf)
     }
 
     /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.

@@ -4,9 +4,8 @@ use ledger::{RuleLevel, Tables};
 use receipt::VoucherCode;
 use tlog::{b64, sha256};
 
-use crate::answer::{DeskReply, Refusal};
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::command::{ImageInfo, Mail, NewCall};
-use crate::failure::CommandError;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::{Actor, check_short_text};
 use crate::photos::limits;
@@ -106,7 +105,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             ChairRequestKind::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
+                let keeps_readings = self.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
@@ -114,9 +113,7 @@ impl<T: Tables> Rows<'_, T> {
                     return Ok(DeskReply::DONE);
                 };
                 let id = item.id;
-                if !item.chair_questions.is_empty()
-                    && self.has_rule_level(RuleLevel::QUESTIONS_STAY)?
-                {
+                if !item.chair_questions.is_empty() && self.has_rule(RuleLevel::QUESTIONS_STAY)? {
                     item.content = ItemContent::call(String::new(), String::new(), Caller::Chair);
                     self.put_item(&item);
                 } else {
@@ -141,21 +138,16 @@ impl<T: Tables> Rows<'_, T> {
         phone: String,
         caller: String,
     ) -> Result<Item, CommandError> {
-        let content = ItemContent::call(
-            check_short_text(phone)?,
-            check_short_text(caller)?,
-            Caller::Chair,
-        );
-        match self.open_call_of(&unit)? {
-            Some(mut item) => {
-                item.content = content;
-                // She now wants to be called herself, so the call must not end with the last answer.
-                item.is_only_questions = false;
-                self.put_item(&item);
-                Ok(item)
-            }
-            None => Ok(self.new_item(content, Some(unit))?),
-        }
+        let phone = check_short_text(phone)?;
+        let content = ItemContent::call(phone, check_short_text(caller)?, Caller::Chair);
+        let Some(mut item) = self.open_call_of(&unit)? else {
+            return Ok(self.new_item(content, Some(unit))?);
+        };
+        item.content = content;
+        // She now wants to be called herself, so the call must not end with the last answer.
+        item.is_only_questions = false;
+        self.put_item(&item);
+        Ok(item)
     }
 
     fn new_photo_item(
@@ -168,7 +160,7 @@ impl<T: Tables> Rows<'_, T> {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let quota_owner = if self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)? {
+        let quota_owner = if self.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)? {
             let owner = limits::quota_owner(mail.as_ref(), unit.as_deref());
             self.check_quotas(&owner, &images)?;
             Some(owner)

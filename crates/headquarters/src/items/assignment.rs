@@ -3,15 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::hotline::CallId;
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
+use crate::hotline::CallQueue;
 use crate::people::staff::Actor;
-use crate::queue::Queue;
-use crate::state::call_order;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{EndRecord, Ending, Holder, Item, ItemContent};
 use crate::state::person::{Person, PersonNumber, Role};
 use crate::state::rows::{ENDED_ITEMS, Rows, SESSIONS, item_key};
@@ -30,8 +27,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let queue = queue.unwrap_or_else(|| actor.assigned_queue());
         let now = self.rows.now;
         let present = self.rows.present_people()?;
-        let has_separate_entries = self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
-        let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
+        let has_separate_entries = self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
+        let has_settled_readings = self.rows.has_rule(RuleLevel::SETTLED_READINGS)?;
         let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
         let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
         let left_to_others = self
@@ -85,7 +82,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         mut eligible: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
         let is_listen_item = |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
-        let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
+        let prefers_signing = self.rows.has_rule(RuleLevel::SIGNATURES_FIRST)?;
         let needs_signature =
             |item: &&Item| prefers_signing && item.reading_of(self.person.number).is_some();
         let listen_item = eligible.clone().find(is_listen_item);
@@ -132,10 +129,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
             let mut earlier_images = std::mem::replace(images, self.rows.evidence_of(&id)?);
-            if self
-                .rows
-                .has_rule_level(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)?
-            {
+            if self.rows.has_rule(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)? {
                 let own_item = self.rows.current_item(me)?;
                 if let Some(mut own_item) =
                     own_item.filter(|own| own.unit_id().as_ref() == Some(&id))
@@ -156,7 +150,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let me = self.person.number;
-        if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?
+        if self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)?
             && let Some(item) = self.rows.find_open_item(id)?
         {
             return self.take_back(item);
@@ -241,12 +235,12 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
-        if self.has_rule_level(RuleLevel::SECOND_READINGS_FIRST)?
+        if self.has_rule(RuleLevel::SECOND_READINGS_FIRST)?
             && let Some(begun) = items.clone().find(|item| !item.readings.is_empty())
         {
             return Ok(Some(begun.id));
         }
-        let prefers_known = self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?;
+        let prefers_known = self.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)?;
         let mut oldest = None;
         for item in items {
             let ItemContent::Photo { mail, .. } = &item.content else {
@@ -271,13 +265,13 @@ impl<T: Tables> Rows<'_, T> {
         let callable = items
             .iter()
             .filter(|item| item.is_being_worked_on(present) || is_eligible(item));
-        let mut queue = call_order::queue(callable, &counts, present);
-        let Some(CallId(id)) = queue.take(Duration::from_millis(self.now)) else {
+        let mut queue = CallQueue::of_items(callable, &counts, present);
+        let Some(id) = queue.take(Duration::from_millis(self.now)) else {
             return Ok(None);
         };
         counts.turns = counts.turns.wrapping_add(1);
         self.put_item_counts(&counts);
-        Ok(Some(ItemId(id)))
+        Ok(Some(id))
     }
 
     /// Puts back the item that a person works on.
@@ -291,7 +285,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), CommandError> {
-        let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
+        let keeps_readings = self.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
         let holder = item.holder.take();
         if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);
@@ -312,7 +306,7 @@ impl<T: Tables> Rows<'_, T> {
                 self.mark_ended(listen_item, None, Ending::Settled);
             }
         }
-        if item.is_blank_call() && self.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)? {
+        if item.is_blank_call() && self.has_rule(RuleLevel::NEEDLESS_CALLS_END)? {
             self.mark_ended(item, None, Ending::Settled);
         } else {
             self.put_item(&item);

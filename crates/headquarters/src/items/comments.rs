@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};

@@ -3,10 +3,9 @@
 use caucus::UnitId;
 use ledger::{Fault, Tables};
 
-use crate::answer::Refusal;
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, Refusal};
 use crate::people::staff::Actor;
+use crate::queue::ItemId;
 use crate::state::item::{EndRecord, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;

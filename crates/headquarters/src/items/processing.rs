@@ -7,12 +7,11 @@ use ledger::{Fault, RuleLevel, Tables};
 use receipt::Leaf;
 use tlog::{Hash, LeafHash};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Actor;
 use crate::photos::limits;
+use crate::queue::ItemId;
 use crate::state::item::{Ending, Item, ItemContent, Reading, TypedCells};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::{KNOWN_SENDERS, LISTEN_ITEMS, Rows, item_key};
@@ -61,26 +60,19 @@ impl<T: Tables> Actor<'_, '_, T> {
         figures: BTreeMap<String, String>,
         note: Option<String>,
     ) -> Result<DeskReply, CommandError> {
-        let item = self.own_item(id)?;
+        let mut sheet_item = self.own_item(id)?;
         check_cells(&figures)?;
         if note.as_ref().is_some_and(|it| it.len() > MAX_TEXT_BYTES) {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        let mut sheet_item = match item.content {
-            ItemContent::Listen { call, .. } => {
-                self.rows.find_open_item(call)?.ok_or(Refusal::NoItem)?
-            }
-            ItemContent::Call { .. } | ItemContent::Photo { .. } | ItemContent::Review { .. } => {
-                item
-            }
-        };
+        if let ItemContent::Listen { call, .. } = sheet_item.content {
+            sheet_item = self.rows.find_open_item(call)?.ok_or(Refusal::NoItem)?;
+        }
         let by = self.person.number;
         // What another operator had begun is this reading now. She must not find it in the second call.
         if sheet_item.id == id
             && matches!(sheet_item.content, ItemContent::Call { .. })
-            && self
-                .rows
-                .has_rule_level(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
+            && self.rows.has_rule(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
             && let Some(typed) = sheet_item.typed.take_if(|typed| typed.by != by)
         {
             sheet_item.begun_by = Some(typed.by);
@@ -112,9 +104,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
-        if self.person.role == Role::Supervisor
-            && self.rows.has_rule_level(RuleLevel::SUPERVISION)?
-        {
+        if self.person.role == Role::Supervisor && self.rows.has_rule(RuleLevel::SUPERVISION)? {
             item.for_supervisor = false;
         }
         self.rows.requeue(item)?;
@@ -151,7 +141,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if let ItemContent::Photo { mail, .. } = &item.content
             && let Some(mail) = mail
             && is_recorded
-            && self.rows.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?
+            && self.rows.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)?
         {
             self.rows
                 .put(KNOWN_SENDERS, &limits::sender_address(&mail.sender), &true);
@@ -160,7 +150,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut credited_people = BTreeSet::from([me]);
         for mut ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if is_recorded && self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
+            if is_recorded && self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)? {
                 credited_people.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
             let unit = ended_item.unit.clone().unwrap_or_default();

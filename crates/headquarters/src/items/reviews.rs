@@ -9,13 +9,11 @@ use ledger::{Fault, OpenUnit, RuleLevel, Tables};
 use receipt::Leaf;
 use tlog::{LeafIndex, b64};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Actor;
 use crate::queries::to_u64;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent, Reading};
 use crate::state::rows::{IMAGES, Rows};
 
@@ -27,17 +25,13 @@ impl<T: Tables> Actor<'_, '_, T> {
         note: String,
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
-        let ItemContent::Review {
-            note: signed_review,
-            ..
-        } = &mut item.content
-        else {
+        let ItemContent::Review { note: signed, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a review").into());
         };
         if note.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        *signed_review = Some(note);
+        *signed = Some(note);
         // This counts as a reading by the first signer, who therefore does not get the item again.
         item.readings = vec![Reading {
             by: self.person.number,
@@ -74,7 +68,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let units_with_item = units_with_review_item(items);
         let uncounted = self.ledger().uncounted_units()?;
-        let includes_disputes = self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
+        let includes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self.ledger().open_units()?.into_iter().filter(|open_unit| {
             let is_disputed = includes_disputes && open_unit.disputes > 0;
             (open_unit.standing == Standing::UnderReview
@@ -95,7 +89,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     pub(crate) fn units_with_open_recounts(&self) -> Result<Vec<UnitId>, Fault> {
-        if !self.has_rule_level(RuleLevel::RECOUNTS_ARE_TASKS)? {
+        if !self.has_rule(RuleLevel::RECOUNTS_ARE_TASKS)? {
             return Ok(Vec::new());
         }
         self.ledger().units_with_open_recounts()
@@ -103,14 +97,14 @@ impl<T: Tables> Rows<'_, T> {
 
     /// How many units wait for reviewers and have no item yet.
     pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
-        if !self.has_rule_level(RuleLevel::SETTLED_READINGS)? {
+        if !self.has_rule(RuleLevel::SETTLED_READINGS)? {
             return Ok(0);
         }
         let ledger = self.ledger();
         let units_with_item = units_with_review_item(items);
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
         let mut contested_units = self.units_with_open_recounts()?;
-        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             contested_units.extend(ledger.disputed_units()?.into_iter().map(|unit| unit.id));
         }
         for unit in contested_units {

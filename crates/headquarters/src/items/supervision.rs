@@ -2,11 +2,9 @@
 
 use ledger::{RuleLevel, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::staff::Actor;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{Holder, Item};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::PEOPLE;
@@ -55,7 +53,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         queue: Queue,
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
-        let has_supervision = self.rows.has_rule_level(RuleLevel::SUPERVISION)?;
+        let has_supervision = self.rows.has_rule(RuleLevel::SUPERVISION)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
         if has_supervision && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;

@@ -2,8 +2,7 @@
 
 use ledger::{RuleLevel, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::pin;
 use crate::people::staff::{
     Actor, FIRST_GUEST_NUMBER, check_printable, check_short_text, parse_key,
@@ -29,9 +28,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let has_limits = self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        let has_limits = self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         if has_limits {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -91,10 +88,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
-        {
+        if self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -112,11 +106,10 @@ impl<T: Tables> Rows<'_, T> {
     fn cardless_person_named(&mut self, name: String, role: Role) -> Result<Person, CommandError> {
         let people = self.all(PEOPLE)?;
         let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
-        let may_return = self.has_rule_level(RuleLevel::READMISSION_KEEPS_PERSON)?;
+        let may_return = self.has_rule(RuleLevel::READMISSION_KEEPS_PERSON)?;
         let name_key = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
-        let mut guests = people
-            .into_iter()
-            .filter(|it| it.number.0 >= FIRST_GUEST_NUMBER);
+        let is_guest = |person: &Person| person.number.0 >= FIRST_GUEST_NUMBER;
+        let mut guests = people.into_iter().filter(is_guest);
         let Some(guest) =
             guests.find(|it| may_return && !it.dismissed && name_key(&it.name) == name_key(&name))
         else {
@@ -142,14 +135,14 @@ impl<T: Tables> Rows<'_, T> {
         &mut self,
         mut request: AdmissionRequest,
     ) -> Result<DeskReply, CommandError> {
-        request.key = match request.key {
-            Some(key) if self.has_rule_level(RuleLevel::PROVEN_ACTS)? => {
-                parse_key(&key)?;
-                Some(key)
-            }
-            Some(_) | None => None,
-        };
-        let has_limits = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        if let Some(key) = &request.key
+            && self.has_rule(RuleLevel::PROVEN_ACTS)?
+        {
+            parse_key(key)?;
+        } else {
+            request.key = None;
+        }
+        let has_limits = self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         request.source = request.source.filter(|_| has_limits);
         let mut waiting_count = 0_usize;
         let mut same_source = 0_usize;

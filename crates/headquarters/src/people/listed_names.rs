@@ -104,11 +104,9 @@ impl<T: Tables> Headquarters<'_, T> {
         names.extend(roster.units().map(|it| it.name.clone()));
         names.extend(roster.counties().map(|it| it.name.clone()));
         for role in Role::of_rules(&rules) {
-            let keys = ledger.keys_of(role)?;
-            names.extend(
-                keys.iter()
-                    .filter_map(|key| Some(key.split_once('+')?.0.to_owned())),
-            );
+            for key in ledger.keys_of(role)? {
+                names.extend(key.split_once('+').map(|(name, _)| name.to_owned()));
+            }
         }
         if let Leaf::Enrol(enrol) = leaf {
             names.push(enrol.key.name().to_string());
@@ -138,19 +136,11 @@ fn is_part_of(part: &[String], name: &[String]) -> bool {
 
 /// Whether a text has the last digits of a number, whatever separates them.
 fn has_number(text: &str, number: &str) -> bool {
-    let without_extension = number
-        .split(char::is_alphabetic)
-        .find(|it| it.len() >= LOCAL_DIGITS);
-    let digits: String = without_extension
-        .unwrap_or_default()
-        .matches(char::is_numeric)
-        .collect();
-    let local = digits
-        .len()
-        .checked_sub(LOCAL_DIGITS)
-        .and_then(|start| digits.get(start..));
-    local.is_some_and(|local| {
-        text.replace([' ', '-', '.', '/', '(', ')'], "")
-            .contains(local)
-    })
+    let mut parts = number.split(char::is_alphabetic);
+    let without_extension = parts.find(|it| it.len() >= LOCAL_DIGITS).unwrap_or("");
+    let digits: String = without_extension.matches(char::is_numeric).collect();
+    let start = digits.len().checked_sub(LOCAL_DIGITS);
+    let local = start.and_then(|start| digits.get(start..));
+    let separators = [' ', '-', '.', '/', '(', ')'];
+    local.is_some_and(|local| text.replace(separators, "").contains(local))
 }

@@ -4,8 +4,7 @@
 //! trivial ones.
 
 use crate::answer::Refusal;
-use crate::state::person::{Person, PersonNumber};
-use crate::state::pin_lock::PinLock;
+use crate::state::person::{Person, PersonNumber, PinLock};
 use crate::state::secret::SecretHash;
 
 /// Wrong PINs in a row that lock a card.

@@ -151,11 +151,6 @@ impl NewSession {
 }
 
 impl DeskKey {
-    /// The key that a note names. This does not check who has signed the note.
-    pub(crate) fn key_in(note: &str) -> Option<String> {
-        parse_note::<Self>(note).map(|(_, payload)| payload.vkey)
-    }
-
     /// Whether `note` vouches for the key `vkey` and is signed by the card with the public key `card`.
     pub fn is_vouched(note: &str, genesis: &str, vkey: &str, card: &str) -> bool {
         parse_note::<Self>(note).is_some_and(|(note, payload)| {

@@ -4,8 +4,7 @@ use std::collections::BTreeMap;
 
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::old_rules;
 use crate::people::pin;
 use crate::people::staff::{Actor, check_short_text};
@@ -24,10 +23,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
                 self.rows.remove(SESSIONS, session.as_str());
                 // A reload or a lock has left earlier sessions at this desk.
-                if self
-                    .rows
-                    .has_rule_level(RuleLevel::SIGN_OUT_ENDS_SESSIONS)?
-                {
+                if self.rows.has_rule(RuleLevel::SIGN_OUT_ENDS_SESSIONS)? {
                     let desk = (self.person.number, &self.session.station);
                     self.rows
                         .remove_sessions(|_, it| Ok((it.person, &it.station) == desk))?;
@@ -78,7 +74,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        } else if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             pin::try_pin(person, pin, self.now)
         } else {
             old_rules::try_pin(person, pin)
@@ -112,13 +108,11 @@ impl<'a, T: Tables> Rows<'a, T> {
         key: Option<String>,
     ) -> Result<DeskReply, CommandError> {
         let station = check_short_text(station)?;
-        if self
-            .session(session_hash)?
-            .is_some_and(|old| old.key.is_some())
-        {
+        let old_session = self.session(session_hash)?;
+        if old_session.is_some_and(|old| old.key.is_some()) {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -142,7 +136,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Actor<'_, 'a, T>, CommandError> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?
             && has_expired(&person, &session, self.now)
         {
             return Err(Refusal::SignedOut.into());

@@ -6,10 +6,9 @@ use ledger::{Fault, RuleLevel, Tables};
 use receipt::leaf::KeyReference;
 use tlog::VerifierKey;
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::proof::DeskKey;
-use crate::signed_requests::{ListedCard, Staff};
+use crate::signed_requests::{ListedCard, Staff, parse_note};
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{OWNERS_BY_CARD, OWNERS_BY_CARD_KEY, Rows};
 use crate::state::secret::SecretHash;
@@ -51,7 +50,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<DeskReply, CommandError> {
-        let checks_proofs = self.has_rule_level(RuleLevel::PROVEN_ACTS)?;
+        let checks_proofs = self.has_rule(RuleLevel::PROVEN_ACTS)?;
         let time = staff.time.filter(|_| checks_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for entry in staff.people {
@@ -68,10 +67,7 @@ impl<T: Tables> Rows<'_, T> {
                 if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
                 }
-                if old_person
-                    .listed
-                    .is_some_and(|listed_at| time <= Some(listed_at))
-                {
+                if old_person.listed.is_some() && time <= old_person.listed {
                     let what = format!("a later list has a new card for {}", entry.number.0);
                     return Err(Refusal::malformed(what).into());
                 }
@@ -95,7 +91,7 @@ impl<T: Tables> Rows<'_, T> {
                 ..Person::new(entry.number, check_short_text(entry.name)?, entry.role)
             };
             if let (Some(note), true) = (entry.signing, checks_proofs) {
-                let vkey = DeskKey::key_in(&note).ok_or(Refusal::BadSignature)?;
+                let (_, DeskKey { vkey, .. }) = parse_note(&note).ok_or(Refusal::BadSignature)?;
                 self.add_signing_key(&mut person, vkey, Some(note))?;
             }
             if let Some(card) = &person.card {
@@ -141,10 +137,8 @@ impl<T: Tables> Rows<'_, T> {
 
     fn has_revoked_key(&self, person: &Person) -> Result<bool, CommandError> {
         for vkey in &person.keys {
-            if self
-                .ledger()
-                .is_revoked(&KeyReference::from(&parse_key(vkey)?))?
-            {
+            let key = KeyReference::from(&parse_key(vkey)?);
+            if self.ledger().is_revoked(&key)? {
                 return Ok(true);
             }
         }

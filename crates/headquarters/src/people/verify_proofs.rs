@@ -4,8 +4,7 @@
 use ledger::{Changes, Tables};
 use tlog::sha256;
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::proof::{NewSession, SessionAct, SignInWith};
 use crate::people::staff::{MAX_CLOCK_SKEW_MS, parse_key};
 use crate::signed_requests::parse_signed_text;

@@ -2,12 +2,11 @@
 
 use ledger::{Fault, Tables};
 
-use crate::answer::{DeskReply, Refusal};
-use crate::failure::CommandError;
-use crate::item_id::ItemId;
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::people::staff::Actor;
+use crate::queue::ItemId;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
-use crate::state::rows::{ENDED_ITEMS, IMAGES, KnownImage, Rows, item_key};
+use crate::state::rows::{ENDED_ITEMS, IMAGES, Rows, item_key};
 
 /// Most sheets in one picture. More would be illegible.
 const MAX_SHEETS: usize = 12;
@@ -23,11 +22,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = self.own_item(id)?;
         if let Some(image) = item.content.images_mut().get_mut(image) {
             image.shown = shown;
-            if let Some(known_image) = self.rows.get(IMAGES, &image.hash)? {
-                self.rows.put_image(&KnownImage {
-                    shown,
-                    ..known_image
-                });
+            if let Some(mut known_image) = self.rows.get(IMAGES, &image.hash)? {
+                known_image.shown = shown;
+                self.rows.put_image(&known_image);
             }
             self.rows.put_item(&item);
         }

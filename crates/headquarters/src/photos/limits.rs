@@ -3,9 +3,8 @@
 
 use ledger::{Fault, Tables};
 
-use crate::answer::Refusal;
+use crate::answer::{CommandError, Refusal};
 use crate::command::ImageInfo;
-use crate::failure::CommandError;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KNOWN_SENDERS, Rows};
 
@@ -67,12 +66,9 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
     pub(crate) fn knows_sender_of(&self, mail: Option<&Message>) -> Result<bool, Fault> {
-        match mail {
-            Some(mail) => Ok(self
-                .get(KNOWN_SENDERS, &sender_address(&mail.sender))?
-                .is_some()),
-            None => Ok(true),
-        }
+        let Some(mail) = mail else { return Ok(true) };
+        let address = sender_address(&mail.sender);
+        Ok(self.get(KNOWN_SENDERS, &address)?.is_some())
     }
 }
 

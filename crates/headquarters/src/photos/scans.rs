@@ -16,9 +16,8 @@ use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 use tlog::{Hash, b64};
 
-use crate::answer::{DeskReply, Refusal};
+use crate::answer::{CommandError, DeskReply, Refusal};
 use crate::command::ImageInfo;
-use crate::failure::CommandError;
 use crate::people::staff::MAX_CLOCK_SKEW_MS;
 use crate::queries::Headquarters;
 use crate::signed_requests::Signable;

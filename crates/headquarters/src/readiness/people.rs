@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::hotline::Staffing;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 use tlog::VerifierKey;
 
 use super::{Check, Topic};
+use crate::hotline::Staffing;
 use crate::queries::Headquarters;
 use crate::state::person::{Person, PersonNumber, Role};
 
@@ -82,14 +82,10 @@ impl<T: Tables> Headquarters<'_, T> {
             county.chairs += 1;
             county.opened += u64::from(chair.opened.is_some());
             county.practised += u64::from(chair.practised.is_some());
+            let needed = county.chairs.saturating_mul(MIN_PRACTISED_PERCENT);
+            county.lacking = needed.div_ceil(100).saturating_sub(county.practised);
         }
         let mut counties: Vec<CountyChairs> = by_id.into_values().collect();
-        for county in &mut counties {
-            let needed_hundredths = county.chairs.saturating_mul(MIN_PRACTISED_PERCENT);
-            county.lacking = needed_hundredths
-                .div_ceil(100)
-                .saturating_sub(county.practised);
-        }
         counties.sort_by_key(|county| std::cmp::Reverse(county.lacking));
         Ok(counties)
     }

@@ -5,8 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::UnitId;
 use serde::{Deserialize, Serialize};
 
-use crate::item_id::ItemId;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::call_word::call_word;
 use crate::state::person::PersonNumber;
 

@@ -8,7 +8,7 @@ use ledger::{Changes, Fault, Overlay, Row, RuleLevel, Table, Tables, View};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::item_id::ItemId;
+use crate::queue::ItemId;
 use crate::state::counts::ItemCounts;
 use crate::state::item::{DisplaySettings, Holder, Item};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Session};
@@ -107,7 +107,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn has_rule_level(&self, level: RuleLevel) -> Result<bool, Fault> {
+    pub(crate) fn has_rule(&self, level: RuleLevel) -> Result<bool, Fault> {
         level.is_active(&self.overlay)
     }
 
@@ -227,7 +227,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
-        if is_visible_change && self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if is_visible_change && self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGE_COUNT, "", &change_count.wrapping_add(1));
         }
         Ok(())

@@ -55,8 +55,7 @@ pub struct AddedKey {
 
 /// A challenge that a security key has signed. All fields are base64.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
-#[cfg_attr(test, schemars(rename = "Touch"))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Touch"))]
 pub struct KeyAssertion {
     /// The credential id.
     pub id: String,

@@ -45,11 +45,10 @@ impl<T: Tables> Headquarters<'_, T> {
             .collect();
         let mut numbers: Vec<PersonNumber> = holders.iter().map(|it| it.number).collect();
         for role in [KeyRole::Operator, KeyRole::Reviewer, KeyRole::Publisher] {
-            let keys = self.rows.ledger().keys_of(role)?;
-            let keys = keys
-                .iter()
-                .flat_map(|key| VerifierKey::parse_unchecked(key));
-            numbers.extend(keys.filter_map(|key| PersonNumber::of_key(key.name())));
+            for key in self.rows.ledger().keys_of(role)? {
+                let key = VerifierKey::parse_unchecked(&key).ok();
+                numbers.extend(key.and_then(|key| PersonNumber::of_key(key.name())));
+            }
         }
         let max_number = numbers.into_iter().filter(has_card).max();
         Ok(CardHolders {

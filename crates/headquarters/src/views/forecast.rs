@@ -2,13 +2,12 @@
 
 use std::time::Duration;
 
-use crate::hotline::MissingReports;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::queries::{Headquarters, add_totals, to_u64};
-use crate::state::call_order;
-use crate::state::counts::EndedItems;
+use crate::hotline::MissingReports;
+use crate::queries::{Headquarters, to_u64};
+use crate::queue::Queue;
 use crate::state::item::ItemContent;
 use crate::state::person::Role;
 use crate::state::rows::PEOPLE;
@@ -64,7 +63,7 @@ pub struct Forecast {
 impl<T: Tables> Headquarters<'_, T> {
     /// Computes the forecast from the pace and the people who are present.
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
-        let [chair_calls, other_calls, ..] = self.rows.item_counts()?.ended;
+        let calls = self.rows.item_counts()?.ended_in(Queue::Calls);
         let missing_reports = MissingReports {
             missing: pace.expected_reports.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() {
@@ -73,14 +72,11 @@ impl<T: Tables> Headquarters<'_, T> {
                 pace.recent_reports
             },
             period: pace.recent_period,
-            call_length: add_totals(chair_calls, other_calls).average_time(),
+            call_length: calls.average_time(),
         };
         let free_people = self.usable_idle_operators()?;
-        let seconds_with_extra = |people| {
-            missing_reports
-                .time_to_last_report(people)
-                .map(|left| left.as_secs())
-        };
+        let seconds_with_extra =
+            |people| Some(missing_reports.time_to_last_report(people)?.as_secs());
         Ok(Forecast {
             reported: pace.reported,
             expected: pace.expected_reports,
@@ -109,13 +105,5 @@ impl<T: Tables> Headquarters<'_, T> {
         });
         let idle = to_u64(idle.count()).min(to_u64(waiting.count()));
         Ok(u32::try_from(idle).unwrap_or(u32::MAX))
-    }
-}
-
-impl EndedItems {
-    /// The average time that people worked on one item, or the planned time if no item has ended.
-    pub(crate) fn average_time(self) -> Duration {
-        let average_ms = self.worked_ms.checked_div(u64::from(self.items));
-        average_ms.map_or(call_order::PLANNED_CALL_LENGTH, Duration::from_millis)
     }
 }

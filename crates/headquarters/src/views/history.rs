@@ -3,9 +3,8 @@
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::item_id::ItemId;
 use crate::queries::Headquarters;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{Ending, Image, Item, ItemContent};
 use crate::state::rows::{ENDED_ITEMS, OPEN_ITEMS};
 

@@ -7,9 +7,8 @@ use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::chairs::phone_list::ChairView;
-use crate::item_id::ItemId;
 use crate::queries::Headquarters;
-use crate::queue::Queue;
+use crate::queue::{ItemId, Queue};
 use crate::state::item::{ILLEGIBLE, Image, Item, ItemContent, Question, Remark, TypedCells};
 use crate::state::person::PersonNumber;
 
@@ -145,16 +144,12 @@ impl<T: Tables> Headquarters<'_, T> {
         };
         let sheet_item = call.as_ref().unwrap_or(&item);
         let has_read = sheet_item.reading_of(person).is_some();
-        let last_signed = sheet_item
-            .readings
-            .last()
-            .filter(|last| last.note.is_some());
+        let readings = &sheet_item.readings;
+        let last_signed = readings.last().filter(|last| last.note.is_some());
         let remarks = item.remarks.iter().map(|remark| self.remark_view(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
-        let listener = self
-            .rows
-            .listen_item_of(item.id)?
-            .and_then(|item| item.holder);
+        let listen_item = self.rows.listen_item_of(item.id)?;
+        let listener = listen_item.and_then(|item| item.holder);
         let listener = self.rows.name_of(listener.map(|holder| holder.person))?;
         let differences = match sheet_item.agreeing_reading(person) {
             Some(_) => Vec::new(),
@@ -176,10 +171,7 @@ impl<T: Tables> Headquarters<'_, T> {
             read: has_read,
             last_signed_by: last_signed.map(|reading| reading.by),
             corrects: last_signed.and_then(|reading| superseded_hash(reading.note.as_deref()?)),
-            read_by_others: sheet_item
-                .readings
-                .len()
-                .saturating_sub(usize::from(has_read)),
+            read_by_others: readings.len().saturating_sub(usize::from(has_read)),
             differs_in: differences.iter().map(|it| it.name.clone()).collect(),
             differences,
             voucher: sheet_item.voucher.clone(),
@@ -200,9 +192,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let sheet_item = self.rows.any_item(id)?;
         Ok(SheetView {
             id,
-            has_ended: sheet_item
-                .as_ref()
-                .is_none_or(|sheet_item| sheet_item.end.is_some()),
+            has_ended: sheet_item.as_ref().is_none_or(|it| it.end.is_some()),
             unit: sheet_item.and_then(|sheet_item| sheet_item.unit),
         })
     }
@@ -220,38 +210,28 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     /// The figures in which this person's reading differs from the other one.
-    fn differences(
-        &self,
-        sheet_item: &Item,
-        person: PersonNumber,
-    ) -> Result<Vec<Difference>, Fault> {
-        let (Some(own), Some(other)) = (
-            sheet_item.reading_of(person),
-            sheet_item.other_reading(person),
-        ) else {
+    fn differences(&self, item: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
+        let Some((own, other)) = item.reading_of(person).zip(item.other_reading(person)) else {
             return Ok(Vec::new());
         };
         let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
         let names = own.differing_cells(other).into_iter();
-        Ok(names
-            .map(|name| Difference {
-                own: own.figures.get(&name).cloned(),
-                other: other.figures.get(&name).cloned(),
-                by: by.clone(),
-                name,
-            })
-            .collect())
+        let differences = names.map(|name| Difference {
+            own: own.figures.get(&name).cloned(),
+            other: other.figures.get(&name).cloned(),
+            by: by.clone(),
+            name,
+        });
+        Ok(differences.collect())
     }
 
     pub(crate) fn remark_view(&self, remark: &Remark) -> Result<RemarkView, Fault> {
+        let question = remark.question.as_ref();
         Ok(RemarkView {
             by: self.rows.name_of(remark.by)?.unwrap_or_default(),
             text: remark.text.clone(),
             at: remark.at,
-            question: match &remark.question {
-                Some(question) => Some(self.question_view(question)?),
-                None => None,
-            },
+            question: question.map(|it| self.question_view(it)).transpose()?,
         })
     }
 }
