@@ -6,17 +6,13 @@ use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
 use crate::night::Visibility;
-use crate::official::OfficialStatus;
 use crate::open_precincts::OpenPrecincts;
-use crate::summary::Summary;
+use crate::summary::{OfficialStatus, Summary};
 
 /// The outcome of one contest, in words and as data.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "PageAnnouncement")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "PageAnnouncement"))]
 pub struct Announcement {
     /// `counting`, `certified`, or `corrected` since the certification.
     pub stage: &'static str,
@@ -250,10 +246,7 @@ impl Wording {
             }
             OfficialStatus::Corrected => view.certification()?,
         };
-        let certified_totals = certification
-            .map(|it| view.certified_scenario(&it))
-            .transpose()?
-            .flatten();
+        let certified_totals = certification.map_or(Ok(None), |it| view.certified_scenario(&it))?;
         let Some((certified_ranking, changed_units)) =
             certified_totals.and_then(|(it, changed_units)| Some((it.ranking()?, changed_units)))
         else {
@@ -277,14 +270,11 @@ impl Wording {
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
             wording.sentences = certified_ranking.certified_title();
-            let line_of =
-                |id: &GroupId| certified_ranking.lines().iter().find(|it| it.group == *id);
-            let named = wording
-                .sentences
-                .iter()
-                .flat_map(|it| &it.groups)
-                .filter_map(line_of);
-            wording.certified_names = named.map(|it| it.name.clone()).collect();
+            let lines = certified_ranking.lines();
+            let name_of =
+                |id: &GroupId| Some(lines.iter().find(|it| it.group == *id)?.name.clone());
+            let named = wording.sentences.iter().flat_map(|it| &it.groups);
+            wording.certified_names = named.filter_map(name_of).collect();
             wording.correction = ranking.correction_sentences(&unit_names);
             wording
                 .correction

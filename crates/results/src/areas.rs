@@ -131,11 +131,8 @@ fn districts(publication: &Publication) -> BTreeSet<&DistrictId> {
 pub(crate) fn areas_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<PlaceId<'a>> {
     let district = publication.roster.district_of(&publication.rules, unit);
     let district = district.map(|district| Level::District.with_id(district.as_str()));
-    let places = [
-        Some(PlaceId::STATE),
-        district,
-        Some(publication.county_or_pool_of(unit)),
-    ];
+    let county_or_pool = publication.county_or_pool_of(unit);
+    let places = [Some(PlaceId::STATE), district, Some(county_or_pool)];
     places.into_iter().flatten().collect()
 }
 

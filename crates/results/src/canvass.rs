@@ -5,17 +5,15 @@
 
 mod counts;
 mod lead;
-mod states;
 
 use std::collections::BTreeMap;
 
 use caucus::{FindingCode, Roster, SheetRules, Unit};
-use ledger::{Fault, Paper, PaperState, Release, Tables, UnitEvent, UnitView, View};
+use ledger::{Fault, Paper, PaperState, Release, Tables, UnitChange, UnitEvent, UnitView, View};
 use serde::{Deserialize, Serialize};
 
-pub use self::counts::PaperCounts;
+pub use self::counts::{PaperCounts, PaperStates};
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
-pub use self::states::PaperStates;
 use crate::names::{area_name, csv_name, csv_text};
 use crate::{Summary, Visibility};
 
@@ -179,19 +177,13 @@ impl UnitRecords {
 
     /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
     fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
-        let is_held = self
-            .unit_view
-            .review_codes
-            .contains(&FindingCode::HeldByReview);
-        if !is_held || self.paper.overruled_by.is_some() {
+        let codes = &self.unit_view.review_codes;
+        if !codes.contains(&FindingCode::HeldByReview) || self.paper.overruled_by.is_some() {
             return overrule_reason(view, &self.paper);
         }
         let mut trail = view.trail(&self.unit_view.unit.id)?.into_iter();
-        let hold = trail.rfind(|leaf| {
-            leaf.units
-                .iter()
-                .any(|it| it.events.contains(&UnitEvent::HeldByReview))
-        });
+        let is_hold = |change: &UnitChange| change.events.contains(&UnitEvent::HeldByReview);
+        let hold = trail.rfind(|leaf| leaf.units.iter().any(is_hold));
         let reason = hold.map(|hold| view.reason_of(hold.leaf.index));
         Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
     }

@@ -3,7 +3,7 @@
 
 use caucus::{Basis, ColumnId, GroupId, ResultRow, SheetRules};
 
-use crate::expected::sde_decimal;
+use crate::expected::sde_of;
 use crate::publication::Figures;
 
 pub(crate) type ExportCell = (Basis, ColumnId, String);
@@ -39,11 +39,11 @@ pub(crate) fn unit_group_cells(
         .collect();
     if rules.award().is_some() {
         let delegates = figures.recomputed.by_group.get(group).to_string();
-        let sde = sde_decimal(&figures.sde, group);
+        let sde = sde_of(&figures.sde, group).decimal(4);
         cells.push((Basis::Reported, ColumnId::SDE, sde));
         let result_columns = rules.form().result_sum().columns();
         cells.extend(result_columns.map(|column| (Basis::Recomputed, column, delegates.clone())));
-        let recomputed_sde = sde_decimal(&figures.recomputed_sde, group);
+        let recomputed_sde = sde_of(&figures.recomputed_sde, group).decimal(4);
         cells.push((Basis::Recomputed, ColumnId::SDE, recomputed_sde));
     }
     cells

@@ -65,12 +65,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
 }
 
 fn inconsistency(format: Format, key: Key<'_>, what: &str) -> ExportFault {
-    ExportFault {
-        format,
-        place: key.place.to_string(),
-        cell: key.column.to_string(),
-        what: Difference::Inconsistent(what.to_owned()),
-    }
+    key.fault(format, Difference::Inconsistent(what.to_owned()))
 }
 
 /// The released units added up, by area, basis and group.
@@ -82,8 +77,11 @@ fn sums(publication: &Publication) -> Sums<'_> {
         };
         // The test line has only the sums of its own county.
         let is_test = publication.roster.is_test_line(unit);
+        let rules = publication.rules.of_unit(unit);
         let places = areas_of(publication, unit).into_iter();
         for place in places.filter(|it| !is_test || it.level == Level::County) {
+            let is_direct_area = place == publication.county_or_pool_of(unit)
+                || Some(place) == publication.section_district_of(unit);
             for basis in Basis::ALL {
                 let is_counted = match basis {
                     Basis::Reported => true,
@@ -91,12 +89,6 @@ fn sums(publication: &Publication) -> Sums<'_> {
                     Basis::Verified => row.standing == Standing::Confirmed,
                 };
                 if is_counted {
-                    let rules = publication.rules.of_unit(unit);
-                    let is_direct_area = [
-                        Some(publication.county_or_pool_of(unit)),
-                        publication.section_district_of(unit),
-                    ]
-                    .contains(&Some(place));
                     add_figures(rules, &mut sums, (place, is_direct_area), basis, figures);
                 }
             }
@@ -141,10 +133,8 @@ fn check_area_sum(
     let place = area.place;
     let listed_rows = area_rows(publication, basis, place).unwrap_or_default();
     let rules = &publication.rules;
-    let has_all_groups = listed_rows
-        .iter()
-        .map(|row| row.group.as_ref())
-        .eq(row_layouts(rules).map(|(group, _)| group));
+    let listed_groups = listed_rows.iter().map(|row| row.group.as_ref());
+    let has_all_groups = listed_groups.eq(row_layouts(rules).map(|(group, _)| group));
     // With contests an area has only the groups of its own.
     let has_contest_groups =
         rules.has_contests() && listed_rows.is_sorted_by(|one, next| one.group < next.group);
@@ -159,17 +149,14 @@ fn check_area_sum(
         let children = areas.iter().filter(|child| child.is_child_of(place));
         let children = children.filter_map(|child| area_rows(publication, basis, child.place));
         let group_rows = children.flatten().filter(|row| row.group.as_ref() == group);
-        let sdes = group_rows
-            .map(|row| &row.sde)
-            .chain(sum.map(|sum| &sum.sde));
-        let summed_sde: Score = sdes.cloned().sum();
-        let zero = Sum::default();
-        let sum = sum.unwrap_or(&zero);
+        let sdes = group_rows.map(|row| &row.sde);
+        let summed_sde: Score = sdes.chain(sum.map(|sum| &sum.sde)).cloned().sum();
         let name = group.map_or("", GroupId::as_str);
         for (position, column) in columns.iter().enumerate() {
             let listed = row.and_then(|row| row.numbers.get(position));
             let listed = listed.copied().unwrap_or(0);
-            let summed = sum.numbers.get(position).copied().unwrap_or(0);
+            let summed = sum.and_then(|sum| sum.numbers.get(position));
+            let summed = summed.copied().unwrap_or(0);
             if u128::from(listed) != summed {
                 let column = Column::Cell(basis, column.id, name);
                 let what = format!("`{listed}` is listed, but its units add up to `{summed}`");

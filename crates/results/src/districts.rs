@@ -1,6 +1,6 @@
 //! The districts that divide national delegates, as the statement and the results page print them.
 
-use caucus::{Allocation, NationalDelegates, with_commas};
+use caucus::{NationalDelegates, with_commas};
 use serde::Serialize;
 
 use crate::decimal::SDE_DECIMALS;
@@ -20,11 +20,8 @@ pub struct District {
 
 /// One group in a district.
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "PageDistrictLine")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "PageDistrictLine"))]
 pub struct DistrictLine {
     /// Its name.
     pub name: String,
@@ -44,19 +41,11 @@ impl District {
         };
         let national = summary.national_delegates();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
-        let districts = rules
-            .national_rule()
-            .into_iter()
-            .flat_map(|it| it.districts);
-        let districts = districts
-            .enumerate()
-            .filter(|(_, (id, _))| !id.is_statewide());
-        let districts = districts.filter_map(|(index, (id, seats))| {
-            let ranking = summary.district_ranking(&id)?;
-            let allocation: Option<&Allocation> = national
-                .iter()
-                .flat_map(NationalDelegates::allocations)
-                .nth(index);
+        let mut allocations = national.iter().flat_map(NationalDelegates::allocations);
+        let districts = rules.national_rule().map_or_default(|it| it.districts);
+        let districts = districts.into_iter().filter_map(|(id, seats)| {
+            let allocation = allocations.next();
+            let ranking = (!id.is_statewide()).then(|| summary.district_ranking(&id))??;
             let lines = ranking.lines().iter().map(|line| DistrictLine {
                 name: line.name.clone(),
                 total: with_commas(&line.total.decimal(decimals)),

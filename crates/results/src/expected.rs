@@ -150,6 +150,18 @@ pub(crate) struct Key<'a> {
     pub(crate) column: Column<'a>,
 }
 
+impl Key<'_> {
+    /// An error at this cell of a format's file.
+    pub(crate) fn fault(self, format: Format, what: Difference) -> ExportFault {
+        ExportFault {
+            format,
+            place: self.place.to_string(),
+            cell: self.column.to_string(),
+            what,
+        }
+    }
+}
+
 /// Every value that a file of one format must contain.
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
@@ -192,11 +204,8 @@ impl<'a> ExpectedValues<'a> {
         for (basis, rows) in &publication.national_delegates {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
-                expected.add(
-                    Level::NationalDelegates.with_id(&row.category),
-                    column,
-                    row.delegates,
-                );
+                let place = Level::NationalDelegates.with_id(&row.category);
+                expected.add(place, column, row.delegates);
             }
         }
         expected
@@ -214,6 +223,13 @@ impl<'a> ExpectedValues<'a> {
 
     fn add_field(&mut self, place: PlaceId<'a>, field: Field, text: impl fmt::Display) {
         self.add(place, Column::Field(field), text);
+    }
+
+    fn add_sde(&mut self, place: PlaceId<'a>, basis: Basis, group: &'a str, sde: &Score) {
+        let column = Column::Cell(basis, ColumnId::SDE, group);
+        self.add(place, column, sde.decimal(4));
+        let column = Column::SdeFraction(basis, group);
+        self.add(place, column, sde.fraction_text());
     }
 
     fn add_header(&mut self, publication: &'a Publication) {
@@ -323,42 +339,30 @@ impl<'a> ExpectedValues<'a> {
     }
 
     fn add_figures(&mut self, place: PlaceId<'a>, rules: &'a SheetRules, figures: &'a Figures) {
-        let Figures {
-            worksheet,
-            sde,
-            recomputed,
-            recomputed_sde,
-        } = figures;
-        let is_award = rules.award().is_some();
+        let worksheet = &figures.worksheet;
         for (cell, number) in worksheet.cells() {
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
             let column = Column::Cell(Basis::Reported, cell.column, group);
             self.add(place, column, number);
         }
-        if !is_award {
+        if rules.award().is_none() {
             for group in rules.groups() {
                 let result = worksheet.sum_of_group(rules.form().result_sum(), &group.id);
                 self.add(place, Column::RankingTotal(group.id.as_str()), result);
             }
             return;
         }
-        self.add_field(place, Field::Undecided, recomputed.undecided);
+        self.add_field(place, Field::Undecided, figures.recomputed.undecided);
         for group in rules.groups() {
             let id = &group.id;
             let name = group.id.as_str();
             for column in rules.form().result_sum().columns() {
                 let column = Column::Cell(Basis::Recomputed, column, name);
-                self.add(place, column, recomputed.by_group.get(id));
+                self.add(place, column, figures.recomputed.by_group.get(id));
             }
-            for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
-                let column = Column::Cell(basis, ColumnId::SDE, name);
-                self.add(place, column, sde_decimal(sdes, id));
-                self.add(
-                    place,
-                    Column::SdeFraction(basis, name),
-                    sde_fraction(sdes, id),
-                );
-            }
+            self.add_sde(place, Basis::Reported, name, &sde_of(&figures.sde, id));
+            let recomputed_sde = sde_of(&figures.recomputed_sde, id);
+            self.add_sde(place, Basis::Recomputed, name, &recomputed_sde);
         }
     }
 
@@ -395,18 +399,10 @@ impl<'a> ExpectedValues<'a> {
                 for (column, number) in columns.iter().zip(&row.numbers) {
                     self.add(place, Column::Cell(basis, column.id, name), number);
                 }
-                if publication.rules.award().is_none() {
-                    if basis == Basis::Reported && row.group.is_some() {
-                        self.add(place, Column::RankingTotal(name), row.sde.decimal(0));
-                    }
-                } else {
-                    let column = Column::Cell(basis, ColumnId::SDE, name);
-                    self.add(place, column, row.sde.decimal(4));
-                    self.add(
-                        place,
-                        Column::SdeFraction(basis, name),
-                        row.sde.fraction_text(),
-                    );
+                if publication.rules.award().is_some() {
+                    self.add_sde(place, basis, name, &row.sde);
+                } else if basis == Basis::Reported && row.group.is_some() {
+                    self.add(place, Column::RankingTotal(name), row.sde.decimal(0));
                 }
             }
         }
@@ -420,7 +416,7 @@ impl<'a> ExpectedValues<'a> {
         written: &str,
     ) -> Result<(), ExportFault> {
         if self.check_repeatable(place, column, written)? {
-            return Err(self.fault(place, column, Difference::Twice));
+            return Err(Key { place, column }.fault(self.format, Difference::Twice));
         }
         Ok(())
     }
@@ -433,22 +429,17 @@ impl<'a> ExpectedValues<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
-        let Some(expected) = self.get(Key { place, column }) else {
+        let key = Key { place, column };
+        let Some(expected) = self.values.get(&key) else {
             let written = written.to_owned();
-            return Err(self.fault(place, column, Difference::Unexpected { written }));
+            return Err(key.fault(self.format, Difference::Unexpected { written }));
         };
         if expected.text != written {
             let written = written.to_owned();
             let meant = expected.text.clone();
-            return Err(self.fault(place, column, Difference::Differs { written, meant }));
+            return Err(key.fault(self.format, Difference::Differs { written, meant }));
         }
         Ok(expected.is_matched.replace(true))
-    }
-
-    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedValue> {
-        // This coercion shortens the lifetime of the map's names.
-        let values: &'k BTreeMap<Key<'k>, ExpectedValue> = &self.values;
-        values.get(&key)
     }
 
     /// Returns an error for the first expected value that is not in the file.
@@ -456,43 +447,16 @@ impl<'a> ExpectedValues<'a> {
         for (key, expected) in &self.values {
             if !expected.is_matched.get() {
                 let meant = expected.text.clone();
-                return Err(self.fault(key.place, key.column, Difference::Missing { meant }));
+                return Err(key.fault(self.format, Difference::Missing { meant }));
             }
         }
         Ok(())
     }
-
-    /// An error at a cell of this format's file.
-    pub(crate) fn fault(
-        &self,
-        place: PlaceId<'_>,
-        column: Column<'_>,
-        what: Difference,
-    ) -> ExportFault {
-        ExportFault {
-            format: self.format,
-            place: place.to_string(),
-            cell: column.to_string(),
-            what,
-        }
-    }
 }
 
-/// A group's equivalents with four decimals.
-pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> String {
-    sdes.get(group)
-        .map_or_else(|| Score::zero().decimal(4), |sde| sde.decimal(4))
-}
-
-pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> String {
-    sdes.get(group)
-        .map_or_else(|| Score::zero().fraction_text(), Score::fraction_text)
-}
-
-/// When the results were certified. Empty if they were not.
-pub(crate) fn certified_at(publication: &Publication) -> String {
-    let certified = publication.certified;
-    certified.map_or_else(String::new, |certified| certified.at.to_string())
+/// A group's equivalents; zero if it has none.
+pub(crate) fn sde_of(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> Score {
+    sdes.get(group).cloned().unwrap_or_default()
 }
 
 pub(crate) fn join_words(words: impl IntoIterator<Item = impl fmt::Display>) -> String {

@@ -104,15 +104,11 @@ pub fn page(
     from: LeafIndex,
     next: LeafIndex,
 ) -> Result<Vec<u8>, serde_json::Error> {
-    let Publication {
-        roster,
-        rules,
-        units,
-        ..
-    } = publication;
+    let units = &publication.units;
     let current_row = |id: &UnitId| {
         let row = units.get(units.binary_search_by(|row| row.unit.cmp(id)).ok()?)?;
-        Some(json::unit_json(rules, roster, roster.unit(id)?, row))
+        let unit = publication.roster.unit(id)?;
+        Some(json::unit_json(publication, unit, row))
     };
     let change = |(leaf, kind, time): UnitChange| Change {
         leaf: leaf.get(),
@@ -128,8 +124,8 @@ pub fn page(
     serde_json::to_vec(&PageJson {
         schema: SCHEMA,
         election: publication.election.as_str(),
-        contest: rules.contest().map(|it| it.id.as_str()),
-        contest_name: rules.contest().map(|it| it.name.as_str()),
+        contest: publication.rules.contest().map(|it| it.id.as_str()),
+        contest_name: publication.rules.contest().map(|it| it.name.as_str()),
         mode: publication.mode.as_str(),
         from: from.get(),
         next: next.get(),

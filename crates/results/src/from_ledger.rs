@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, ContestRules, NationalDelegates, Roster, Standing, UnitId};
+use caucus::{Basis, ContestRules, NationalDelegates, Results, Roster, Standing, UnitId};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::{LeafKind, Scope};
 
@@ -37,17 +37,13 @@ impl Publication {
         };
         let rules = Arc::unwrap_or_clone(night.rules);
         // A count has nothing to recompute.
-        let results_by_basis = night
-            .results
-            .iter()
-            .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
+        let has_basis = |it: &&Results| it.basis != Basis::Recomputed || rules.award().is_some();
+        let results_by_basis = night.results.iter().filter(has_basis);
         let contest = rules.only_contest();
         let national_rule = contest.and_then(|it| it.national_rule());
         let summary = national_rule.map(|_| Summary::read(view, Visibility::Released));
-        let reported_delegates = summary
-            .transpose()?
-            .flatten()
-            .and_then(|it| it.national_delegates());
+        let summary = summary.transpose()?.flatten();
+        let reported_delegates = summary.and_then(|it| it.national_delegates());
         let national = results_by_basis.filter_map(|results| {
             let delegates = match results.basis {
                 Basis::Reported => reported_delegates.clone(),
@@ -89,14 +85,8 @@ impl Publication {
     pub(crate) fn open_national_delegates(&self) -> Option<u64> {
         let rows = self.national_delegates.get(&Basis::Reported)?.iter();
         let assigned_count: u64 = rows.map(|it| it.delegates.get()).sum();
-        Some(
-            self.rules
-                .only_contest()?
-                .delegate_rule_of_count()?
-                .total()
-                .get()
-                .saturating_sub(assigned_count),
-        )
+        let rule = self.rules.only_contest()?.delegate_rule_of_count()?;
+        Some(rule.total().get().saturating_sub(assigned_count))
     }
 }
 

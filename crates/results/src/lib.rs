@@ -11,13 +11,7 @@
 //!      └─────────── taken apart ──▶ values ──────────┴─ each found once, none left over ──▶ the bytes
 //! ```
 //!
-//! The formats are a tidy and a wide table (`tidy_csv.rs`, `wide_csv.rs`, read back by `read_csv.rs`), the project's own
-//! JSON (`json.rs`), and the common data format of election results, NIST SP 1500-100 version 2
-//! (`nist.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
-//! the incremental feed, `press_csv.rs` a table for people, and [`page`] the documents of the results page. Each
-//! format is described at the top of its file. The same publication always gives the same bytes.
-//! [`canvass`] has the state of every unit's paper. [`Summary`] says who leads, and how official and complete that is.
-//! [`Announcement`] says who has won.
+//! Each format is described at the top of its file. The same publication always gives the same bytes.
 //!
 //! The input is one [`Publication`], copied from the ledger's view (`from_ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
@@ -40,12 +34,10 @@ mod map;
 mod names;
 mod night;
 mod nist;
-mod official;
 mod open_precincts;
 pub mod page;
 mod place;
 mod press_csv;
-mod progress;
 mod publication;
 mod read_csv;
 mod summary;
@@ -64,15 +56,13 @@ pub use json::SCHEMA;
 pub use names::{csv_name, csv_text};
 pub use night::{Night, NightUnit, Visibility};
 pub use nist::{Problem, ProblemKind, check as check_nist};
-pub use official::OfficialStatus;
 pub use open_precincts::OpenPrecincts;
 pub use press_csv::PressFault;
-pub use progress::Progress;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
     ShownReport, UnitRow,
 };
-pub use summary::{Summary, precincts};
+pub use summary::{OfficialStatus, Progress, Summary, precincts};
 
 use std::borrow::Cow;
 
@@ -161,6 +151,10 @@ fn csv_table() -> csv::Writer<Vec<u8>> {
     csv::WriterBuilder::new()
         .terminator(csv::Terminator::CRLF)
         .from_writer(Vec::new())
+}
+
+fn csv_bytes(table: csv::Writer<Vec<u8>>) -> Result<Vec<u8>, csv::Error> {
+    table.into_inner().map_err(|it| it.into_error().into())
 }
 
 fn write(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {

@@ -10,16 +10,8 @@ use caucus::{County, CountyId, Roster};
 use files::text;
 
 /// Words after a county's name that do not tell it from others.
-const COUNTY_SUFFIXES: [&str; 8] = [
-    "county",
-    "co",
-    "parish",
-    "borough",
-    "cityandborough",
-    "censusarea",
-    "municipality",
-    "municipio",
-];
+const COUNTY_SUFFIXES: &str =
+    "county co parish borough cityandborough censusarea municipality municipio";
 
 static STATES: LazyLock<Vec<State>> = LazyLock::new(|| {
     let list: Vec<(String, Vec<(String, String)>)> =
@@ -128,17 +120,15 @@ enum CountyKey {
 impl CountyKey {
     fn new(county: &County) -> Self {
         let name = &county.name;
-        let is_fips = |word: &&str| {
-            // Spreadsheets drop the leading zero.
-            (4..=5).contains(&word.len()) && word.bytes().all(|it| it.is_ascii_digit())
-        };
+        // Spreadsheets drop the leading zero.
+        let is_fips = |word: &&str| (4..=5).contains(&word.len()) && text::is_digits(word);
         let mut words = std::iter::once(county.id.as_str()).chain(name.split_whitespace());
         if let Some(code) = words.find(is_fips) {
             return Self::Fips(format!("{code:0>5}"));
         }
         let name_key = name_key(name);
         let bare_names = COUNTY_SUFFIXES
-            .iter()
+            .split(' ')
             .filter_map(|suffix| name_key.strip_suffix(suffix));
         let city = name_key.strip_prefix("cityof").unwrap_or(&name_key);
         let keys = std::iter::once(name_key.as_str())

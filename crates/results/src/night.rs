@@ -134,10 +134,8 @@ impl Night {
     }
 
     pub fn released_count(&self) -> u64 {
-        let areas = self
-            .section_coverage
-            .values()
-            .chain(self.pool_coverage.values());
+        let sections = self.section_coverage.values();
+        let areas = sections.chain(self.pool_coverage.values());
         areas.map(|area| area.released).sum()
     }
 }
@@ -145,12 +143,7 @@ impl Night {
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
     pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, shown: Visibility) -> Self {
-        let UnitView {
-            unit,
-            standing,
-            release,
-            ..
-        } = unit_view;
+        let UnitView { unit, release, .. } = unit_view;
         let head = unit_view.head.map(|head| Head {
             leaf: head.index,
             hash: head.hash,
@@ -160,16 +153,9 @@ impl NightUnit {
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
             let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed);
+            let WorthInputs { roster, totals, .. } = worth_inputs;
             let rules = worth_inputs.rules.of_unit(&unit);
-            let sdes_of = |sheet| {
-                caucus::unit_sdes(
-                    &unit,
-                    sheet,
-                    &worth_inputs.totals,
-                    &worth_inputs.roster,
-                    rules,
-                )
-            };
+            let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
             Box::new(Figures {
                 sde: sdes_of(&worksheet),
                 recomputed_sde: sdes_of(&recomputed_sheet),
@@ -181,7 +167,7 @@ impl NightUnit {
         Self {
             row: UnitRow {
                 unit: unit.id,
-                standing,
+                standing: unit_view.standing,
                 marks: unit_view.marks.names().filter_map(Mark::parse).collect(),
                 findings: findings.map(|it| it.finding.code).collect(),
                 report: match (head, figures) {

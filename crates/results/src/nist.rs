@@ -57,16 +57,15 @@ mod index;
 mod input;
 mod output;
 mod read;
-mod subset;
-mod values;
 mod write;
 
 pub use check::{Problem, ProblemKind, check};
 pub(crate) use read::verify;
-pub(crate) use subset::subset;
 pub(crate) use write::write;
 
 use caucus::ColumnId;
+
+use crate::publication::Publication;
 
 /// Columns for which the standard has fields of its own.
 const BALLOTS: &str = "ballots";
@@ -100,8 +99,23 @@ fn other_type(column: &ColumnId) -> &str {
 }
 
 fn column_of(other_type: &str) -> Option<ColumnId> {
-    let entry = OTHER_TYPE_NAMES
-        .iter()
-        .find(|(_, name)| *name == other_type);
+    let entry = OTHER_TYPE_NAMES.iter().find(|(_, it)| *it == other_type);
     entry.map_or_else(|| ColumnId::parse(other_type), |(column, _)| Some(*column))
+}
+
+/// The publication without the test line, which a consumer would take for a county with precincts. Withdrawn answers
+/// lose their mark, because the standard has it only for candidates.
+pub(crate) fn subset(publication: &Publication) -> Publication {
+    let mut subset = publication.clone();
+    let roster = publication.roster.without_test_line();
+    subset.units.retain(|row| roster.unit(&row.unit).is_some());
+    for results in subset.results.values_mut() {
+        results.counties.retain(|id, _| roster.county(id).is_some());
+    }
+    for question in publication.rules.parts().filter(|it| it.is_question()) {
+        let withdrawn = &mut subset.withdrawn;
+        withdrawn
+            .retain(|id| publication.rules.has_contests() && question.part_group(id).is_none());
+    }
+    Publication { roster, ..subset }
 }

@@ -57,14 +57,11 @@ impl OpenPrecincts {
             roster: Arc::clone(&summary.roster),
         };
         for (unit, reason) in open_units.chain(view.unsettled_units()?) {
-            if unit
-                .section()
-                .is_some_and(|id| open.roster.county(id).is_none())
+            let is_elsewhere = |id| open.roster.county(id).is_none();
+            if unit.section().is_some_and(is_elsewhere)
+                && let Some(whole_roster) = view.of_contest(None).shared_roster()?
             {
-                open.roster = view
-                    .of_contest(None)
-                    .shared_roster()?
-                    .unwrap_or(open.roster);
+                open.roster = whole_roster;
             }
             if let Entry::Vacant(entry) = open.precincts.entry(unit.id.clone()) {
                 let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
@@ -86,11 +83,8 @@ impl OpenPrecincts {
         summary: &Summary,
         reasons: &[OpenReason],
     ) -> Result<(), Fault> {
-        for precinct in self
-            .precincts
-            .values()
-            .filter(|it| reasons.contains(&it.reason))
-        {
+        let precincts = self.precincts.values();
+        for precinct in precincts.filter(|it| reasons.contains(&it.reason)) {
             let records = view.open_records_of(&precinct.unit)?;
             let cells = records.into_iter().flat_map(|it| it.cells);
             let claims = precinct.claims(summary.rules(), cells);
@@ -204,10 +198,8 @@ impl OpenPrecinct {
         }
         let sheet = |side: fn([u64; 2]) -> u64| {
             let ties = self.sheet.iter().flat_map(|it| it.ties.clone()).collect();
-            Worksheet::new(
-                ranges.iter().map(|(cell, it)| (cell.clone(), side(*it))),
-                ties,
-            )
+            let cells = ranges.iter().map(|(cell, it)| (cell.clone(), side(*it)));
+            Worksheet::new(cells, ties)
         };
         Claims {
             lowest: sheet(|[lowest, _]| lowest),

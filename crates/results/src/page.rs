@@ -22,7 +22,6 @@ mod data_sets;
 mod disputes;
 mod edits;
 mod headline;
-mod outcome;
 mod precinct;
 mod story;
 mod totals;

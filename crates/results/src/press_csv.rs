@@ -20,7 +20,7 @@ use caucus::{
 use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
-use crate::expected::sde_decimal;
+use crate::expected::sde_of;
 use crate::names::{area_name, csv_name, csv_text};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, ShownReport, UnitRow};
@@ -118,24 +118,16 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
             write_row(row, *place, &[*unit])?;
         }
     }
-    let districts = rules
-        .national_rule()
-        .into_iter()
-        .flat_map(|it| it.districts);
-    for (district, _) in districts.filter(|(id, _)| !id.is_statewide()) {
-        let level = Level::District;
-        let id = district.as_str();
-        let name = format!("District {id}");
-        let place = PlaceId { level, id };
+    let districts = rules.national_rule().map_or_default(|it| it.districts);
+    for (district, _) in districts.iter().filter(|(id, _)| !id.is_statewide()) {
+        let name = format!("District {}", district.as_str());
+        let place = Level::District.with_id(district.as_str());
         let mut units = units.clone();
-        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(&district));
+        units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(district));
         let row = area_row(publication, rules, &columns, (&name, place), &units);
         write_row(row, place, &units)?;
     }
-    let table = table
-        .into_inner()
-        .map_err(csv::IntoInnerError::into_error)?;
-    Ok([BYTE_ORDER_MARK, &table].concat())
+    Ok([BYTE_ORDER_MARK, &crate::csv_bytes(table)?].concat())
 }
 
 /// Empty without national delegates.
@@ -155,18 +147,16 @@ fn delegate_cells(
 ) -> Vec<String> {
     let groups = rules.groups().iter().map(|it| &it.id);
     let mut districts = national.districts.iter();
-    let counts: Vec<_> =
-        match districts.find(|(id, _)| (Level::District, id.as_str()) == (place.level, place.id)) {
-            Some((_, seats)) => groups
-                .map(|id| seats.seats_of(id))
-                .chain([seats.open_seats()])
-                .collect(),
-            None if place == PlaceId::STATE => groups
-                .map(|id| national.seats_of(id))
-                .chain([national.open_seats()])
-                .collect(),
-            None => Vec::new(),
-        };
+    let district = districts.find(|(id, _)| Level::District.with_id(id.as_str()) == place);
+    let (mut counts, open): (Vec<_>, _) = match district {
+        Some((_, it)) => (groups.map(|id| it.seats_of(id)).collect(), it.open_seats()),
+        None if place == PlaceId::STATE => (
+            groups.map(|id| national.seats_of(id)).collect(),
+            national.open_seats(),
+        ),
+        None => return Vec::new(),
+    };
+    counts.push(open);
     counts.iter().map(ToString::to_string).collect()
 }
 
@@ -309,23 +299,17 @@ fn unit_row(
         (ShownReport::Released(..), Standing::UnderReview) => "Under review",
     };
     let shown = row.report.figures();
+    let result_sum = rules.form().result_sum();
     let figures = columns.iter().map(|column| match (shown, column.group) {
         (None, _) => String::new(),
         (Some(it), Some(group)) if column.column == TOTAL_COLUMN => match rules.award() {
-            Some(_) => sde_decimal(&it.sde, group),
-            None => it
-                .worksheet
-                .sum_of_group(rules.form().result_sum(), group)
-                .to_string(),
+            Some(_) => sde_of(&it.sde, group).decimal(4),
+            None => it.worksheet.sum_of_group(result_sum, group).to_string(),
         },
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
     });
     let has_warning = shown.is_some() && is_impossible(unit, row);
-    let note = if has_warning {
-        "These figures cannot be right"
-    } else {
-        ""
-    };
+    let note = has_warning.then_some("These figures cannot be right");
     let first_cells = [
         "Precinct".to_owned(),
         csv_name("County", area),
@@ -335,7 +319,7 @@ fn unit_row(
         "1".to_owned(),
     ];
     let cells = first_cells.into_iter().chain(figures);
-    cells.chain([note.to_owned()]).collect()
+    cells.chain([note.unwrap_or("").to_owned()]).collect()
 }
 
 fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
@@ -370,16 +354,13 @@ fn check_sums(
         let name = csv_name(CONTEST_HEADING, &contest.name);
         let headings: Vec<&str> = headings.iter().collect();
         let index = headings.iter().rposition(|it| *it == CONTEST_HEADING);
-        if records
-            .iter()
-            .any(|it| index.and_then(|index| it.get(index)) != Some(&name))
-        {
+        let mut names = records.iter().map(|record| record.get(index?));
+        if names.any(|it| it != Some(&name)) {
             return Err(PressFault::Differs(CONTEST_HEADING.to_owned()));
         }
     }
     let mut columns = figure_columns(publication);
     columns.retain(|it| it.column != TOTAL_COLUMN);
-    let differs = |it: &FigureColumn<'_>| PressFault::Differs(it.heading.clone());
     // It goes row by row, because the rows of a large state do not fit into the processor's cache.
     let mut expected = vec![0; columns.len()];
     let reports = publication.precincts();
@@ -403,7 +384,7 @@ fn check_sums(
         for ((sum, expected), it) in sums.into_iter().zip(&expected).zip(&columns) {
             let has_sums = it.group.is_some() || rules.has_total_of(it.column);
             if sum != Some(*expected) && (has_sums || level == "Precinct") {
-                return Err(differs(it));
+                return Err(PressFault::Differs(it.heading.clone()));
             }
         }
     }

@@ -18,8 +18,8 @@ use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::map::CountyMap;
-use crate::official::OfficialStatus;
 use crate::place::{Level, PlaceId};
+use crate::summary::OfficialStatus;
 
 /// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
 /// election with contests: its `rules` say which.
@@ -239,16 +239,17 @@ impl Publication {
 
     /// The cells of a table about the outcome: its words, the elected, whether it has passed, and whether it is final.
     pub(crate) fn outcome_cells(&self) -> [String; 4] {
-        self.outcome(&self.rules)
-            .map_or_else(Default::default, |it| {
-                let passed = it.passed.map(|passed| passed.to_string());
-                [
-                    it.text(),
-                    it.elected_names.join("; "),
-                    passed.unwrap_or_default(),
-                    it.is_final.to_string(),
-                ]
-            })
+        let Some(outcome) = self.outcome(&self.rules) else {
+            return Default::default();
+        };
+        let elected = outcome.elected_names.join("; ");
+        let passed = outcome.passed.map_or_default(|passed| passed.to_string());
+        [
+            outcome.text(),
+            elected,
+            passed,
+            outcome.is_final.to_string(),
+        ]
     }
 
     /// The ids that a contest's elected have in the publication's rules, if the certified outcome stands.
@@ -256,14 +257,11 @@ impl Publication {
         let outcome = self.outcome(contest_rules);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());
-        ids.map(|id| {
-            if self.rules.has_contests() {
-                contest_rules.whole_group(&id)
-            } else {
-                id
-            }
-        })
-        .collect()
+        if self.rules.has_contests() {
+            ids.map(|id| contest_rules.whole_group(&id)).collect()
+        } else {
+            ids.collect()
+        }
     }
 
     pub(crate) fn county_or_pool_of<'a>(&'a self, unit: &'a Unit) -> PlaceId<'a> {

@@ -110,10 +110,7 @@ impl Heading<'_> {
 }
 
 fn heading(text: &str) -> Option<Heading<'_>> {
-    if matches!(
-        text,
-        "unit" | "place" | "basis" | "group" | "set" | "figure"
-    ) {
+    if ["unit", "place", "basis", "group", "set", "figure"].contains(&text) {
         return Some(Heading::Key);
     }
     match Field::parse(text) {

@@ -9,10 +9,9 @@ use caucus::{
     UnitId, Worksheet,
 };
 use ledger::{Fault, Release, Tables, UnitSummary, View};
+use serde::Serialize;
 
 use crate::night::Visibility;
-use crate::official::OfficialStatus;
-use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
 type SheetWithSdes = (BTreeMap<GroupId, Score>, Worksheet);
@@ -229,4 +228,91 @@ pub(crate) fn current_sheet<T: Tables>(
     let current_report = view.head(unit)?;
     let sheet = current_report.map(|report| view.figures_of(&report));
     Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
+}
+
+/// How official the results are. `Display` gives the words that people read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+pub enum OfficialStatus {
+    /// The publishers have not certified them.
+    Unofficial,
+    /// They have certified these figures under these names, and withhold none.
+    Certified,
+    /// A figure, a name, the roster, a withdrawal or an outcome has changed since the certification.
+    #[display("Corrected since certification")]
+    Corrected,
+    /// The results are certified, but the figures of a precinct are not published.
+    #[display("Unofficial while the totals are incomplete")]
+    Withheld,
+}
+
+impl OfficialStatus {
+    const ALL: [Self; 4] = [
+        Self::Unofficial,
+        Self::Certified,
+        Self::Corrected,
+        Self::Withheld,
+    ];
+
+    /// `is_corrected` is `None` without a certification.
+    pub(crate) const fn new(is_corrected: Option<bool>, is_any_withheld: bool) -> Self {
+        match is_corrected {
+            None => Self::Unofficial,
+            Some(true) => Self::Corrected,
+            Some(false) if is_any_withheld => Self::Withheld,
+            Some(false) => Self::Certified,
+        }
+    }
+
+    /// The word in page documents and messages.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Unofficial => "unofficial",
+            Self::Certified => "certified",
+            Self::Corrected => "corrected",
+            Self::Withheld => "withheld",
+        }
+    }
+
+    pub fn parse(word: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|it| it.as_str() == word)
+    }
+}
+
+/// How many precincts of an area are in each state. The test line is no precinct.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageProgress"))]
+pub struct Progress {
+    /// All precincts.
+    pub units: u64,
+    /// Without a report.
+    pub not_reported: u64,
+    /// Published, and verified by a second record or a review.
+    pub confirmed: u64,
+    /// Published, with one record.
+    pub reported_once: u64,
+    /// Published, and under review.
+    pub under_review: u64,
+    /// Reported, and not published.
+    pub unpublished: u64,
+    /// Of the published units: those whose figures cannot be right.
+    pub impossible: u64,
+}
+
+impl Progress {
+    /// How many precincts have figures in the sums.
+    pub const fn included(&self) -> u64 {
+        self.confirmed + self.reported_once + self.under_review
+    }
+
+    pub(crate) fn add_unit(&mut self, standing: Standing, is_shown: bool, is_impossible: bool) {
+        self.units += 1;
+        match standing {
+            Standing::NotReported => self.not_reported += 1,
+            _ if !is_shown => self.unpublished += 1,
+            Standing::Confirmed => self.confirmed += 1,
+            Standing::ReportedOnce => self.reported_once += 1,
+            Standing::UnderReview => self.under_review += 1,
+        }
+        self.impossible += u64::from(is_shown && is_impossible);
+    }
 }

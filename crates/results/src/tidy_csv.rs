@@ -27,7 +27,7 @@ use serde::Serialize;
 
 use crate::areas::{Area, area_rows, areas};
 use crate::cells::{ExportCell, area_cells, unit_group_cells};
-use crate::expected::{certified_at, join_words};
+use crate::expected::join_words;
 use crate::names::csv_text;
 use crate::place::PlaceId;
 use crate::publication::{Figures, Publication};
@@ -81,7 +81,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         mode: publication.mode.as_str(),
         log_size: publication.log.size.get(),
         result_status,
-        certified_at: certified_at(publication),
+        certified_at: publication.certified.map_or_default(|it| it.at.to_string()),
         level,
         place,
         ..CsvRow::default()
@@ -103,11 +103,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         for row in rows {
             let group = row.group.as_str();
             let figure = (*basis, group, "delegates".into(), row.delegates.to_string());
-            write_rows(
-                &mut table,
-                base_row("national", &row.category),
-                vec![figure],
-            )?;
+            let row = base_row("national", &row.category);
+            write_rows(&mut table, row, vec![figure])?;
         }
     }
     for (unit, unit_row) in publication.unit_rows() {
@@ -130,8 +127,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         let figures = figures.map(|figures| sheet_figures(&publication.rules, figures));
         write_rows(&mut table, row, figures.unwrap_or_default())?;
     }
-    let bytes = table.into_inner();
-    bytes.map_err(|error| error.into_error().into())
+    crate::csv_bytes(table)
 }
 
 fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> CsvRow<'a> {
@@ -172,12 +168,8 @@ pub(crate) fn sheet_figures<'a>(
         (Basis::Recomputed, "", "undecided".into(), undecided)
     });
     let groups = rules.groups().iter();
-    let groups = groups.flat_map(|group| {
-        group_figures(
-            group.id.as_str(),
-            unit_group_cells(rules, figures, &group.id),
-        )
-    });
+    let groups = groups
+        .flat_map(|it| group_figures(it.id.as_str(), unit_group_cells(rules, figures, &it.id)));
     sheet_wide.chain(undecided).chain(groups).collect()
 }
 

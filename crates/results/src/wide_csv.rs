@@ -15,7 +15,7 @@
 
 use caucus::{Column, SheetRules, Unit};
 
-use crate::expected::{Field, certified_at, join_words};
+use crate::expected::{Field, join_words};
 use crate::names::csv_text;
 use crate::publication::{Publication, UnitRow};
 use crate::tidy_csv::sheet_figures;
@@ -49,7 +49,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let outcome = publication.outcome_cells().map(|it| csv_text(&it));
     let status = [
         publication.file_status().to_string(),
-        certified_at(publication),
+        publication.certified.map_or_default(|it| it.at.to_string()),
     ];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -59,21 +59,15 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             }
             None => vec![String::new(); headings.len()],
         };
-        let cells = unit_description_cells(publication, unit, row)
-            .into_iter()
-            .chain(figures);
+        let description = unit_description_cells(publication, unit, row);
+        let cells = description.into_iter().chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
-        let location = [
-            test_line,
-            publication.fips(publication.county_or_pool_of(unit)),
-        ]
-        .map(|it| it.unwrap_or_default().to_owned());
+        let fips = publication.fips(publication.county_or_pool_of(unit));
+        let location = [test_line, fips].map(|it| it.unwrap_or_default().to_owned());
         let cells = cells.chain(status.clone()).chain(location);
         table.write_record(cells.chain(outcome.clone()))?;
     }
-    table
-        .into_inner()
-        .map_err(|error| error.into_error().into())
+    crate::csv_bytes(table)
 }
 
 /// The headings of all figures, in the order of [`sheet_figures`].

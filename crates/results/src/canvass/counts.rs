@@ -1,9 +1,11 @@
 //! How many units have each state of paper, as numbers and in sentences.
 
-use ledger::PaperState;
-use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::with_commas;
+use caucus::{UnitId, counted, counted_as, with_commas};
+use ledger::{Fault, PaperState, Tables, View};
+use serde::{Deserialize, Serialize};
+use tlog::LeafIndex;
 
 /// How many units have each state of paper.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,13 +50,10 @@ impl PaperCounts {
 
     /// One sentence about the units that agree, and one for each other state that occurs.
     pub(super) fn summary(&self) -> String {
-        let mut sentences = vec![format!(
-            "{} of {} {} {} with paper.",
-            with_commas(&self.agrees),
-            with_commas(&self.units),
-            pluralise(self.units, "precinct", "precincts"),
-            pluralise(self.agrees, "agrees", "agree"),
-        )];
+        let precincts = counted(with_commas(&self.units), "precinct");
+        let verb = if self.agrees == 1 { "agrees" } else { "agree" };
+        let agreeing = with_commas(&self.agrees);
+        let mut sentences = vec![format!("{agreeing} of {precincts} {verb} with paper.")];
         for (count, singular, plural, suffix) in [
             (self.differs, "differs", "differ", ""),
             (
@@ -68,8 +67,8 @@ impl PaperCounts {
             (self.missing, "is", "are", " missing"),
         ] {
             if count > 0 {
-                let verb = pluralise(count, singular, plural);
-                sentences.push(format!("{} {verb}{suffix}.", with_commas(&count)));
+                let subject = counted_as(with_commas(&count), singular, plural);
+                sentences.push(format!("{subject}{suffix}."));
             }
         }
         sentences.join(" ")
@@ -86,10 +85,49 @@ impl FromIterator<PaperState> for PaperCounts {
     }
 }
 
-pub(super) const fn pluralise(
-    count: u64,
-    singular: &'static str,
-    plural: &'static str,
-) -> &'static str {
-    if count == 1 { singular } else { plural }
+/// The state of every unit's paper, up to one size of the log. Pages ask twice a second, so only changed units are read
+/// again.
+#[derive(Debug, Clone, Default)]
+pub struct PaperStates {
+    size: u64,
+    states: BTreeMap<UnitId, PaperState>,
+}
+
+impl PaperStates {
+    /// Reads the units that leaves have changed since the last call. An older view changes nothing.
+    pub fn update<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+        let size = view.tree_size()?.get();
+        let Some(roster) = view.shared_roster()?.filter(|_| size > self.size) else {
+            return Ok(());
+        };
+        let mut changed = BTreeSet::new();
+        let new_leaf_count = usize::try_from(size - self.size).unwrap_or(usize::MAX);
+        if new_leaf_count > self.states.len() {
+            // Reading every unit costs less than reading so many leaves.
+            self.states.clear();
+        } else {
+            for leaf in (self.size..size).map(LeafIndex::new) {
+                changed.extend(view.unit_changes(leaf)?.into_iter().map(|it| it.unit));
+            }
+        }
+        self.states
+            .retain(|id, _| !changed.contains(id) && roster.unit(id).is_some());
+        for unit in roster.real_units() {
+            if !self.states.contains_key(&unit.id) {
+                self.states.insert(unit.id.clone(), view.paper(unit)?.state);
+            }
+        }
+        self.size = size;
+        Ok(())
+    }
+
+    pub fn of(&self, unit: &UnitId) -> PaperState {
+        let state = self.states.get(unit).copied();
+        state.unwrap_or(PaperState::Missing)
+    }
+
+    /// The counts for the results page. `None` while no unit has a paper record.
+    pub fn counts(&self) -> Option<PaperCounts> {
+        Some(self.states.values().copied().collect()).filter(PaperCounts::has_paper)
+    }
 }

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, UnitId, UnitInput, Worksheet,
-    listed, with_commas,
+    counted, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
-use super::counts::{PaperCounts, pluralise};
+use super::counts::PaperCounts;
 use crate::announcement::Announcement;
 use crate::decimal::SDE_DECIMALS;
 use crate::open_precincts::OpenPrecincts;
@@ -88,10 +88,8 @@ pub(super) fn contest_outlooks<T: Tables>(
         let Some(contest) = summary.rules().contest() else {
             continue;
         };
-        let contest_units = units.iter();
-        let contest_units =
-            contest_units.filter(|it| summary.roster.unit(&it.unit_view.unit.id).is_some());
-        let contest_units: Vec<&UnitRecords> = contest_units.collect();
+        let has_contest = |it: &&UnitRecords| summary.roster.unit(&it.unit_view.unit.id).is_some();
+        let contest_units: Vec<&UnitRecords> = units.iter().filter(has_contest).collect();
         let areas = area_outlooks(&view.of_contest(Some(contest.id)), summary, &contest_units)?;
         open_count += usize::from(areas.can_change);
         contests.push(CanvassContest {
@@ -129,12 +127,9 @@ pub(super) fn area_outlooks<T: Tables>(
         can_change: false,
     };
     for outlook in &open_precincts.outlooks(summary, states)? {
-        let by_id = units
-            .iter()
-            .map(|it| (&it.unit_view.unit.id, *it))
-            .collect();
+        let by_id = units.iter().map(|it| (&it.unit_view.unit.id, *it));
         let mut area_units = AreaUnits {
-            by_id,
+            by_id: by_id.collect(),
             open_precincts: &open_precincts,
         };
         match &outlook.area {
@@ -170,7 +165,7 @@ impl Lead {
         match self.outlook.split_once(VOTERS_UNKNOWN) {
             Some((verdict, _)) => format!(
                 "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
-                caucus::counted(self.unbounded, "such precinct")
+                counted(self.unbounded, "such precinct")
             ),
             None => self.outlook.clone(),
         }
@@ -206,11 +201,10 @@ impl Lead {
     /// Sums up several contests. It names no leader, and is decided if every contest is. `open_count` of them can change.
     fn from_contests(contests: &[CanvassContest], open_count: usize) -> Self {
         let leads = contests.iter().map(|contest| &contest.lead);
-        let outlook = match (open_count, contests.len()) {
-            (0, total) => {
-                format!("No open question can change the outcome of any of the {total} contests.")
-            }
-            (open_count, total) => format!(
+        let total = contests.len();
+        let outlook = match open_count {
+            0 => format!("No open question can change the outcome of any of the {total} contests."),
+            _ => format!(
                 "Unchecked paper or open questions could change the outcome of {open_count} of {total} contests."
             ),
         };
@@ -245,9 +239,8 @@ fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
         (false, _) => format!("The {causes} cannot change the outcome."),
         (true, 0) => format!("The {causes} could change the outcome."),
         (true, count) => format!(
-            "The {causes} could change the outcome.{VOTERS_UNKNOWN} for {} open {}, so there is no limit.",
-            with_commas(&count),
-            pluralise(count, "precinct", "precincts"),
+            "The {causes} could change the outcome.{VOTERS_UNKNOWN} for {}, so there is no limit.",
+            counted(with_commas(&count), "open precinct")
         ),
     }
 }
@@ -269,14 +262,12 @@ fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
         let missing = counts.remove(&OpenReason::Missing).unwrap_or_default();
         *counts.entry(OpenReason::PaperUnchecked).or_default() += missing;
     }
-    let phrases = counts.into_iter().map(|(cause, count)| {
-        if cause == OpenReason::Missing {
-            pluralise(count, "missing paper sheet", "missing paper sheets")
-        } else if cause == OpenReason::UnderReview {
-            pluralise(count, "open review", "open reviews")
-        } else {
-            cause.noun(count)
-        }
+    let phrases = counts.into_iter().map(|cause| match cause {
+        (OpenReason::Missing, 1) => "missing paper sheet",
+        (OpenReason::Missing, _) => "missing paper sheets",
+        (OpenReason::UnderReview, 1) => "open review",
+        (OpenReason::UnderReview, _) => "open reviews",
+        (cause, count) => cause.noun(count),
     });
     phrases.map(str::to_owned).collect()
 }

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Column, ColumnId, GroupId, ResultRow, SheetRules};
+use caucus::{Basis, ColumnId, GroupId, ResultRow, Score, SheetRules};
 use serde::{Serialize, Serializer};
 
 use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
 use crate::areas::{Area, Counts, area_rows, areas};
 use crate::decimal::Decimal;
-use crate::expected::{sde_decimal, sde_fraction};
-use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
+use crate::expected::sde_of;
+use crate::publication::{Figures, LogHead, Publication, UnitRow};
 
 #[derive(Serialize)]
 struct SnapshotFile<'a> {
@@ -104,11 +104,8 @@ struct GroupRow<'a> {
 }
 
 #[derive(Serialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "FeedRecomputed")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "FeedRecomputed"))]
 struct RecomputedRow {
     #[serde(flatten)]
     numbers: Numbers,
@@ -128,11 +125,8 @@ struct Equivalents {
 }
 
 /// Numbers, each under the name of its column.
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(with = "BTreeMap<String, u64>")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(with = "BTreeMap<String, u64>"))]
 struct Numbers(Vec<(ColumnId, u64)>);
 
 impl Serialize for Numbers {
@@ -192,7 +186,7 @@ struct UnitFigures<'a> {
 
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
-    let areas = areas(publication);
+    let areas = areas(publication).into_iter();
     let national = publication.national_delegates.iter().map(|(basis, rows)| {
         let rows = rows.iter().map(|row| NationalSeats {
             part: &row.category,
@@ -202,9 +196,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         (basis.as_str(), rows.collect())
     });
     let units = publication.unit_rows();
-    let units = units.map(|(roster_unit, row)| {
-        unit_json(&publication.rules, &publication.roster, roster_unit, row)
-    });
+    let units = units.map(|(unit, row)| unit_json(publication, unit, row));
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
@@ -242,10 +234,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
                 withdrawn: publication.withdrawn.contains(&group.id),
             })
             .collect(),
-        areas: areas
-            .iter()
-            .map(|area| area_row(publication, area))
-            .collect(),
+        areas: areas.map(|area| area_row(publication, &area)).collect(),
         national: national.collect(),
         national_open: publication.open_national_delegates(),
         units: units.collect(),
@@ -295,104 +284,69 @@ fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
     GroupRow {
         group: row.group.as_ref().map(GroupId::as_str),
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),
-        equivalents: rules.award().map(|_| Equivalents {
-            sde: Decimal(row.sde.decimal(4)),
-            sde_exact: row.sde.fraction_text(),
-        }),
+        equivalents: rules.award().map(|_| equivalents(&row.sde)),
         recomputed: None,
     }
 }
 
 pub(crate) fn unit_json<'a>(
-    rules: &'a SheetRules,
-    roster: &'a caucus::Roster,
+    publication: &'a Publication,
     unit: &'a caucus::Unit,
     row: &'a UnitRow,
 ) -> Unit<'a> {
+    let district = publication.roster.district_if_divided(unit);
     let figures = row.report.figures();
     Unit {
         unit: row.unit.as_str(),
         level: unit.kind.as_str(),
         name: &unit.name,
-        within: roster.area_of(unit),
-        within_district: roster
-            .district_if_divided(unit)
-            .map(caucus::DistrictId::as_str),
+        within: publication.roster.area_of(unit),
+        within_district: district.map(caucus::DistrictId::as_str),
         published: row.report.publish_state().as_str(),
         standing: row.standing.as_str(),
         marks: row.marks.iter().map(|mark| mark.as_str()).collect(),
         findings: row.findings.iter().map(|code| code.as_str()).collect(),
-        head: row.report.head().map(head_row),
-        figures: figures.map(|figures| unit_figures(rules, figures)),
-    }
-}
-
-fn head_row(head: &Head) -> HeadRow {
-    HeadRow {
-        seq: head.seq,
-        leaf: head.leaf.get(),
-        leaf_hash: head.hash.to_hex(),
+        head: row.report.head().map(|head| HeadRow {
+            seq: head.seq,
+            leaf: head.leaf.get(),
+            leaf_hash: head.hash.to_hex(),
+        }),
+        figures: figures.map(|figures| unit_figures(&publication.rules, figures)),
     }
 }
 
 fn unit_figures<'a>(rules: &'a SheetRules, figures: &Figures) -> UnitFigures<'a> {
+    let room = rules.form().room().iter().map(|column| column.id);
+    let number = |column| (column, figures.number(rules, Basis::Reported, column, None));
     let groups = rules.groups().iter();
     UnitFigures {
-        sheet_wide: numbers(rules.form().room(), figures, Basis::Reported, None, rules),
+        sheet_wide: Numbers(room.map(number).collect()),
         undecided: rules.award().map(|_| figures.recomputed.undecided.get()),
-        groups: groups
-            .map(|group| group_row(rules, figures, &group.id))
-            .collect(),
+        groups: groups.map(|it| group_row(rules, figures, &it.id)).collect(),
     }
 }
 
 fn group_row<'a>(rules: &SheetRules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
-    let equivalents = |sdes| {
-        rules.award().map(|_| Equivalents {
-            sde: Decimal(sde_decimal(sdes, group)),
-            sde_exact: sde_fraction(sdes, group),
-        })
-    };
-    let form = rules.form();
-    let is_result = |column: &&Column| form.result_sum().columns().eq([column.id]);
-    let result_columns: Vec<Column> = form
-        .group_columns()
-        .iter()
-        .filter(is_result)
-        .cloned()
-        .collect();
+    let columns = rules.form().group_columns().iter().map(|column| column.id);
+    let is_result = |column: &ColumnId| rules.form().result_sum().columns().eq([*column]);
+    let result_columns = columns.clone().filter(is_result);
+    let number = |basis, column| (column, figures.number(rules, basis, column, Some(group)));
+    let recomputed = result_columns.map(|column| number(Basis::Recomputed, column));
+    let award = rules.award();
     GroupRow {
         group: Some(group.as_str()),
-        numbers: numbers(
-            form.group_columns(),
-            figures,
-            Basis::Reported,
-            Some(group),
-            rules,
-        ),
-        equivalents: equivalents(&figures.sde),
-        recomputed: equivalents(&figures.recomputed_sde).map(|equivalents| RecomputedRow {
-            numbers: numbers(
-                &result_columns,
-                figures,
-                Basis::Recomputed,
-                Some(group),
-                rules,
-            ),
-            equivalents,
+        numbers: Numbers(columns.map(|it| number(Basis::Reported, it)).collect()),
+        equivalents: award.map(|_| equivalents(&sde_of(&figures.sde, group))),
+        recomputed: award.map(|_| RecomputedRow {
+            numbers: Numbers(recomputed.collect()),
+            equivalents: equivalents(&sde_of(&figures.recomputed_sde, group)),
         }),
     }
 }
 
-/// The numbers of a group's row, or of the room.
-fn numbers(
-    columns: &[Column],
-    figures: &Figures,
-    basis: Basis,
-    group: Option<&GroupId>,
-    rules: &SheetRules,
-) -> Numbers {
-    let columns = columns.iter();
-    let number = |column: &Column| (column.id, figures.number(rules, basis, column.id, group));
-    Numbers(columns.map(number).collect())
+fn equivalents(sde: &Score) -> Equivalents {
+    Equivalents {
+        sde: Decimal(sde.decimal(4)),
+        sde_exact: sde.fraction_text(),
+    }
 }

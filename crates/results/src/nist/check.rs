@@ -19,7 +19,6 @@
 //!   up if all children that have the set divide it in the same way.
 
 mod counts;
-mod number;
 mod tree;
 
 use std::collections::BTreeMap;

@@ -7,9 +7,9 @@ use caucus::{
 };
 
 use super::output::{
-    OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
+    OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts, PARTY_ID,
+    STATE_ID, count_type, gp_id, identifier, text,
 };
-use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, area_rows};
 use crate::cells::{ExportCell, area_cells, unit_group_cells};
@@ -87,17 +87,17 @@ impl<'a> Contest<'a> {
         }
         let withdrawn = &self.publication.withdrawn;
         let winners = self.publication.certified_winners(self.rules);
-        let candidate = |group: &'a Group| OutputCandidate {
-            id: format!("cand-{}", self.row_id(group)),
-            ballot_name: text(&group.name),
+        let candidate = |group: &'a Group| {
+            let id = self.row_id(group);
             // These groups are not people, so they are no party's candidates.
-            party_id: (self.rules.can_lead(&group.id)
-                && !matches!(group.id.as_str(), "other" | "uncommitted"))
-            .then_some(PARTY_ID),
-            pre_election_status: withdrawn
-                .contains(&self.row_id(group))
-                .then_some("withdrawn"),
-            post_election_status: winners.contains(&self.row_id(group)).then_some("winner"),
+            let is_person = !matches!(group.id.as_str(), "other" | "uncommitted");
+            OutputCandidate {
+                id: format!("cand-{id}"),
+                ballot_name: text(&group.name),
+                party_id: (self.rules.can_lead(&group.id) && is_person).then_some(PARTY_ID),
+                pre_election_status: withdrawn.contains(&id).then_some("withdrawn"),
+                post_election_status: winners.contains(&id).then_some("winner"),
+            }
         };
         self.rules.groups().iter().map(candidate).collect()
     }

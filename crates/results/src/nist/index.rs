@@ -29,6 +29,8 @@ pub(super) struct Reference<'a> {
     pub(super) target: Cow<'a, str>,
 }
 
+const CLASS_PREFIX: &str = "ElectionResults.";
+
 /// The fields that an `Other…` field can explain.
 const OTHER_FIELDS: [(&str, &str); 2] = [
     ("Type", "OtherType"),
@@ -88,10 +90,7 @@ struct ValueVisitor<'w, 'a>(&'w mut DocumentIndex<'a>);
 impl<'a> DeserializeSeed<'a> for ValueVisitor<'_, 'a> {
     type Value = ChildContent<'a>;
 
-    fn deserialize<D: Deserializer<'a>>(
-        self,
-        deserializer: D,
-    ) -> Result<ChildContent<'a>, D::Error> {
+    fn deserialize<D: Deserializer<'a>>(self, deserializer: D) -> Result<Self::Value, D::Error> {
         deserializer.deserialize_any(self)
     }
 }
@@ -134,9 +133,8 @@ impl<'a> Visitor<'a> for ValueVisitor<'_, 'a> {
     fn visit_seq<A: SeqAccess<'a>>(self, mut list: A) -> Result<ChildContent<'a>, A::Error> {
         let mut texts = Vec::new();
         while let Some(item) = list.next_element_seed(ValueVisitor(self.0))? {
-            match item {
-                ChildContent::Text(text) => texts.push(text),
-                ChildContent::Nothing | ChildContent::Texts(_) => {}
+            if let ChildContent::Text(text) = item {
+                texts.push(text);
             }
         }
         Ok(ChildContent::Texts(texts))
@@ -164,12 +162,9 @@ impl<'a> DocumentIndex<'a> {
                 ChildContent::Text(_) | ChildContent::Nothing | ChildContent::Texts(_) => None,
             })
         };
-        let class = text("@type").unwrap_or_default();
-        let class = match class {
-            Cow::Borrowed(class) => Cow::Borrowed(class.trim_start_matches("ElectionResults.")),
-            Cow::Owned(class) => {
-                Cow::Owned(class.trim_start_matches("ElectionResults.").to_owned())
-            }
+        let class = match text("@type").unwrap_or_default() {
+            Cow::Borrowed(class) => Cow::Borrowed(class.trim_start_matches(CLASS_PREFIX)),
+            Cow::Owned(class) => Cow::Owned(class.trim_start_matches(CLASS_PREFIX).to_owned()),
         };
         for (field, other) in OTHER_FIELDS {
             let explanation = text(other);

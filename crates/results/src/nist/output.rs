@@ -5,14 +5,13 @@ use std::borrow::Cow;
 
 use serde::Serialize;
 
+use super::EARLY;
 use crate::decimal::Decimal;
+use crate::place::PlaceId;
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.ElectionReport",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.ElectionReport")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputReport<'a> {
     pub(super) format: &'static str,
     pub(super) generated_date: String,
@@ -33,11 +32,8 @@ pub(super) struct OutputReport<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.ExternalIdentifier",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.ExternalIdentifier")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputIdentifier<'a> {
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -46,32 +42,23 @@ pub(super) struct OutputIdentifier<'a> {
 }
 
 #[derive(Default, Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.InternationalizedText",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.InternationalizedText")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputText<'a> {
     pub(super) text: [OutputString<'a>; 1],
 }
 
 #[derive(Default, Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.LanguageString",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.LanguageString")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputString<'a> {
     pub(super) content: Cow<'a, str>,
     pub(super) language: &'static str,
 }
 
 #[derive(Default, Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.ReportingUnit",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.ReportingUnit")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputGpUnit<'a> {
     #[serde(rename = "@id")]
     pub(super) id: String,
@@ -96,11 +83,8 @@ pub(super) struct OutputGpUnit<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.CountStatus",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.CountStatus")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputStatus {
     pub(super) r#type: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -109,11 +93,8 @@ pub(super) struct OutputStatus {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.Party",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.Party")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct Party<'a> {
     #[serde(rename = "@id")]
     pub(super) id: &'static str,
@@ -121,11 +102,8 @@ pub(super) struct Party<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.Election",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.Election")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputElection<'a> {
     pub(super) name: OutputText<'a>,
     pub(super) start_date: String,
@@ -140,11 +118,8 @@ pub(super) struct OutputElection<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.Candidate",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.Candidate")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputCandidate<'a> {
     #[serde(rename = "@id")]
     pub(super) id: String,
@@ -158,11 +133,8 @@ pub(super) struct OutputCandidate<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.BallotCounts",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.BallotCounts")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputBallotCounts {
     pub(super) gp_unit_id: String,
     pub(super) r#type: &'static str,
@@ -217,11 +189,8 @@ pub(super) struct OutputSelection<'a> {
 }
 
 #[derive(Serialize)]
-#[serde(
-    tag = "@type",
-    rename = "ElectionResults.VoteCounts",
-    rename_all = "PascalCase"
-)]
+#[serde(tag = "@type", rename = "ElectionResults.VoteCounts")]
+#[serde(rename_all = "PascalCase")]
 pub(super) struct OutputVoteCounts {
     pub(super) gp_unit_id: String,
     pub(super) r#type: &'static str,
@@ -230,4 +199,39 @@ pub(super) struct OutputVoteCounts {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) round: Option<u64>,
     pub(super) count: Decimal,
+}
+
+pub(super) const STATE_ID: &str = "gp-state";
+pub(super) const PARTY_ID: &str = "party";
+
+pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdentifier<'a> {
+    OutputIdentifier {
+        r#type: kind,
+        other_type: None,
+        value: Cow::Borrowed(value),
+    }
+}
+
+pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
+    let string = OutputString {
+        content: content.into(),
+        language: "en",
+    };
+    OutputText { text: [string] }
+}
+
+/// The id of a geopolitical unit (`GpUnit`). It is also valid in the standard's XML, because it begins with a letter.
+pub(super) fn gp_id(place: PlaceId<'_>) -> String {
+    match place.id {
+        "" => STATE_ID.to_owned(),
+        id => format!("gp-{}-{id}", place.level),
+    }
+}
+
+pub(super) fn count_type(name: &str) -> (&'static str, Option<String>) {
+    if name == EARLY {
+        (EARLY, None)
+    } else {
+        ("other", Some(name.to_owned()))
+    }
 }

@@ -143,11 +143,9 @@ impl ValueChecker<'_, '_> {
             self.check(place, Field::Marks, &marks)?;
         }
         if let Some(registered) = gp_unit.voters_registered {
-            self.0.check_repeatable(
-                place,
-                ballot_count_column("", REGISTERED)?,
-                &registered.to_string(),
-            )?;
+            let column = ballot_count_column("", REGISTERED)?;
+            self.0
+                .check_repeatable(place, column, &registered.to_string())?;
         }
         // The ballots cast have the same number. Both must be the published one.
         if let Some(attendees) = gp_unit.voters_participated {
@@ -223,10 +221,8 @@ impl ValueChecker<'_, '_> {
             id_parts.is_some_and(|(contest, _)| contest == place.id)
                 && candidates.all(|id| id.strip_prefix("cand-") == group)
         };
-        let misplaced = contest
-            .contest_selection
-            .iter()
-            .find(|it| !is_in_contest(it));
+        let mut selections = contest.contest_selection.iter();
+        let misplaced = selections.find(|it| !is_in_contest(it));
         misplaced.map_or(Ok(()), |selection| Err(unexpected(&selection.id)))
     }
 
@@ -318,10 +314,8 @@ impl Statuses<'_> {
     }
 
     fn standing(&self) -> &'static str {
-        match (
-            self.status_of("second-entry"),
-            self.status_of("under-review"),
-        ) {
+        let second_entry = self.status_of("second-entry");
+        match (second_entry, self.status_of("under-review")) {
             (None, None) => "silent",
             (Some("not-processed"), None) => "received",
             (Some("completed"), None) => "verified",

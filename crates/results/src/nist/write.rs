@@ -1,7 +1,6 @@
 //! Writes the document of a publication.
 
 use std::borrow::Cow;
-
 use std::collections::BTreeMap;
 
 use caucus::{Cell, ColumnId, SheetRules, Standing, Unit, UnitKind};
@@ -10,9 +9,8 @@ use receipt::ElectionKind;
 use super::contests::{Contest, contest_name};
 use super::output::{
     OutputBallotCounts, OutputElection, OutputGpUnit, OutputIdentifier, OutputReport, OutputStatus,
-    Party,
+    PARTY_ID, Party, STATE_ID, count_type, gp_id, identifier, text,
 };
-use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{
     BALLOTS, ELECTION, LEAF, LEAF_HASH, LOG_ROOT, LOG_SIZE, POOL, REGISTERED, REHEARSAL_PREFIX,
     REJECTED, SATELLITE, SHEET_VERSION, other_type,
@@ -54,7 +52,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         ],
         gp_unit: areas
             .iter()
-            .map(|area| area_gp_unit(publication, &areas, area, publication.fips(area.place)))
+            .map(|area| area_gp_unit(publication, &areas, area))
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
@@ -137,7 +135,6 @@ fn area_gp_unit<'a>(
     publication: &'a Publication,
     areas: &[Area<'a>],
     area: &Area<'a>,
-    fips: Option<&'static str>,
 ) -> OutputGpUnit<'a> {
     let place = area.place;
     let id = |kind| vec![identifier(kind, place.id)];
@@ -147,7 +144,7 @@ fn area_gp_unit<'a>(
             let is_fips = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
             let mut ids = id(if is_fips { "fips" } else { "state-level" });
             if !is_fips {
-                ids.extend(fips.map(|code| identifier("fips", code)));
+                ids.extend(publication.fips(place).map(|code| identifier("fips", code)));
             }
             ("county", None, ids)
         }
@@ -317,11 +314,8 @@ fn contest_numbers(
     let mut named_numbers = Vec::new();
     for contest in rules.parts().filter_map(|it| it.contest()) {
         for column in rules.columns_in_row(&contest.id.row_id()) {
-            let numbers = cell_numbers(
-                publication,
-                areas,
-                &Cell::of(column.id, &contest.id.row_id()),
-            );
+            let cell = Cell::of(column.id, &contest.id.row_id());
+            let numbers = cell_numbers(publication, areas, &cell);
             named_numbers.push((format!("{}.{}", contest.id, column.id), numbers));
         }
     }
@@ -334,11 +328,9 @@ fn sheet_wide_numbers(
     areas: &[Area<'_>],
     name: &str,
 ) -> Vec<(String, u64)> {
-    let mut sheet_wide_columns = publication.rules.form().room().iter();
-    let Some(column) = sheet_wide_columns.find(|column| column.id.as_str() == name) else {
-        return Vec::new();
-    };
-    cell_numbers(publication, areas, &Cell::total(column.id))
+    let mut room = publication.rules.form().room().iter();
+    let column = room.find(|column| column.id.as_str() == name);
+    column.map_or_default(|it| cell_numbers(publication, areas, &Cell::total(it.id)))
 }
 
 /// A cell for the released units that have it, and its sums for their areas, by their ids.

@@ -48,11 +48,8 @@ pub(super) struct ListedContest {
 }
 
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "ListedCandidate")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "ListedCandidate"))]
 struct Candidate {
     id: String,
     name: String,
@@ -124,12 +121,8 @@ impl ListedContest {
             withdrawn: line.withdrawn,
             colour: (colours.number_of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });
-        let leader_ids = ranking
-            .first_place()
-            .0
-            .iter()
-            .map(|it| it.group.to_string());
-        let mut leaders: Vec<String> = leader_ids.collect();
+        let (leaders, _) = ranking.first_place();
+        let mut leaders: Vec<String> = leaders.iter().map(|it| it.group.to_string()).collect();
         let headline = is_shown.then(|| Headline::new(rules, &ranking));
         Some(Self {
             id: heading.id.to_string(),

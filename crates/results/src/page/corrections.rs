@@ -44,11 +44,8 @@ struct RecordedChange {
 
 /// The newest changes.
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(
-    test,
-    derive(schemars::JsonSchema),
-    schemars(rename = "PageCorrections")
-)]
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, schemars(rename = "PageCorrections"))]
 pub struct Corrections {
     /// The size of the log that it shows.
     tree_size: u64,
@@ -173,11 +170,8 @@ impl CorrectionLog {
         let moves = delegate_moves(view, with_figures.take(MAX_REALLOCATIONS).map(|it| it.leaf))?;
         let changes = changes.filter_map(|change| {
             let moves = moves.get(&change.leaf).cloned();
-            Some(
-                change
-                    .to_public(view, roster.as_ref()?)
-                    .map(|it| Change { moves, ..it }),
-            )
+            let change = change.to_public(view, roster.as_ref()?);
+            Some(change.map(|it| Change { moves, ..it }))
         });
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
@@ -217,12 +211,11 @@ impl RecordedChange {
         let county = unit.and_then(|unit| roster.county_of(unit));
         let is_released = view.release_of(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
+        let may_show = is_released || self.kind == ChangeKind::Withheld;
         let reason =
-            if self.is_about_this_unit && (is_released || self.kind == ChangeKind::Withheld) {
-                view.public_reason_of(self.leaf)?
-            } else {
-                None
-            };
+            (self.is_about_this_unit && may_show).then(|| view.public_reason_of(self.leaf));
+        let reason = reason.transpose()?.flatten();
+        let cells = self.cells.iter();
         Ok(Change {
             leaf: self.leaf.get(),
             time: self.time,
@@ -238,9 +231,7 @@ impl RecordedChange {
             reason: reason.map(|reason| reason.as_str().to_owned()),
             moves: None,
             cells: match view.shared_rules()? {
-                Some(rules) if is_released => self
-                    .cells
-                    .iter()
+                Some(rules) if is_released => cells
                     .filter_map(|it| ChangedCell::new(&rules, it))
                     .collect(),
                 Some(_) | None => Vec::new(),

@@ -65,11 +65,7 @@ impl GroupOrder {
             };
             let (leaders, margin) = ranking.first_place();
             Self {
-                positions: ranking
-                    .lines()
-                    .iter()
-                    .map(|line| line.group_index)
-                    .collect(),
+                positions: ranking.lines().iter().map(|it| it.group_index).collect(),
                 leaders: leaders.len(),
                 margin: to_fixed_point(&margin, set.decimals),
             }

@@ -46,12 +46,11 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             }
             let renames_contest = renames_contest.unwrap_or_default();
             let heading = contest.and_then(|id| rules.part(id)?.contest());
-            let unit_name = if let EditSubject::District(id) = edit.subject() {
-                roster
-                    .as_ref()
-                    .and_then(|roster| Some(roster.unit(id)?.name.clone()))
-            } else {
-                None
+            let unit_name = match (edit.subject(), &roster) {
+                (EditSubject::District(id), Some(roster)) => {
+                    roster.unit(id).map(|it| it.name.clone())
+                }
+                _ => None,
             };
             listed.push(ListedEdit {
                 leaf: amend.leaf.index.get(),

@@ -230,11 +230,8 @@ impl Precinct {
         };
         let unit = &unit_view.unit;
         let paper = view.paper(unit)?;
-        let contests = worth_inputs
-            .rules
-            .of_unit(unit)
-            .parts()
-            .filter_map(|it| it.contest());
+        let rules = worth_inputs.rules.of_unit(unit);
+        let contests = rules.parts().filter_map(|it| it.contest());
         let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -278,10 +275,8 @@ impl PageSheet {
             (name, *number)
         });
         let groups = worth_inputs.rules.groups().iter().map(|group| &group.id);
-        let recomputed = worth_inputs
-            .rules
-            .award()
-            .and(unit_view.recomputed_award.as_ref());
+        let award = worth_inputs.rules.award();
+        let recomputed = award.and(unit_view.recomputed_award.as_ref());
         let by_rules =
             groups.filter_map(|id| Some((id.to_string(), recomputed?.by_group.get(id).get())));
         let equivalents = recomputed.map(|_| worth_inputs.unit_sdes(&unit_view.unit, worksheet));
@@ -307,11 +302,7 @@ impl PageSheet {
             marks: unit_view.marks.names().collect(),
             findings: findings(unit_view),
             figures_leaf: source.figures_leaf.get(),
-            agreeing: unit_view
-                .confirmations
-                .iter()
-                .map(|leaf| leaf.get())
-                .collect(),
+            agreeing: unit_view.confirmations.iter().map(|it| it.get()).collect(),
             notes: notes(view, &unit_view.unit.id)?,
             story: Story::read(view, unit_view)?,
         }))

@@ -100,12 +100,10 @@ fn events<T: Tables>(
             continue;
         };
         if view.is_certification(change.leaf.index)? {
-            let event = StoryEvent::new("certified", change, &leaf);
+            let mut event = StoryEvent::new("certified", change, &leaf);
             // Its reason is a hash.
-            events.push(StoryEvent {
-                reason: String::new(),
-                ..event
-            });
+            event.reason.clear();
+            events.push(event);
             continue;
         }
         let has_new_report = change
@@ -207,18 +205,12 @@ fn differences(rules: &SheetRules, figures: &Worksheet, leaf: &Leaf) -> Vec<Diff
 
 fn story_cells(rules: &ElectionRules, differences: Vec<Difference>) -> Vec<StoryCell> {
     let ordered = in_order_of_paper(rules, differences).into_iter();
-    let cells = ordered.map(
-        |Difference {
-             cell,
-             head_figure: head,
-             other_figure: other,
-         }| StoryCell {
-            column: cell.column.to_string(),
-            group: cell.group.map_or_default(|it| it.to_string()),
-            before: head,
-            after: other,
-        },
-    );
+    let cells = ordered.map(|it| StoryCell {
+        column: it.cell.column.to_string(),
+        group: it.cell.group.map_or_default(|id| id.to_string()),
+        before: it.head_figure,
+        after: it.other_figure,
+    });
     cells.collect()
 }
 

@@ -15,9 +15,8 @@ use tlog::LeafIndex;
 use super::colours::Colours;
 use super::contests::{self, ListedContest};
 use super::data_sets::{self, DataSet, GroupOrder};
-use super::headline::Headline;
+use super::headline::{CountySupport, Headline};
 use super::is_published;
-use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
 use crate::map::CountyMap;
 use crate::summary::current_sheet;
@@ -266,9 +265,8 @@ impl Totals {
         let mut totals = Self::read(view, &colours)?;
         if let Some(whole) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
             for contest_view in view.contests()? {
-                whole
-                    .each_contest
-                    .extend(Self::read(&contest_view, &colours)?);
+                let totals = Self::read(&contest_view, &colours)?;
+                whole.each_contest.extend(totals);
             }
         }
         Ok(totals)
@@ -299,10 +297,8 @@ impl Counties {
         };
         for unit_summary in &unit_summaries {
             let unit = unit_summary.unit;
-            let area = units
-                .entry((unit.kind.as_str(), roster.area_of(unit)))
-                .or_default();
-            area.push(unit_summary);
+            let area = (unit.kind.as_str(), roster.area_of(unit));
+            units.entry(area).or_default().push(unit_summary);
         }
         let contest = summary.contest_rules();
         let area = |kind, id: &str, name: &str, rows| {
@@ -373,18 +369,14 @@ impl Area {
             ..Self::default()
         };
         for unit in units {
-            let standing = unit.standing;
-            let is_impossible = unit.is_impossible;
-            area.progress
-                .add_unit(standing, is_published(unit), is_impossible);
+            let progress = &mut area.progress;
+            progress.add_unit(unit.standing, is_published(unit), unit.is_impossible);
         }
         if area.progress.included() > 0
             && let Some((rules, (rows, ranking))) = contest.zip(ranked_rows)
         {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
-            area.values = group_rows
-                .map(|row| data_sets::values(rules, row))
-                .collect();
+            area.values = group_rows.map(|it| data_sets::values(rules, it)).collect();
             area.rankings = GroupOrder::all(rules, &ranking, rows);
             area.headline = Headline::new(rules, &ranking);
         }

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::ColumnId;
 
-use super::number::{NumberKind, TenThousandths, parse_count};
 use super::tree::{UnitTree, total_status};
 use super::{Problem, ProblemKind};
 use crate::nist::input::{Contest, DeviceClass, Election, Selection};
@@ -47,11 +46,10 @@ impl<'a> Cells<'a> {
     /// Whether a unit has any part of what is counted.
     fn has(&self, unit: &'a str, count_type: CountType<'a>) -> bool {
         let mut range = self.0.range((unit, count_type, Breakdown::default())..);
-        range
+        let first = range
             .next()
-            .is_some_and(|((found_unit, found_type, _), _)| {
-                (*found_unit, *found_type) == (unit, count_type)
-            })
+            .map(|((unit, count_type, _), _)| (*unit, *count_type));
+        first == Some((unit, count_type))
     }
 
     fn count_types(&self) -> BTreeSet<CountType<'a>> {
@@ -108,11 +106,8 @@ pub(super) fn check_ballots(
 }
 
 pub(super) fn check_votes(tree: &UnitTree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
-    let selections: Vec<(&Selection<'_>, Cells<'_>)> = contest
-        .contest_selection
-        .iter()
-        .map(|selection| (selection, cells_of(selection, problems)))
-        .collect();
+    let selections = contest.contest_selection.iter();
+    let selections: Vec<_> = selections.map(|it| (it, cells_of(it, problems))).collect();
     let cell_keys: BTreeSet<(&str, CountType<'_>)> = selections
         .iter()
         .flat_map(|(_, cells)| cells.0.keys())
@@ -179,11 +174,8 @@ fn check_sums(
     cells: &Cells<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    let breakdowns_by_type: Vec<_> = cells
-        .count_types()
-        .into_iter()
-        .map(|count_type| (count_type, cells.breakdowns(count_type)))
-        .collect();
+    let count_types = cells.count_types().into_iter();
+    let breakdowns_by_type: Vec<_> = count_types.map(|it| (it, cells.breakdowns(it))).collect();
     for parent in tree.units() {
         let is_optional = tree.exists_only_as_district(&parent.id) && district != Some(&parent.id);
         for (count_type, breakdowns) in &breakdowns_by_type {
@@ -253,10 +245,7 @@ fn check_complete(
     cell_keys: &BTreeSet<(&str, CountType<'_>)>,
     problems: &mut Vec<Problem>,
 ) {
-    let count_types: BTreeSet<CountType<'_>> = cell_keys
-        .iter()
-        .map(|(_, count_type)| *count_type)
-        .collect();
+    let count_types: BTreeSet<CountType<'_>> = cell_keys.iter().map(|(_, it)| *it).collect();
     let district_units = tree.leaf_units(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
         let is_in_district = district_units.contains(unit.id.as_str());
@@ -274,5 +263,80 @@ fn check_complete(
             let what = format!("{what} {}", type_name(*count_type));
             problems.push(Problem::new(problem, &unit.id, what));
         }
+    }
+}
+
+/// A count in ten-thousandths. The sum of a million counts below 2^64 is far below its maximum.
+type TenThousandths = i128;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum NumberKind {
+    /// People or delegates: whole numbers.
+    Whole,
+    /// State delegate equivalents: at most four decimals.
+    Decimal,
+}
+
+/// Reads the digits of a count, never as a float. Returns the kind of problem if they are not valid.
+fn parse_count(digits: &str, kind: NumberKind) -> Result<TenThousandths, ProblemKind> {
+    let unsigned = digits.strip_prefix('-').unwrap_or(digits);
+    let (whole, decimals) = unsigned.split_once('.').unwrap_or((unsigned, ""));
+    let is_short_digits =
+        |text: &str| text.len() <= 20 && text.bytes().all(|it| it.is_ascii_digit());
+    if whole.is_empty() || !is_short_digits(whole) || !is_short_digits(decimals) {
+        return Err(ProblemKind::BadNumber);
+    }
+    if unsigned != digits {
+        return Err(ProblemKind::Negative);
+    }
+    let significant = decimals.trim_end_matches('0');
+    match kind {
+        NumberKind::Whole if !significant.is_empty() => return Err(ProblemKind::Fraction),
+        NumberKind::Decimal if significant.len() > 4 => return Err(ProblemKind::BadNumber),
+        NumberKind::Whole | NumberKind::Decimal => {}
+    }
+    format!("{whole}{significant:0<4}")
+        .parse()
+        .map_err(|_| ProblemKind::BadNumber)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn digits_are_read_exactly_or_not_at_all() {
+        for (digits, value) in [
+            ("0", 0),
+            ("0.4133", 4133),
+            ("0.42", 4200),
+            ("12", 120_000),
+            ("2107.0000", 21_070_000),
+        ] {
+            assert_eq!(parse_count(digits, NumberKind::Decimal), Ok(value));
+        }
+        assert_eq!(
+            parse_count("18446744073709551615", NumberKind::Whole),
+            Ok(184_467_440_737_095_516_150_000)
+        );
+        for (digits, kind) in [
+            ("-1", ProblemKind::Negative),
+            ("-0", ProblemKind::Negative),
+            ("1.5", ProblemKind::Fraction),
+            ("1e3", ProblemKind::BadNumber),
+            ("\"1\"", ProblemKind::BadNumber),
+            ("true", ProblemKind::BadNumber),
+            ("", ProblemKind::BadNumber),
+        ] {
+            assert_eq!(
+                parse_count(digits, NumberKind::Whole),
+                Err(kind),
+                "{digits}"
+            );
+        }
+        assert_eq!(
+            parse_count("0.41335", NumberKind::Decimal),
+            Err(ProblemKind::BadNumber)
+        );
     }
 }

@@ -24,10 +24,8 @@ impl<'a> UnitTree<'a> {
         for id in scopes.chain(children) {
             districts.remove(id.as_str());
         }
-        let units = file
-            .gp_unit
-            .iter()
-            .filter(|unit| !unit.class.ends_with("ReportingDevice"));
+        let is_device = |unit: &GpUnit| unit.class.ends_with("ReportingDevice");
+        let units = file.gp_unit.iter().filter(|unit| !is_device(unit));
         Self {
             units: units.map(|unit| (unit.id.as_str(), unit)).collect(),
             districts,
@@ -83,10 +81,9 @@ impl<'a> UnitTree<'a> {
                 Err(what) => problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what)),
             }
         }
+        let leaves_of = |id: &str| self.leaf_units(id).unwrap_or_default();
         for election in &file.election {
-            let scope = self
-                .leaf_units(&election.election_scope_id)
-                .unwrap_or_default();
+            let scope = leaves_of(&election.election_scope_id);
             for unit in self.units() {
                 if self.is_leaf(unit) && !scope.contains(unit.id.as_str()) {
                     let what = "is not part of the election's scope";
@@ -95,9 +92,7 @@ impl<'a> UnitTree<'a> {
             }
             let mut contest_units = BTreeSet::new();
             for contest in &election.contest {
-                let leaves = self
-                    .leaf_units(&contest.election_district_id)
-                    .unwrap_or_default();
+                let leaves = leaves_of(&contest.election_district_id);
                 let stated = (contest.sub_units_reported, contest.total_sub_units);
                 self.check_totals(&contest.id, stated, &leaves, problems);
                 contest_units.extend(leaves);
@@ -111,7 +106,8 @@ impl<'a> UnitTree<'a> {
 
     fn completed_count(&self, leaves: &BTreeSet<&str>) -> usize {
         let units = leaves.iter().filter_map(|id| self.unit(id));
-        units.filter(|unit| is_completed(unit)).count()
+        let completed = units.filter(|unit| total_status(unit) == Some("completed"));
+        completed.count()
     }
 
     fn check_unit(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
@@ -147,14 +143,8 @@ impl<'a> UnitTree<'a> {
 
 /// The status of a unit's counts as a whole.
 pub(super) fn total_status(unit: &GpUnit) -> Option<&str> {
-    let mut statuses = unit.count_status.iter();
-    statuses
-        .find(|one| one.r#type == "total")
-        .map(|one| one.status.as_str())
-}
-
-fn is_completed(unit: &GpUnit) -> bool {
-    total_status(unit) == Some("completed")
+    let total = unit.count_status.iter().find(|one| one.r#type == "total");
+    total.map(|one| one.status.as_str())
 }
 
 fn check_status(file: &File<'_>, is_complete: bool, problems: &mut Vec<Problem>) {
