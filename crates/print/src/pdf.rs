@@ -11,7 +11,6 @@ mod file;
 mod fonts;
 mod guide;
 mod page;
-mod qr_image;
 mod sheet;
 pub mod statement;
 
@@ -124,12 +123,11 @@ trait PageContent {
 impl PageContent for Cow<'_, Card> {
     fn texts_to_check(&self) -> Vec<&str> {
         let details = self.details.iter().flat_map(|(name, value)| [name, value]);
-        let texts = [&self.banner, &self.title, &self.small_print]
-            .into_iter()
-            .chain(details);
         let notice = self.notice.iter().flat_map(|notice| &notice.lines);
         let second_qr = self.second_qr.iter();
-        texts
+        [&self.banner, &self.title, &self.small_print]
+            .into_iter()
+            .chain(details)
             .chain(second_qr.flat_map(|it| it.advice.iter().chain([&it.address])))
             .chain(notice)
             .chain(&self.secret_chunks)

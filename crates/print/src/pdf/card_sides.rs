@@ -15,10 +15,8 @@ pub(crate) fn pages(cards: &[Card]) -> Vec<Cow<'_, Card>> {
         let is_of_same_place =
             |(front, _): &(&Card, _)| front.details.first() == card.details.first();
         let is_codes = (card.notice.as_ref()).is_some_and(|it| it.kind == NoticeKind::ReadAloud);
-        match sheets
-            .get_mut(chair_sheet)
-            .filter(|sheet| is_of_same_place(sheet) && sheet.1.is_none())
-        {
+        let sheet = sheets.get_mut(chair_sheet);
+        match sheet.filter(|sheet| is_of_same_place(sheet) && sheet.1.is_none()) {
             Some((_, back)) if is_codes => *back = Some(card),
             Some(_) => sheets.push((card, None)),
             None => {

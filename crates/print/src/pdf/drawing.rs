@@ -1,8 +1,9 @@
 //! What is drawn on one page, before `file.rs` stores it.
 
 use pdf_writer::{Content, Name};
-
-use crate::pdf::qr_image::QrImage;
+use qrcode::canvas::{Canvas, MaskPattern};
+use qrcode::types::QrResult;
+use qrcode::{Color, EcLevel, Version, bits, ec};
 
 pub(crate) struct Drawing {
     /// The part that is being drawn.
@@ -40,5 +41,46 @@ impl Drawing {
             .x_object(Name(name.as_bytes()))
             .restore_state();
         self.codes.push((name, code));
+    }
+}
+
+/// With level M, a scanner can read a code if up to 15 % of it is dirty.
+pub(crate) const EC_LEVEL: EcLevel = EcLevel::M;
+
+/// Some viewers smooth every picture that they enlarge. With four pixels, the middle of a square stays sharp.
+const PIXELS_PER_SQUARE: u8 = 4;
+
+/// A QR code as a picture with one bit for each pixel.
+pub(crate) struct QrImage {
+    /// The width and the height in pixels.
+    pub(crate) side: i32,
+    /// The rows from the top, each in whole bytes. A dark pixel is 0.
+    pub(crate) rows: Vec<u8>,
+}
+
+impl QrImage {
+    /// Encodes a text with a fixed mask. Scanners read all eight masks, and rating them would take most of the time of
+    /// drawing a card. This is the mask that the rating prefers most often for cards.
+    pub(crate) fn of_text(text: &str) -> QrResult<Self> {
+        let bits = bits::encode_auto(text.as_bytes(), EC_LEVEL)?;
+        let version = bits.version();
+        let (data, correction) = ec::construct_codewords(&bits.into_bytes(), version, EC_LEVEL)?;
+        let mut canvas = Canvas::new(version, EC_LEVEL);
+        canvas.draw_all_functional_patterns();
+        canvas.draw_data(&data, &correction);
+        canvas.apply_mask(MaskPattern::LargeCheckerboard);
+        Ok(Self::of_squares(version, &canvas.into_colors()))
+    }
+
+    pub(crate) fn of_squares(version: Version, squares: &[Color]) -> Self {
+        let half_byte = |square: Option<&Color>| square.map_or(0xF, |it| it.select(0, 0xF));
+        let mut rows = Vec::new();
+        for row in squares.chunks(version.width().unsigned_abs().into()) {
+            let pairs = row.chunks(2);
+            let bytes = pairs.map(|pair| half_byte(pair.first()) << 4 | half_byte(pair.get(1)));
+            rows.extend(bytes.collect::<Vec<u8>>().repeat(PIXELS_PER_SQUARE.into()));
+        }
+        let side = i32::from(version.width()) * i32::from(PIXELS_PER_SQUARE);
+        Self { side, rows }
     }
 }

@@ -7,9 +7,8 @@ use flate2::Compression;
 use flate2::write::ZlibEncoder;
 use pdf_writer::{Filter, Name, Pdf, Rect, Ref, Settings, Stream};
 
-use crate::pdf::drawing::Drawing;
+use crate::pdf::drawing::{Drawing, QrImage};
 use crate::pdf::fonts::Fonts;
-use crate::pdf::qr_image::QrImage;
 use crate::pdf::{Error, Paper};
 
 const CATALOG_ID: Ref = Ref::new(1);

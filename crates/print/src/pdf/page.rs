@@ -2,9 +2,8 @@
 
 use qrcode::types::QrResult;
 
-use crate::pdf::drawing::Drawing;
+use crate::pdf::drawing::{Drawing, QrImage};
 use crate::pdf::fonts::{Fonts, Typeface};
-use crate::pdf::qr_image::QrImage;
 use crate::pdf::{Card, Notice, NoticeKind, Paper};
 
 /// The margin at every edge, because printers cannot print there.

@@ -8,7 +8,6 @@ mod contests;
 mod header_footer;
 mod layout;
 mod qr_code;
-mod rows;
 mod table;
 mod voting_rules;
 mod words;
@@ -49,9 +48,7 @@ impl ReportingSheet<'_> {
             return vec![all_rules.of_unit(unit)];
         }
         if let Some(figures) = self.figures {
-            let rules = sheet_rules
-                .iter()
-                .find(|rules| figures.lists_cells_of(rules));
+            let rules = sheet_rules.iter().find(|it| figures.lists_cells_of(it));
             return vec![rules.copied().unwrap_or(all_rules)];
         }
         if sheet_rules.is_empty() {

@@ -48,11 +48,8 @@ impl CoveredLog {
                 && let Some((unit, act)) =
                     view.unit(&change.unit)?.zip(view.changes(leaf, 1)?.pop())
             {
-                let kind = act
-                    .kind
-                    .as_str()
-                    .replace("submission", "report")
-                    .replace("attest", "second entry");
+                let kind = act.kind.as_str().replace("submission", "report");
+                let kind = kind.replace("attest", "second entry");
                 later_records.push(format!("{kind} for {} (entry {leaf})", unit.unit.name));
             }
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::pdf::statement::Block;
-use caucus::{Cell, ElectionRules, SheetRules, UnitId, counted_as, with_commas};
+use caucus::{Cell, ElectionRules, SheetRules, UnitId, counted_as, listed, with_commas};
 use ledger::{ContraryRecord, Fault, RecordKind};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind, YesNo};
@@ -29,10 +29,8 @@ pub(crate) struct DifferingRecords {
 impl DifferingRecords {
     pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
         let contrary_records = source.view.contrary_records()?;
-        let mut changed_by_unsettled = changed_contests(
-            source,
-            contrary_records.iter().filter(|it| it.settled_by.is_none()),
-        )?;
+        let unsettled = contrary_records.iter().filter(|it| it.settled_by.is_none());
+        let mut changed_by_unsettled = changed_contests(source, unsettled)?;
         let joint_changes = changed_contests(source, contrary_records.iter())?.into_keys();
         let mut changed_by_any: BTreeSet<_> = joint_changes.collect();
         let mut records = Vec::new();
@@ -62,11 +60,8 @@ impl DifferingRecords {
         if self.records.is_empty() {
             return "No signed record differs from the figures that count.".to_owned();
         }
-        let count_text = counted_as(
-            with_commas(&self.records.len()),
-            "signed record differs",
-            "signed records differ",
-        );
+        let count = with_commas(&self.records.len());
+        let count_text = counted_as(count, "signed record differs", "signed records differ");
         let records = self.records.iter();
         let open_count = records.filter(|(it, _)| it.settled_by.is_none()).count();
         let state = match open_count {
@@ -141,11 +136,8 @@ fn changed_contests<'r>(
     let records: Vec<_> = records.collect();
     for (position, contest) in source.contests.iter().enumerate() {
         if let Some(ranking) = contest.scenario.ranking_with(records.iter().copied())? {
-            changes.extend(outcome_change(
-                position,
-                &contest.announcement.ranking,
-                &ranking,
-            ));
+            let current = &contest.announcement.ranking;
+            changes.extend(outcome_change(position, current, &ranking));
         }
     }
     Ok(changes)
@@ -169,14 +161,8 @@ fn describe_cells(rules: &ElectionRules, record: &ContraryRecord) -> String {
 
 fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     let form = rules.form();
-    let mut columns = form
-        .room()
-        .iter()
-        .chain(form.each())
-        .chain(form.group_columns());
-    let name = columns
-        .find(|it| it.id == cell.column)
-        .map_or(cell.column.as_str(), |it| &it.name);
+    let column = form.column(cell.column);
+    let name = column.map_or(cell.column.as_str(), |it| &it.name);
     let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
     match (row, form.group_columns()) {
         (None, _) => name.to_owned(),
@@ -219,10 +205,8 @@ fn describe_settlement(
     let disputes: Vec<String> = disputes
         .map(|it| format!("the dispute in entry {it}"))
         .collect();
-    let upheld_text = format!(
-        "Reviewers upheld {}, and made a correction",
-        caucus::listed(&disputes, "and")
-    );
+    let upheld = listed(&disputes, "and");
+    let upheld_text = format!("Reviewers upheld {upheld}, and made a correction");
     let act = match (&leaf, leaf.kind()) {
         (Leaf::CellCorrection(_), _) if disputes.is_empty() => "Reviewers made a correction",
         (Leaf::CellCorrection(_), _) => &upheld_text,
@@ -253,9 +237,8 @@ fn describe_settlement(
         Some(number) => format!("card {number}"),
         None => key.name.to_string(),
     });
-    let signers: Vec<String> = signers.collect();
+    let signers = listed(&signers.collect::<Vec<_>>(), "and");
     Ok(format!(
-        "{act} on {day}{reason} Entry {index}, signed by {}.",
-        caucus::listed(&signers, "and")
+        "{act} on {day}{reason} Entry {index}, signed by {signers}."
     ))
 }

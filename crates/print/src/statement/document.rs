@@ -110,13 +110,10 @@ impl<'v> Document<'v> {
         let outcome = self.source.outcome_phrase(&open_contests);
         let consequence = (!open_contests.is_empty())
             .then(|| format!(" Open precincts could now change {outcome}."));
-        (!names.is_empty()).then(|| {
-            format!(
-                "Recorded since, and not in this statement: {}.{}",
-                caucus::listed(&names, "and"),
-                consequence.unwrap_or_default()
-            )
-        })
+        let consequence = consequence.unwrap_or_default();
+        let list = caucus::listed(&names, "and");
+        (!names.is_empty())
+            .then(|| format!("Recorded since, and not in this statement: {list}.{consequence}"))
     }
 
     /// The sections in their order. The last one names `paper` in the command that makes the file again.
@@ -148,12 +145,8 @@ impl<'v> Document<'v> {
             blocks.extend(signed_part.chain(tables));
         }
         blocks.extend(contests.flat_map(|it| totals::delegate_section(source, it)));
-        let contradicted_units = differing.units();
-        blocks.extend(totals::area_tables(
-            source,
-            self.lists_precincts,
-            &contradicted_units,
-        ));
+        let area_tables = totals::area_tables(source, self.lists_precincts, &differing.units());
+        blocks.extend(area_tables);
         blocks.extend(differing.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);
         blocks.extend(history.tables());

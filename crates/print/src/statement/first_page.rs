@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::pdf::statement::{Block, LabelledRow};
 use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
 use ledger::{Fault, PaperState};
-use results::canvass::{Canvass, PaperCounts};
+use results::canvass::Canvass;
 use results::{Announcement, Summary, Visibility};
 
 use crate::statement::differing_records::DifferingRecords;
@@ -110,9 +110,8 @@ fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
     let closed_count = u64::try_from(source.view.closed_units()?.len()).unwrap_or(u64::MAX);
     sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
-    sentences.extend(
-        nonzero(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
-    );
+    let impossible = nonzero(all.impossible);
+    sentences.extend(impossible.map(|it| format!("The figures of {it} of them cannot be right")));
     sentences.extend(
         nonzero(public.unpublished)
             .map(|it| format!("The totals include {it} of them that were not published")),
@@ -140,30 +139,24 @@ fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
 }
 
 fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
-    let PaperCounts {
-        units,
-        checked,
-        agrees,
-        overruled,
-        ..
-    } = canvass.counts;
+    let counts = canvass.counts;
     if !canvass.has_paper {
         return "No signed paper sheet was typed, so no report was checked against paper."
             .to_owned();
     }
-    let agreeing = counted_as(with_commas(&agrees), "sheet agrees", "sheets agree");
+    let agreeing = counted_as(with_commas(&counts.agrees), "sheet agrees", "sheets agree");
     let mut sentences = vec![format!("{agreeing} with the figures")];
-    if overruled > 0 {
-        let sheets = counted(with_commas(&overruled), "sheet");
+    if counts.overruled > 0 {
+        let sheets = counted(with_commas(&counts.overruled), "sheet");
         sentences.push(format!("Reviewers overruled {sheets}"));
     }
-    if checked < units {
+    if counts.checked < counts.units {
         let is_open = |contest: &&Contest<'_>| {
             let id = contest.announcement.contest;
             let mut contests = canvass.contests.iter();
             let contest = contests.find(|it| id.is_some_and(|id| id.as_str() == it.contest));
             let (counts, lead) =
-                contest.map_or((canvass.counts, &canvass.lead), |it| (it.counts, &it.lead));
+                contest.map_or((counts, &canvass.lead), |it| (it.counts, &it.lead));
             counts.checked < counts.units && !lead.decided
         };
         let open_contests: Vec<_> = source.contests.iter().filter(is_open).collect();
@@ -171,7 +164,7 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
             [] => "cannot change an outcome".to_owned(),
             open_contests => format!("could change {}", source.outcome_phrase(open_contests)),
         };
-        let unchecked = with_commas(&units.saturating_sub(checked));
+        let unchecked = with_commas(&counts.units.saturating_sub(counts.checked));
         let unchecked_count = counted_as(unchecked, "precinct is", "precincts are");
         sentences.push(format!(
             "{unchecked_count} not checked against paper. That paper {consequence}"
@@ -186,11 +179,8 @@ pub(crate) fn unchecked_precincts(
     source: &StatementFacts<'_>,
     canvass: &Canvass,
 ) -> Result<Vec<Block>, Fault> {
-    let papers: BTreeMap<&str, PaperState> = canvass
-        .units
-        .iter()
-        .map(|it| (it.unit.as_str(), it.paper))
-        .collect();
+    let papers = canvass.units.iter().map(|it| (it.unit.as_str(), it.paper));
+    let papers: BTreeMap<&str, PaperState> = papers.collect();
     let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for row in source.night.units.iter().flatten().map(|it| &it.row) {
         let label = match (row.standing, papers.get(row.unit.as_str())) {
@@ -206,10 +196,8 @@ pub(crate) fn unchecked_precincts(
         names.entry(label).or_default().extend(name);
     }
     for unit in source.view.closed_units()? {
-        names
-            .entry("Did not meet")
-            .or_default()
-            .push(source.unit_name(&unit));
+        let closed = names.entry("Did not meet").or_default();
+        closed.push(source.unit_name(&unit));
     }
     for (unit, reason) in source.view.unsettled_units()? {
         if reason == OpenReason::Disputed {

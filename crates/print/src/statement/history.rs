@@ -134,11 +134,8 @@ impl History {
             return Ok(None);
         };
         if !view.is_certification(index)? {
-            let again = if view.first_close()? == Some(index) {
-                ""
-            } else {
-                " again"
-            };
+            let is_first = view.first_close()? == Some(index);
+            let again = if is_first { "" } else { " again" };
             return Ok(Some(format!("The night was closed{again}.")));
         }
         let code = ShortCode::of_leaf(&tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
@@ -208,10 +205,8 @@ fn undo_and_describe(
         }
     }
     if !changed.is_empty() {
-        sentences.push(format!(
-            "This changed {}.",
-            source.change_phrase(&changed, "")
-        ));
+        let outcome = source.change_phrase(&changed, "");
+        sentences.push(format!("This changed {outcome}."));
     } else if !units.is_empty() {
         sentences.push("No outcome changed.".to_owned());
     }

@@ -1,6 +1,6 @@
 //! The state from which a statement is made, and the words that its sections share.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, listed};
@@ -76,12 +76,9 @@ impl<'v> StatementFacts<'v> {
                 });
             }
         }
-        let areas: Vec<&str> = night
-            .roster
-            .real_units()
-            .map(|it| night.roster.area_of(it))
-            .collect();
-        let is_multi_area = areas.iter().any(|it| Some(it) != areas.first());
+        let roster = &night.roster;
+        let areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
+        let is_multi_area = areas.len() > 1;
         Ok(Some(Self {
             view,
             zone,

@@ -246,11 +246,8 @@ pub(crate) fn area_tables(
             units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
         let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
         let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
-            let asterisk = if contradicted_units.contains(&unit.id) {
-                "*"
-            } else {
-                ""
-            };
+            let is_contradicted = contradicted_units.contains(&unit.id);
+            let asterisk = if is_contradicted { "*" } else { "" };
             let rows = figures.map(|it| rows_of(&contest.rules, it));
             (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
         };
@@ -282,11 +279,8 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let sheet_wide = sheet_wide.iter().enumerate();
     let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
     let sheet_wide_names = sheet_wide.clone().map(|(_, it)| it.name.clone());
-    let headings: Vec<String> = lines
-        .iter()
-        .map(line_name)
-        .chain(sheet_wide_names)
-        .collect();
+    let names = lines.iter().map(line_name);
+    let headings: Vec<String> = names.chain(sheet_wide_names).collect();
     let mut blocks = Vec::new();
     for measure in measures {
         let mut heading = vec![format!("By {}", noun.to_lowercase())];
@@ -296,13 +290,10 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
             let sheet_wide_row = rows.iter().find(|it| it.group.is_none());
             let sheet_wide_cells = sheet_wide.clone().map(|(index, _)| {
-                sheet_wide_row
-                    .and_then(|it| it.numbers.get(index))
-                    .map_or_else(|| "-".to_owned(), with_commas)
+                let number = sheet_wide_row.and_then(|it| it.numbers.get(index));
+                number.map_or_else(|| "-".to_owned(), with_commas)
             });
-            let cells = lines
-                .iter()
-                .map(|line| measure.cell_text(rules, rows, line));
+            let cells = lines.iter().map(|it| measure.cell_text(rules, rows, it));
             cells.chain(sheet_wide_cells).collect()
         };
         let all_rows = places.iter().map(|it| (false, it)).chain([(true, &total)]);

@@ -1,16 +1,50 @@
-//! Draws the table of a sheet with contests.
+//! The table of a sheet with contests. Its rows have one height, and readers of photographs count them in this order:
+//!
+//! ```text
+//! for each contest   its name
+//!                    a row for each candidate
+//!                    the totals, if the form has a check
+//!                    a row for each `each` number, which is in the last column
+//! ```
+//! One spare row follows the last contest.
 
-use caucus::{Column, ContestHeading, ContestRules};
+use caucus::{Column, ContestHeading, ContestRules, ElectionRules, Group};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{Rect, len_u16};
-use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
 use super::{SheetPage, voting_rules, words};
 use crate::pdf::fonts::Typeface;
 
 /// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
 const HEADING_SHADE: f32 = 0.8;
+
+/// One row of the table. The rules are those of its contest.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Row<'r> {
+    Heading(&'r ContestRules, &'r ContestHeading),
+    Candidate(&'r ContestRules, &'r Group),
+    Totals(&'r ContestRules),
+    ContestFigure(&'r ContestHeading, &'r Column),
+}
+
+/// The rows of all pages. Empty without contests.
+pub(super) fn rows(rules: &ElectionRules) -> Vec<Row<'_>> {
+    let form = rules.form();
+    let mut rows = Vec::new();
+    for contest_rules in rules.parts() {
+        let Some(contest) = contest_rules.contest() else {
+            continue;
+        };
+        rows.push(Row::Heading(contest_rules, contest));
+        let groups = contest_rules.groups().iter();
+        rows.extend(groups.map(|it| Row::Candidate(contest_rules, it)));
+        rows.extend((!form.checks().is_empty()).then_some(Row::Totals(contest_rules)));
+        let contest_wide_columns = contest_rules.per_contest_columns().iter();
+        rows.extend(contest_wide_columns.map(|it| Row::ContestFigure(contest, it)));
+    }
+    rows
+}
 
 impl SheetPage<'_> {
     pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {
@@ -32,12 +66,10 @@ impl SheetPage<'_> {
                 };
                 self.draw_header(canvas, label);
             }
-            let Some(area) = position
-                .checked_sub(grid.first_row)
-                .map(|index| grid.row(index))
-            else {
+            let Some(index) = position.checked_sub(grid.first_row) else {
                 continue;
             };
+            let area = grid.row(index);
             match row {
                 Row::Heading(contest_rules, _) => {
                     self.draw_contest_name(canvas, area, contest_rules, &contest_name);

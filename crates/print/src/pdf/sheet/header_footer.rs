@@ -99,24 +99,16 @@ impl SheetPage<'_> {
         if self.grid.is_last() {
             let height = footnotes_height(canvas.fonts, &self.footnotes);
             let (footnotes, rest) = self.grid.below_totals().split_top(height.into());
-            canvas.text(
-                Typeface::Plain,
-                SMALL_TYPE,
-                footnotes,
-                &self.footnotes.join("\n"),
-            );
+            let text = self.footnotes.join("\n");
+            canvas.text(Typeface::Plain, SMALL_TYPE, footnotes, &text);
             if let Some(award) = self.rules.award() {
                 let (line, _) = rest.split_top(TIEBREAK_HEIGHT.into());
                 draw_tiebreak(canvas, line.inset(0.0, 2.0), award);
             }
             draw_receipt(canvas, last_line);
         } else {
-            canvas.text(
-                Typeface::Bold,
-                9.0,
-                last_line,
-                words::CONTINUES_ON_NEXT_PAGE,
-            );
+            let text = words::CONTINUES_ON_NEXT_PAGE;
+            canvas.text(Typeface::Bold, 9.0, last_line, text);
         }
         let (officer_boxes, rest) =
             Rect::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
@@ -169,12 +161,8 @@ fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
     for (game_area, chance) in games.columns(2).zip(award.games_of_chance()) {
         let (tick, name) = game_area.split_left(16.0);
         canvas.draw_boxes([tick.inset(3.0, 7.0)]);
-        canvas.text(
-            Typeface::Plain,
-            SMALL_TYPE,
-            name,
-            words::chance_label(*chance),
-        );
+        let label = words::chance_label(*chance);
+        canvas.text(Typeface::Plain, SMALL_TYPE, name, label);
     }
 }
 

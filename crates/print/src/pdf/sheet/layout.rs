@@ -6,7 +6,7 @@
 
 use caucus::{ElectionRules, SheetRules};
 
-use super::rows::{Row, rows};
+use super::contests::{Row, rows};
 
 /// The distances between the centres of the corner marks. They leave 10 mm at the edges of both A4 and Letter.
 pub(super) const WIDTH: u16 = 520;
@@ -147,12 +147,8 @@ impl Grid {
 pub(super) fn sheet_wide_cell(index: u16) -> Rect {
     let x = WIDTH / 2 * (index % 2);
     let y = BODY_TOP + SHEET_WIDE_HEIGHT * (index / 2);
-    Rect::new(
-        x.into(),
-        y.into(),
-        (WIDTH / 2).into(),
-        SHEET_WIDE_HEIGHT.into(),
-    )
+    let width = f32::from(WIDTH / 2);
+    Rect::new(x.into(), y.into(), width, SHEET_WIDE_HEIGHT.into())
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
@@ -213,10 +209,7 @@ fn paginate(
         first_row += rows;
     }
     let pages = len_u16(&grids);
-    grids
-        .into_iter()
-        .map(|grid| Grid { pages, ..grid })
-        .collect()
+    grids.iter().map(|&grid| Grid { pages, ..grid }).collect()
 }
 
 // A later page always takes the last candidate, so `paginate` ends.

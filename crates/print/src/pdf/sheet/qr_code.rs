@@ -28,7 +28,7 @@ use receipt::Fingerprint;
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
 use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH};
-use crate::pdf::qr_image::{EC_LEVEL, QrImage};
+use crate::pdf::drawing::{EC_LEVEL, QrImage};
 
 impl SheetPage<'_> {
     pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> QrResult<()> {

@@ -147,21 +147,15 @@ impl SheetPage<'_> {
     }
 
     pub(super) fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {
-        self.sheet
-            .figures
-            .filter(|_| !self.is_blotted(column, group))
-            .map(|figures| figures.number(column, group))
+        let figures = self.sheet.figures?;
+        (!self.is_blotted(column, group)).then(|| figures.number(column, group))
     }
 
     pub(super) fn box_count(&self, column: ColumnId) -> u16 {
         let size = self.sheet.unit.and_then(Unit::size);
         let size_digits = size.map(|size| len_u16(size.to_string().as_bytes()));
-        let is_result = self
-            .rules
-            .form()
-            .result_sum()
-            .columns()
-            .any(|id| id == column);
+        let result_sum = self.rules.form().result_sum();
+        let is_result = result_sum.columns().any(|id| id == column);
         match self.rules.award() {
             Some(_) if is_result => size_digits.unwrap_or(3).max(2),
             Some(_) => 4,

@@ -15,11 +15,8 @@ pub(super) fn rule_lines(
         (seats, 1) => spanish.push(format!("{seats} puestos, vote por 1")),
         (seats, marks) => spanish.push(format!("{seats} puestos, vote por hasta {marks}")),
     }
-    spanish.extend(
-        method
-            .threshold()
-            .map(|threshold| spanish_threshold(contest, threshold)),
-    );
+    let threshold = method.threshold();
+    spanish.extend(threshold.map(|it| spanish_threshold(contest, it)));
     if sheet_rules.is_split_here(contest) {
         english.push("only some voters here have this contest".to_owned());
         spanish.push("solo algunos votantes tienen esta contienda".to_owned());
@@ -39,10 +36,8 @@ pub(super) fn exception_notes(sheet_rules: &ElectionRules) -> Vec<&'static str> 
     let contests = || sheet_rules.parts();
     let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
     let has_blanks = |contest: &ContestRules| {
-        let sheet_wide_columns = contest.form().room();
-        sheet_wide_columns
-            .iter()
-            .any(|it| it.id.as_str() == "rejected")
+        let mut room = contest.form().room().iter();
+        room.any(|it| it.id.as_str() == "rejected")
     };
     if multi_mark().any(has_blanks) {
         footnotes.extend([

@@ -5,7 +5,7 @@ use caucus::{
     Relation, Rounding, SheetRules, Sum, Unit, ViabilityRule,
 };
 
-use super::voting_rules;
+use super::voting_rules::{exception_notes, rule_lines, skips_sum_check};
 use crate::pdf::fonts::Fonts;
 
 pub(super) const HOW_TO_FILL: &str = "\
@@ -104,27 +104,19 @@ pub(super) const fn chance_label(chance: Chance) -> &'static str {
 /// The sentences under the table: the sums that must agree, and what a group needs for a delegate.
 pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit>) -> Vec<String> {
     let form = rules.form();
-    let required = form
-        .checks()
-        .iter()
-        .filter(|check| check.severity == CheckSeverity::Must);
-    let mut footnotes: Vec<String> = required
-        .flat_map(|check| check_sentences(fonts, rules, check))
-        .collect();
+    let mut footnotes = Vec::new();
+    for check in form.checks() {
+        if check.severity == CheckSeverity::Must {
+            footnotes.extend(check_sentences(fonts, rules, check));
+        }
+    }
     if rules.award().is_none() {
-        if rules
-            .parts()
-            .all(|it| voting_rules::skips_sum_check(rules, it))
-        {
+        if rules.parts().all(|it| skips_sum_check(rules, it)) {
             footnotes.clear();
         }
-        let exceptions = voting_rules::exception_notes(rules)
-            .into_iter()
-            .filter(|_| !form.checks().is_empty());
-        footnotes.splice(..0, exceptions.map(str::to_owned));
-        let lines = rules
-            .only_contest()
-            .and_then(|it| voting_rules::rule_lines(rules, it));
+        let exceptions = exception_notes(rules).into_iter().map(str::to_owned);
+        footnotes.splice(..0, exceptions.filter(|_| !form.checks().is_empty()));
+        let lines = rules.only_contest().and_then(|it| rule_lines(rules, it));
         let lines = lines.into_iter().flatten();
         footnotes.splice(..0, lines.map(|line| printable_name(fonts, &line, "")));
         return footnotes;
@@ -163,10 +155,7 @@ fn check_sentences(fonts: &Fonts, rules: &ElectionRules, check: &Check) -> [Stri
     let right = describe_sum(&check.right);
     let opening = if is_per_row {
         ("Check in each row", "Compruebe en cada fila")
-    } else if rules
-        .parts()
-        .any(|it| voting_rules::skips_sum_check(rules, it))
-    {
+    } else if rules.parts().any(|it| skips_sum_check(rules, it)) {
         (
             "Check in each other contest",
             "Compruebe en cada otra contienda",
@@ -213,28 +202,22 @@ fn viability_ranges(rules: &SheetRules) -> [String; 2] {
         });
         entries.collect::<Vec<_>>().join(";  ")
     };
+    let [ranges, spanish_ranges] = ["no groups", "sin grupos"].map(list);
     [
         format!(
-            "A viable group's share of all participants, {english}, by delegates to elect.  {}",
-            list("no groups")
+            "A viable group's share of all participants, {english}, by delegates to elect.  {ranges}"
         ),
-        format!(
-            "Mínimo de un grupo viable, {spanish}, según los delegados.  {}",
-            list("sin grupos")
-        ),
+        format!("Mínimo de un grupo viable, {spanish}, según los delegados.  {spanish_ranges}"),
     ]
 }
 
 fn satellite_delegates(rules: &SheetRules) -> String {
     let value_ranges = value_ranges(|people| Some(rules.satellite_delegates(People::new(people)?)));
-    let entries: Vec<String> = value_ranges
+    let entries = value_ranges
         .iter()
-        .map(|(range, delegates)| format!("{range}: {delegates}"))
-        .collect();
-    format!(
-        "Delegates by people present / Delegados según los presentes.  {}",
-        entries.join(";  ")
-    )
+        .map(|(range, it)| format!("{range}: {it}"));
+    let entries = entries.collect::<Vec<_>>().join(";  ");
+    format!("Delegates by people present / Delegados según los presentes.  {entries}")
 }
 
 /// The ranges in which a rule has one value, such as `1`, `2–20` and `21+`. No sheet has boxes for more people or

@@ -161,12 +161,8 @@ impl Layout {
             } else {
                 WRITING_HEIGHT + SMALL_PRINT.height()
             };
-            self.ensure_space(
-                left_height
-                    .max(right_height + prompt_height)
-                    .min(MAX_UNBROKEN_HEIGHT)
-                    + 2.0 * PADDING,
-            );
+            let height = left_height.max(right_height + prompt_height);
+            self.ensure_space(height.min(MAX_UNBROKEN_HEIGHT) + 2.0 * PADDING);
             let top = self.y;
             let page = self.full_pages.len();
             for (style, text) in left {
@@ -180,11 +176,8 @@ impl Layout {
             if !row.handwriting_prompt.is_empty() {
                 self.y -= WRITING_HEIGHT - PADDING;
                 self.divider(MARGIN + label_width);
-                self.write_text(
-                    SMALL_PRINT,
-                    MARGIN + label_width,
-                    row.handwriting_prompt.clone(),
-                );
+                let prompt = row.handwriting_prompt.clone();
+                self.write_text(SMALL_PRINT, MARGIN + label_width, prompt);
             }
             if page == self.full_pages.len() {
                 self.y = self.y.min(bottom);
