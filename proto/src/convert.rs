@@ -3,7 +3,6 @@
 
 pub mod answer;
 pub mod bundle;
-pub mod refusal;
 
 use prost::Message as _;
 use prost::bytes::Bytes;

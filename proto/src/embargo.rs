@@ -51,12 +51,9 @@ impl EmbargoNotice {
     }
 
     pub fn to_headers(&self) -> HeaderMap {
+        let expected = self.figures_expected_at.as_ref();
         let values = [
-            Some(
-                self.figures_expected_at
-                    .as_ref()
-                    .map_or_else(|| NO_TIME.to_owned(), ToString::to_string),
-            ),
+            Some(expected.map_or_else(|| NO_TIME.to_owned(), ToString::to_string)),
             Some(self.election.clone()),
             Some(b64::encode_hash(&self.genesis)),
             Some(self.node_time.to_string()),

@@ -4,38 +4,20 @@ use std::fmt;
 
 impl fmt::Display for crate::v1::Exception {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let name = &self.name;
-        let scope = &self.scope;
-        let reported = self.reported;
-        write!(f, "{name} ({scope}, {reported} reported)")
+        let Self { name, scope, .. } = self;
+        write!(f, "{name} ({scope}, {} reported)", self.reported)
     }
 }
 
-/// What a client must do about a warning.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Weight {
-    /// Show it.
-    Note,
-    /// Show it, and sign only if the person confirms.
-    Confirm,
-    /// Do not sign, whatever the person or `--yes` says.
-    Stop,
-}
-
-impl Weight {
-    /// Its name on the wire.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Note => "note",
-            Self::Confirm => "confirm",
-            Self::Stop => "stop",
-        }
-    }
-
-    /// The weight with this name. A person must confirm a warning whose weight is unknown.
-    pub fn parse(name: &str) -> Self {
-        let mut all = [Self::Note, Self::Stop].into_iter();
-        all.find(|it| it.as_str() == name).unwrap_or(Self::Confirm)
+caucus::words! {
+    /// What a client must do about a warning. A person must confirm a warning whose weight is unknown.
+    pub Weight {
+        /// Show it.
+        Note "note",
+        /// Show it, and sign only if the person confirms.
+        Confirm "confirm",
+        /// Do not sign, whatever the person or `--yes` says.
+        Stop "stop",
     }
 }
 
@@ -184,6 +166,6 @@ impl crate::v1::Warning {
 
     /// Whether a client must not sign.
     pub fn forbids_signing(&self) -> bool {
-        Weight::parse(&self.weight) == Weight::Stop
+        self.weight == Weight::Stop.as_str()
     }
 }
