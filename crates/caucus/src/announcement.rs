@@ -179,9 +179,8 @@ impl Ranking {
     fn most_votes_sentences(&self) -> Vec<Sentence> {
         let mut sentences = self.interim_sentences();
         if let Some(title) = self.most_votes_title() {
-            let margin = self
-                .margin_sentence()
-                .filter(|_| self.method().seats() == 1);
+            let has_one_seat = self.method().seats() == 1;
+            let margin = self.margin_sentence().filter(|_| has_one_seat);
             sentences.splice(..1, once(title).chain(margin));
             sentences.dedup();
         }
@@ -266,12 +265,8 @@ impl Ranking {
     fn vacancy_causes(&self, winners: &Winners) -> Vec<Sentence> {
         let mut causes = Vec::new();
         let mut add = |kind, ids: &BTreeSet<GroupId>, text: String| {
-            causes.push(Sentence::new(
-                kind,
-                self.candidates_among(ids),
-                String::new(),
-                text,
-            ));
+            let lines = self.candidates_among(ids);
+            causes.push(Sentence::new(kind, lines, String::new(), text));
         };
         let names = |ids, conjunction| self.join_names(self.candidates_among(ids), conjunction);
         if !winners.tied.is_empty() {

@@ -239,12 +239,9 @@ impl Finding {
     }
 
     fn differs(code: FindingCode, source: &str, differences: Vec<Difference>) -> Self {
-        let describe = |Difference {
-                            cell,
-                            head_figure: head,
-                            other_figure: other,
-                        }: &Difference| {
-            alloc::format!("{cell}: the head says {head}, {source} {other}")
+        let describe = |it: &Difference| {
+            let (head, other) = (it.head_figure, it.other_figure);
+            alloc::format!("{}: the head says {head}, {source} {other}", it.cell)
         };
         let details: Vec<String> = differences.iter().map(describe).collect();
         let cells = differences.into_iter().map(|it| it.cell).collect();
@@ -258,11 +255,7 @@ impl Finding {
     }
 
     pub fn question_open(question: &str) -> Self {
-        Self::new(
-            FindingCode::QuestionOpen,
-            Vec::new(),
-            String::from(question),
-        )
+        Self::new(FindingCode::QuestionOpen, Vec::new(), question.into())
     }
 
     /// A reviewer keeps the unit under review for this reason.

@@ -15,7 +15,7 @@ use crate::award_steps::{self, StepLog, people_text};
 use crate::id::GroupId;
 use crate::quantity::{Delegates, People};
 use crate::roster::{Unit, UnitKind};
-use crate::rules::{AwardRules, SheetRules};
+use crate::rules::SheetRules;
 use crate::tie::TieKind;
 use crate::viability::{Threshold, threshold};
 use crate::worksheet::Worksheet;
@@ -140,13 +140,9 @@ impl TieToBreak {
                 && adjust_by_one(so_far(group), self.kind) == Some(reported.get(group))
         };
         let mut groups = self.so_far.keys().chain(reported.groups());
-        let winners = self
-            .groups
-            .iter()
-            .filter(|group| is_chosen_by_chance(group))
-            .count();
+        let winners = self.groups.iter().filter(|it| is_chosen_by_chance(it));
         groups.all(|group| reported.get(group) == so_far(group) || is_chosen_by_chance(group))
-            && u64::try_from(winners) == Ok(self.prizes)
+            && u64::try_from(winners.count()) == Ok(self.prizes)
     }
 }
 
@@ -207,10 +203,7 @@ fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut
     let mut viable: Vec<(&GroupId, People)> = counts.last.iter().collect();
     viable.retain(|(_, size)| *size >= people);
     let viable_count = u64::try_from(viable.len()).unwrap_or(u64::MAX);
-    let each_gets_one = rules
-        .award()
-        .is_some_and(AwardRules::guarantees_one_delegate);
-    let must_merge = viable_count > to_elect.get() && !each_gets_one;
+    let must_merge = viable_count > to_elect.get() && !rules.guarantees_one_delegate();
     log.add(|| award_steps::threshold_text(people, share, rules.rounding(), attendees));
     for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
         if size < people {
@@ -239,10 +232,13 @@ fn largest_groups(counts: &Alignments) -> Vec<GroupId> {
 
 /// R4: the `surplus` smallest of the viable groups must realign. Each of the others gets one delegate, because there
 /// are then as many groups as delegates and each is entitled to one.
-fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, log: &mut StepLog) -> Award {
-    let one = Delegates::new(1).unwrap_or_default();
+fn merge_smallest(
+    mut remaining: Vec<(&GroupId, People)>,
+    surplus: u64,
+    log: &mut StepLog,
+) -> Award {
+    let one = Delegates::of_sum(1);
     let mut to_merge = surplus;
-    let mut remaining = viable;
     loop {
         let smallest = remaining.iter().map(|(_, size)| *size).min();
         let is_smallest = |(_, size): &&(&GroupId, People)| Some(*size) == smallest;

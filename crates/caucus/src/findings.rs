@@ -18,7 +18,7 @@ use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
 use crate::quantity::{Delegates, People};
 use crate::roster::Unit;
-use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
+use crate::rules::{ContestRules, ElectionRules, SheetRules};
 use crate::viability::{Threshold, threshold};
 use crate::worksheet::Worksheet;
 
@@ -65,9 +65,7 @@ fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<F
     let planned = delegates_to_elect(rules, unit, counts.attendees);
     let computed_award = award_before_ties(rules, unit, counts);
     let threshold = threshold(rules, planned, counts.attendees);
-    let each_gets_one = rules
-        .award()
-        .is_some_and(AwardRules::guarantees_one_delegate);
+    let each_gets_one = rules.guarantees_one_delegate();
     let rows = group_rows(rules, counts);
     let seats = match threshold {
         Threshold::AtLeast { people: needed, .. } if each_gets_one => {
@@ -159,8 +157,9 @@ fn advance_to<'a, T: Default>(
     cell.map_or_else(T::default, |(_, count)| count)
 }
 
-fn group_cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
-    columns.iter().map(|it| Cell::of(*it, group)).collect()
+fn alignment_cells(group: &GroupId) -> Vec<Cell> {
+    let columns = [ColumnId::FIRST, ColumnId::FINAL];
+    columns.map(|column| Cell::of(column, group)).into()
 }
 
 fn column_finding(code: FindingCode, column: ColumnId, detail: String) -> Finding {
@@ -168,11 +167,6 @@ fn column_finding(code: FindingCode, column: ColumnId, detail: String) -> Findin
 }
 
 impl SheetFacts<'_> {
-    /// Groups viable at the first or at the final alignment.
-    fn count_viable(&self, needed: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
-        count_viable(&self.rows, needed, size)
-    }
-
     fn check_missing(&self, findings: &mut Vec<Finding>) {
         let has_first = self.first_total > People::ZERO;
         let has_final = self.final_total > People::ZERO;
@@ -249,11 +243,8 @@ impl SheetFacts<'_> {
             let Some(target) = self.rows.iter().find(appeared) else {
                 continue;
             };
-            let mut cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
-            cells.extend(group_cells(
-                &[ColumnId::FIRST, ColumnId::FINAL],
-                target.group,
-            ));
+            let mut cells = alignment_cells(source.group);
+            cells.extend(alignment_cells(target.group));
             let detail = alloc::format!(
                 "{} {} to 0, {} 0 to {}",
                 source.group,
@@ -271,13 +262,13 @@ impl SheetFacts<'_> {
         }
         // With more viable groups than delegates the smallest must realign, and may shrink (R4).
         let is_locked = self.each_gets_one
-            || self.count_viable(needed, |row| row.first_size) <= self.seats.get();
+            || count_viable(&self.rows, needed, |row| row.first_size) <= self.seats.get();
         for row in &self.rows {
             let group = row.group;
             let first = row.first_size;
             let last = row.final_size;
             let mut report = |code| {
-                let cells = group_cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
+                let cells = alignment_cells(group);
                 let detail = alloc::format!("first {first}, final {last}, needed {needed}");
                 findings.push(Finding::new(code, cells, detail));
             };
@@ -295,7 +286,7 @@ impl SheetFacts<'_> {
                 report(FindingCode::NonviableRemainder);
             }
         }
-        let viable = self.count_viable(needed, |row| row.final_size);
+        let viable = count_viable(&self.rows, needed, |row| row.final_size);
         let code = if viable > self.seats.get() {
             FindingCode::MoreGroupsThanDelegates
         } else if viable == 0 {

@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 
 use crate::id::GroupId;
-use crate::line_kind::LineKind;
 use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::rules::RequiredShare;
 use crate::sde::Score;
+use crate::special_groups::LineKind;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
@@ -148,13 +148,9 @@ impl Ranking {
     /// delegates, and is never rounded across either. `None` for a line outside that base, and without any vote.
     pub fn share_of(&self, group: &GroupId) -> Option<String> {
         let is_in_base = |it: &&Line| self.has_abstentions_in_base || !it.group.is_abstention();
-        let sum = self.lines().iter().filter(is_in_base);
-        let sum: Score = sum.map(|it| it.total.clone()).sum();
-        let line = self
-            .lines()
-            .iter()
-            .filter(is_in_base)
-            .find(|it| it.group == *group)?;
+        let mut lines = self.lines().iter().filter(is_in_base);
+        let sum: Score = lines.clone().map(|it| it.total.clone()).sum();
+        let line = lines.find(|it| it.group == *group)?;
         self.share_of_base(line)
             .or_else(|| RequiredShare::percent(&self.delegate_thresholds, &line.total, &sum))
     }
@@ -188,9 +184,9 @@ impl Ranking {
             sentences.push(Sentence::new("tied_for_seats", tied, vacant, text));
         } else if let ([last, next], true) = (pair, leaders.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
-            let votes = if margin == "1" { "vote" } else { "votes" };
+            let votes = counted(&margin, "vote");
             let [last, next] = [last, next].map(|it| self.join_names([it], ""));
-            let text = format!("Last seat: {last} leads {next} by {margin} {votes}");
+            let text = format!("Last seat: {last} leads {next} by {votes}");
             sentences.push(Sentence::new("last_seat", pair, margin, text));
         }
         sentences

@@ -12,6 +12,8 @@ use core::cmp::Ordering;
 use core::fmt;
 use core::str::FromStr;
 
+use derive_more::Display;
+
 /// The longest token, in bytes. A sheet names every group three times within one note of 8,192 bytes, and a key's name
 /// contains two tokens within 64 bytes.
 pub const TOKEN_MAX: usize = 32;
@@ -36,7 +38,8 @@ impl BadToken {
 }
 
 /// A token stored in place, without an allocation, because a sheet names every group three times.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Display)]
+#[display("{}", self.as_str())]
 struct Token {
     // INVARIANT: the token, then zeros. A zero is below every character of a token, so these bytes
     // order as the texts do.
@@ -105,7 +108,7 @@ impl PartialOrd for Token {
 macro_rules! tokens {
     ($($(#[$doc:meta])* $name:ident;)*) => {$(
         $(#[$doc])*
-        #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Display)]
         pub struct $name(Token);
 
         impl $name {
@@ -115,12 +118,6 @@ macro_rules! tokens {
 
             pub fn as_str(&self) -> &str {
                 self.0.as_str()
-            }
-        }
-
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                f.pad(self.as_str())
             }
         }
 
@@ -156,7 +153,7 @@ tokens! {
 }
 
 /// One of an election's contests. It is written like a column's id, so it has no dot.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
 #[debug("ContestId({self})")]
 pub struct ContestId(Token);
 
@@ -192,14 +189,9 @@ impl ContestId {
     }
 }
 
-impl fmt::Display for ContestId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
-    }
-}
-
 /// The id that a signer gives a note: 128 bits. It distinguishes a retry from a second report.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
+#[display("{:032x}", u128::from_be_bytes(self.0))]
 #[debug("SubmissionId({self})")]
 pub struct SubmissionId([u8; 16]);
 
@@ -219,12 +211,6 @@ impl SubmissionId {
         let bits = u128::from_str_radix(text, 16).ok().filter(|_| is_valid);
         let bits = bits.ok_or_else(|| BadToken::new(text))?;
         Ok(Self(bits.to_be_bytes()))
-    }
-}
-
-impl fmt::Display for SubmissionId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:032x}", u128::from_be_bytes(self.0))
     }
 }
 

@@ -51,7 +51,6 @@ mod form;
 mod headline;
 mod id;
 mod iowa;
-mod line_kind;
 mod line_reader;
 mod local_time;
 mod national_delegates;
@@ -66,7 +65,6 @@ mod refusal;
 mod results;
 mod roll;
 mod roster;
-mod rounded_sde;
 mod rules;
 mod scale;
 mod sde;
@@ -87,7 +85,7 @@ pub use column::{Cell, Column, ColumnId};
 pub use cross_checks::{
     Difference, SheetFingerprints, differences, silent_while_neighbours_report,
 };
-pub use delegate_worth::DelegateWorth;
+pub use delegate_worth::{DelegateWorth, RoundedScore};
 pub use delegates::{Award, TieToBreak, award, delegates_to_elect, is_award_permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
 pub use finding::{Finding, FindingCode, Severity};
@@ -98,7 +96,6 @@ pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
     TOKEN_MAX, UnitId,
 };
-pub use line_kind::LineKind;
 pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, allocate_national};
@@ -120,7 +117,6 @@ pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
 pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, NO_COUNTY, Roster, Unit, UnitKind};
-pub use rounded_sde::RoundedScore;
 pub use rules::{
     AwardInputs, AwardRules, AwardVariant, Base, ContestHeading, ContestRules, DelegateRounding,
     DelegateRule, ElectionRules, Group, HalfRounding, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS,
@@ -129,7 +125,7 @@ pub use rules::{
 };
 pub use scale::{Scale, ScaledScore, ScaledWorth};
 pub use sde::{Score, percent};
-pub use special_groups::is_answer;
+pub use special_groups::{LineKind, is_answer};
 pub use standing::Standing;
 pub use sum_row::{Sign, SumRow, TotalsError};
 pub use telephone::Telephone;

@@ -10,7 +10,6 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::id::{DistrictId, GroupId};
-use crate::line_kind::LineKind;
 use crate::phrases::listed;
 use crate::quantity::Delegates;
 use crate::results::{ResultRow, Results};
@@ -19,6 +18,7 @@ use crate::rules::{
     Base, ContestRules, DelegateRounding, DelegateRule, ElectionRules, RequiredShare,
 };
 use crate::sde::Score;
+use crate::special_groups::LineKind;
 
 /// The votes or equivalents of each group in one area.
 pub(crate) type Votes = BTreeMap<GroupId, Score>;
@@ -324,9 +324,7 @@ impl Roster {
 /// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
 /// seat.
 fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Delegates) -> OpenSeats {
-    let Some(one) = Delegates::new(1) else {
-        return OpenSeats::None;
-    };
+    let one = Delegates::of_sum(1);
     let mut ceiling: Option<Score> = None;
     while vacant > Delegates::ZERO {
         let is_lower = |rest: &Score| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);

@@ -25,11 +25,8 @@ impl Ranking {
     /// Who has how many delegates, and which are open. Empty without delegates, and without a vote. Until they are
     /// final, a caucus speaks of its delegates only if it can name none.
     pub fn national_sentences(&self, is_final: bool) -> Vec<Sentence> {
-        let Some(apportionment) = self
-            .apportionment
-            .as_ref()
-            .filter(|it| has_votes(&it.statewide))
-        else {
+        let apportionment = self.apportionment.as_ref();
+        let Some(apportionment) = apportionment.filter(|it| has_votes(&it.statewide)) else {
             return Vec::new();
         };
         let Some(delegates) = self.delegates() else {

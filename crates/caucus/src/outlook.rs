@@ -232,13 +232,8 @@ fn reported_totals(
 
 impl OpenSizes {
     pub fn total(&self) -> Score {
-        let sizes = [
-            &self.under_review,
-            &self.disputed,
-            &self.missing,
-            &self.chance,
-        ];
-        sizes.into_iter().cloned().sum()
+        let contested = self.under_review.plus(&self.disputed);
+        contested.plus(&self.missing).plus(&self.chance)
     }
 
     fn add(&mut self, kind: OpenReason, size: &Score) {
@@ -254,6 +249,8 @@ impl OpenSizes {
     }
 }
 
+type OpenCounty<'a> = (&'a County, Option<ScaledWorth>, Vec<OpenUnit<'a>>);
+
 /// The data that all contests share.
 struct OutlookInput<'a> {
     rules: &'a ContestRules,
@@ -261,7 +258,7 @@ struct OutlookInput<'a> {
     scale: &'a Scale,
     totals: &'a Totals,
     results: &'a Results,
-    counties: BTreeMap<&'a CountyId, (&'a County, Option<ScaledWorth>, Vec<OpenUnit<'a>>)>,
+    counties: BTreeMap<&'a CountyId, OpenCounty<'a>>,
     pools: Vec<OpenPool<'a>>,
 }
 
@@ -367,9 +364,7 @@ impl<'a> OutlookInput<'a> {
 
     /// How many precincts have an open question without a bound.
     fn count_unbounded(&self, area: &OutlookArea) -> u64 {
-        let counties = self.counties.values();
-        let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
-        let units = counties.flat_map(|(_, _, units)| units);
+        let units = self.counties_of(area).flat_map(|(_, _, units)| units);
         let units = units.filter(|unit| unit.is_unbounded()).count();
         u64::try_from(units).unwrap_or(u64::MAX)
     }
@@ -377,9 +372,8 @@ impl<'a> OutlookInput<'a> {
     /// How much the open questions of a contest can take from the margin between two groups.
     fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
         let mut precincts: BTreeMap<OpenReason, ScaledScore> = BTreeMap::new();
-        for (county, ratio, units) in self.counties.values() {
-            let ratio = ratio.as_ref();
-            let Some(ratio) = ratio.filter(|_| area.includes(county.district.as_ref())) else {
+        for (_, ratio, units) in self.counties_of(area) {
+            let Some(ratio) = ratio else {
                 continue;
             };
             let mut delegates: BTreeMap<OpenReason, u64> = BTreeMap::new();
@@ -409,6 +403,11 @@ impl<'a> OutlookInput<'a> {
         sizes
     }
 
+    fn counties_of(&self, area: &OutlookArea) -> impl Iterator<Item = &OpenCounty<'a>> {
+        let counties = self.counties.values();
+        counties.filter(|(county, ..)| area.includes(county.district.as_ref()))
+    }
+
     fn pools_of(&self, area: &OutlookArea) -> impl Iterator<Item = &OpenPool<'a>> {
         let pools = self.pools.iter();
         pools.filter(|pool| area.includes(pool.pool.district.as_ref()))
@@ -427,13 +426,10 @@ impl<'a> OutlookInput<'a> {
                 });
             }
         };
-        for (county, _, units) in self.counties.values() {
-            if area.includes(county.district.as_ref()) {
-                for unit in units {
-                    let delegates = Delegates::of_sum(unit.swing(leader, rival));
-                    let max_swing = county.worth_of(delegates);
-                    add_question(unit, max_swing, None);
-                }
+        for (county, _, units) in self.counties_of(area) {
+            for unit in units {
+                let delegates = Delegates::of_sum(unit.swing(leader, rival));
+                add_question(unit, county.worth_of(delegates), None);
             }
         }
         for pool in self.pools_of(area) {

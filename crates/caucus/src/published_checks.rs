@@ -12,12 +12,11 @@ use core::fmt;
 
 use crate::alignment::Reported;
 use crate::column::{Cell, ColumnId};
-use crate::delegate_worth::DelegateWorth;
+use crate::delegate_worth::{DelegateWorth, RoundedScore};
 use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
 use crate::quantity::{Delegates, MAX_DELEGATES, People};
 use crate::roster::County;
-use crate::rounded_sde::RoundedScore;
 use crate::rules::{Pool, SheetRules};
 
 /// The largest attendance that is tried as an explanation of a site's worth. The largest site of 2020 had fewer than
@@ -83,8 +82,7 @@ pub fn explain_precinct(county: &County, row: &PublishedRow) -> Result<Reported,
     let mut cells = Vec::new();
     let mut mismatches = Vec::new();
     for (group, figure) in row {
-        let is_zero = figure.sde == RoundedScore::default();
-        let count = if is_zero {
+        let count = if figure.sde == RoundedScore::default() {
             Some(Delegates::ZERO)
         } else {
             worth.and_then(|worth| worth.nearest_if_close(figure.sde))
@@ -184,13 +182,9 @@ impl SiteExplanation {
     /// Delegates by group, if the row could be explained.
     pub const fn delegates(&self) -> Option<&Reported> {
         match self {
-            Self::AsCounted { delegates: award }
-            | Self::Stale {
-                delegates: award, ..
-            }
-            | Self::OtherAttendance {
-                delegates: award, ..
-            } => Some(award),
+            Self::AsCounted { delegates }
+            | Self::Stale { delegates, .. }
+            | Self::OtherAttendance { delegates, .. } => Some(delegates),
             Self::NotMultiple => None,
         }
     }

@@ -56,19 +56,13 @@ macro_rules! counts {
             }
 
             /// The sum, unless it is beyond 64 bits. A sum may exceed [`MAX_WRITTEN`].
-            pub const fn checked_add(self, other: Self) -> Option<Self> {
-                match self.0.checked_add(other.0) {
-                    Some(sum) => Some(Self(sum)),
-                    None => None,
-                }
+            pub fn checked_add(self, other: Self) -> Option<Self> {
+                self.0.checked_add(other.0).map(Self)
             }
 
             /// The difference, or `None` if it would be negative.
-            pub const fn checked_sub(self, other: Self) -> Option<Self> {
-                match self.0.checked_sub(other.0) {
-                    Some(difference) => Some(Self(difference)),
-                    None => None,
-                }
+            pub fn checked_sub(self, other: Self) -> Option<Self> {
+                self.0.checked_sub(other.0).map(Self)
             }
 
             /// The sum of one sheet's counts. A note's 512 lines of at most 2^53 - 1 stay far

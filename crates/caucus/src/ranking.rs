@@ -6,12 +6,12 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
-use crate::line_kind::LineKind;
 use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{Base, ContestRules, Method, RequiredShare};
 use crate::sde::Score;
+use crate::special_groups::LineKind;
 use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.
@@ -236,24 +236,15 @@ impl Ranking {
     /// differs without them, the headline names no leader.
     #[must_use]
     pub fn with_doubtful_sheets<'s>(
-        self,
+        mut self,
         part: &ContestRules,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>,
     ) -> Self {
-        let sheets = sheets.into_iter();
-        let sheets = sheets.map(|(unit, sdes, sheet)| (unit, sdes, part.base_terms_of(sheet)));
-        self.doubt_if_decisive(sheets)
-    }
-
-    fn doubt_if_decisive<'s>(
-        mut self,
-        sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, BaseTerms)>,
-    ) -> Self {
         let mut without_doubtful = self.clone();
         let mut units = Vec::new();
-        for (unit, sdes, base) in sheets {
+        for (unit, sdes, sheet) in sheets {
             units.push(unit.clone());
-            without_doubtful.base = without_doubtful.base.without(base);
+            without_doubtful.base = without_doubtful.base.without(part.base_terms_of(sheet));
             for line in &mut without_doubtful.lines {
                 if let Some(sde) = sdes.get(&line.group) {
                     line.total = line.total.minus(sde).unwrap_or_default();

@@ -13,7 +13,7 @@ use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::scale::Scale;
 use crate::sde::Score;
 use crate::standing::Standing;
-use crate::sum_row::{ROW_WIDTH, Sign, SumRow, TotalsError};
+use crate::sum_row::{Sign, SumRow, TotalsError};
 use crate::totals::{CountyTotal, PoolTotal, PrecinctsTotal, Totals};
 use crate::worksheet::Worksheet;
 
@@ -33,9 +33,7 @@ pub struct ResultRow {
 impl ResultRow {
     /// A sum of columns of the groups.
     pub fn sum_of(&self, rules: &SheetRules, sum: &Sum) -> u64 {
-        let columns = rules.form().group_columns().iter().zip(&self.numbers);
-        let terms = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
-        terms.fold(0, |total, (_, number)| total.saturating_add(*number))
+        rules.sum_in(&self.numbers, sum)
     }
 }
 
@@ -198,7 +196,7 @@ impl CountyTotal {
 impl PrecinctsTotal {
     pub fn rows(&self, rules: &SheetRules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<SumRow> = self.group_sums.iter().map(|(total, _)| *total).collect();
-        let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
+        let stride = rules.rows_per_group();
         result_rows(rules, &sums, |index, _| {
             let worth = self.group_sums.get(index.saturating_mul(stride));
             worth.map_or_else(Score::zero, |(_, worth)| scale.sde(worth))
@@ -210,7 +208,7 @@ impl PoolTotal {
     /// The pool's rows (R9); worth nothing if the pool is not known or no voter came.
     pub fn rows(&self, pool: Option<&Pool>, rules: &SheetRules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
-        let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
+        let stride = rules.rows_per_group();
         result_rows(rules, &self.group_sums, |index, _| {
             let weights = self.weights.iter().map(|(seats, weight)| {
                 let weight = weight.group_weights.get(index.saturating_mul(stride));

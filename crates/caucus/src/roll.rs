@@ -147,10 +147,7 @@ impl fmt::Display for Roll {
         let voucher_line = |(unit, hash)| alloc::format!("{unit} v {hash}");
         let mut lines: BTreeSet<String> = self.keys().map(key_line).collect();
         lines.extend(self.vouchers().map(voucher_line));
-        for line in lines {
-            writeln!(f, "{line}")?;
-        }
-        Ok(())
+        lines.iter().try_for_each(|line| writeln!(f, "{line}"))
     }
 }
 

@@ -13,7 +13,7 @@ use crate::quantity::{Delegates, People};
 pub(crate) type BigRational = Ratio<BigInt>;
 
 /// An exact, never negative number of state delegate equivalents.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Score(BigRational);
 
 impl Score {
@@ -157,12 +157,6 @@ pub(crate) fn product(left: &BigRational, right: &BigRational) -> BigRational {
 pub fn percent(part: u64, total: u64, places: u8) -> Option<String> {
     let [part, total] = [part, total].map(Score::of_number);
     part.percent_of(&total, places)
-}
-
-impl Default for Score {
-    fn default() -> Self {
-        Self::zero()
-    }
 }
 
 impl Sum for Score {

@@ -1,11 +1,11 @@
 //! The lines of a ballot that are not candidates: write-ins, abstentions, the answers to a question, and the lines that
 //! the organiser has marked.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::id::GroupId;
-use crate::line_kind::LineKind;
 use crate::rules::{ContestRules, Group};
 
 const ABSTENTIONS: [&str; 4] = ["abstain", "abstencion", "abstention", "abstentions"];
@@ -13,6 +13,21 @@ const ABSTENTIONS: [&str; 4] = ["abstain", "abstencion", "abstention", "abstenti
 const IN_FAVOUR: [&str; 5] = ["yes", "si", "for", "approve", "a favor"];
 
 const OPPOSED: [&str; 4] = ["no", "against", "reject", "en contra"];
+
+crate::words! {
+    /// What a line of a count means. The votes of every kind are in the base of a threshold.
+    pub LineKind {
+        /// One candidate, or one answer.
+        Candidate "candidate",
+        /// Several people, whose votes are not counted by name. It takes no seat, but can leave one open.
+        SeveralPeople "several",
+        /// It wins no seat and no delegate.
+        NeverWins "never",
+    }
+}
+
+/// The lines of one count that are marked as no candidates.
+pub(crate) type LineKinds = BTreeMap<GroupId, LineKind>;
 
 impl GroupId {
     /// Whether this group collects the votes for names that are not on the sheet.

@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use crate::form::Sum;
 use crate::quantity::{Delegates, People};
 use crate::rules::SheetRules;
 use crate::scale::ScaledScore;
@@ -20,16 +21,18 @@ pub struct SumRow(pub [u64; ROW_WIDTH]);
 impl SumRow {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
     pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
-        let [first, second, third] = &mut self.0;
-        let [one, two, three] = cells.0;
-        *first = sign.apply(*first, one)?;
-        *second = sign.apply(*second, two)?;
-        *third = sign.apply(*third, three)?;
+        for (sum, number) in self.0.iter_mut().zip(cells.0) {
+            *sum = sign.apply(*sum, number)?;
+        }
         Ok(())
     }
 }
 
 impl SheetRules {
+    pub(crate) fn rows_per_group(&self) -> usize {
+        self.form().group_columns().len().div_ceil(ROW_WIDTH)
+    }
+
     /// The numbers of one group in the rows of a sum, in the order of the form.
     pub(crate) fn numbers_of_group(&self, rows: &[SumRow], index: usize) -> Vec<u64> {
         let columns = self.form().group_columns().len();
@@ -41,18 +44,21 @@ impl SheetRules {
 
     /// The numbers of the room. Empty with an award, which does not add them up.
     pub(crate) fn numbers_of_room(&self, rows: &[SumRow]) -> Vec<u64> {
-        let rows_per_group = self.form().group_columns().len().div_ceil(ROW_WIDTH);
-        let offset = rows_per_group.saturating_mul(self.groups().len());
+        let offset = self.rows_per_group().saturating_mul(self.groups().len());
         let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0);
         numbers.take(self.form().room().len()).collect()
     }
 
     pub(crate) fn result_of(&self, numbers: &[u64]) -> Delegates {
+        Delegates::of_sum(self.sum_in(numbers, self.form().result_sum()))
+    }
+
+    /// A sum of columns in one group's numbers.
+    pub(crate) fn sum_in(&self, numbers: &[u64], sum: &Sum) -> u64 {
         let columns = self.form().group_columns().iter().zip(numbers);
-        let counts = columns
-            .filter(|(column, _)| self.form().result_sum().columns().any(|id| id == column.id));
-        Delegates::of_sum(counts.fold(0, |sum, (_, number)| sum.saturating_add(*number)))
+        let terms = columns.filter(|(column, _)| sum.0.contains(&column.id));
+        terms.fold(0, |total, (_, number)| total.saturating_add(*number))
     }
 }
 

@@ -17,9 +17,7 @@ crate::words! {
         /// Which of the smallest groups must realign (R4).
         Merge "merge",
     }
-}
 
-crate::words! {
     /// How a game of chance was played.
     pub Chance {
         Coin "coin",

@@ -5,8 +5,6 @@
 //! precincts over the [`Scale`] of all counties. Pools are added to these when they are read, because one more site
 //! changes the worth of all. Adding a sheet and subtracting it again restores the sums. The order of sheets does not
 //! matter: two totals of the same sheets are equal value by value.
-//!
-//! The sums of one group are in `group_total.rs`, and their worth is computed in `results.rs`.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -18,7 +16,7 @@ use crate::roster::{Roster, Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::standing::Standing;
-use crate::sum_row::{ROW_WIDTH, Sign, SumRow, TotalsError};
+use crate::sum_row::{Sign, SumRow, TotalsError};
 use crate::worksheet::Worksheet;
 
 /// The sums of one county's precincts. A county without a counted precinct has none.
@@ -117,16 +115,13 @@ impl PrecinctsTotal {
         ratio: &ScaledWorth,
         rules: &SheetRules,
     ) -> Result<(), TotalsError> {
-        let units = self.unit_count.checked_add(county.unit_count);
-        self.unit_count = units.ok_or(TotalsError::TooLarge)?;
+        self.unit_count = Sign::Add.apply(self.unit_count, county.unit_count)?;
         if self.group_sums.len() < county.group_sums.len() {
             self.group_sums
                 .resize_with(county.group_sums.len(), Default::default);
         }
-        let county_rows = county
-            .group_sums
-            .iter()
-            .zip(results_of(rules, &county.group_sums));
+        let results = results_of(rules, &county.group_sums);
+        let county_rows = county.group_sums.iter().zip(results);
         for ((total, worth), (county_row, result)) in self.group_sums.iter_mut().zip(county_rows) {
             total.change(county_row, Sign::Add)?;
             Sign::Add.apply_scaled(worth, &ratio.times(result))?;
@@ -137,7 +132,7 @@ impl PrecinctsTotal {
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
 fn results_of(rules: &SheetRules, rows: &[SumRow]) -> Vec<Delegates> {
-    let stride = rules.form().group_columns().len().div_ceil(ROW_WIDTH);
+    let stride = rules.rows_per_group();
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
         results.push(rules.result_of(&rules.numbers_of_group(rows, index)));
@@ -240,31 +235,8 @@ impl Totals {
         Ok(totals)
     }
 
-    /// Adds a unit's sheet to all its sums. After an error the totals must not be used.
-    pub fn add(
-        &mut self,
-        unit: &Unit,
-        sheet: &BasisSheet,
-        rules: &SheetRules,
-        roster: &Roster,
-        scale: &Scale,
-    ) -> Result<(), TotalsError> {
-        self.change(unit, sheet, (rules, roster, scale), Sign::Add)
-    }
-
-    /// Subtracts a unit's sheet from all its sums. After an error the totals must not be used.
-    pub fn remove(
-        &mut self,
-        unit: &Unit,
-        sheet: &BasisSheet,
-        rules: &SheetRules,
-        roster: &Roster,
-        scale: &Scale,
-    ) -> Result<(), TotalsError> {
-        self.change(unit, sheet, (rules, roster, scale), Sign::Remove)
-    }
-
-    fn change(
+    /// Adds a unit's sheet to all its sums, or subtracts it. After an error the totals must not be used.
+    pub fn change(
         &mut self,
         unit: &Unit,
         sheet: &BasisSheet,

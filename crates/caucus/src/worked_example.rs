@@ -7,7 +7,6 @@ use crate::alignment::Alignments;
 use crate::award_steps::{StepLog, join_groups, people_text};
 use crate::delegates::{Award, delegates_to_elect, settled_award};
 use crate::phrases::counted;
-use crate::quantity::{Delegates, People};
 use crate::roster::{Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::worksheet::Worksheet;
@@ -21,7 +20,14 @@ pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> 
     let counts = &Alignments::of(rules, worksheet);
     let attendees = counts.attendees;
     let to_elect = delegates_to_elect(rules, unit, attendees);
-    let mut lines = alloc::vec![opening_line(unit, attendees, to_elect)];
+    let subject = match &unit.kind {
+        UnitKind::Precinct { .. } => "the precinct",
+        UnitKind::Satellite { .. } => "a satellite of that size",
+    };
+    let people = people_text(attendees);
+    let delegates = counted(to_elect.get(), "delegate");
+    let opening = alloc::format!("{people} signed in, and {subject} elects {delegates}");
+    let mut lines = alloc::vec![opening];
     let mut log = StepLog::recording();
     let award = settled_award(rules, unit, counts, &mut log);
     lines.extend(log.into_steps());
@@ -56,18 +62,4 @@ pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> 
         Award::NoAttendees => lines.push(String::from("nothing is to be awarded")),
     }
     lines
-}
-
-fn opening_line(unit: &Unit, attendees: People, to_elect: Delegates) -> String {
-    let sentence = |subject: &str| {
-        let delegates = counted(to_elect.get(), "delegate");
-        alloc::format!(
-            "{} signed in, and {subject}{delegates}",
-            people_text(attendees)
-        )
-    };
-    match &unit.kind {
-        UnitKind::Precinct { .. } => sentence("the precinct elects "),
-        UnitKind::Satellite { .. } => sentence("a satellite of that size elects "),
-    }
 }

@@ -296,16 +296,15 @@ impl RawTie {
         let settled_for = to_id(&self.settled_for)?;
         let games_of_chance = rules.award().map_or(&[][..], AwardRules::games_of_chance);
         if !games_of_chance.contains(&self.by) {
-            let games_of_chance: Vec<&str> = games_of_chance
-                .iter()
-                .map(|chance| chance.as_str())
-                .collect();
-            return Err(match games_of_chance.as_slice() {
-                [] => "a count has no ties to settle".to_string(),
-                all => {
-                    alloc::format!("it is settled by {}, not by {}", all.join(" or "), self.by)
-                }
-            });
+            let names: Vec<&str> = games_of_chance.iter().map(|it| it.as_str()).collect();
+            if names.is_empty() {
+                return Err("a count has no ties to settle".to_string());
+            }
+            let names = names.join(" or ");
+            return Err(alloc::format!(
+                "it is settled by {names}, not by {}",
+                self.by
+            ));
         }
         let groups = groups.into_iter().collect();
         Tie::new(self.kind, groups, settled_for, self.by).map_err(|error| error.to_string())

@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, Award, Basis, Chance, Delegates, ElectionRules, FinalAlignment, FirstAlignment,
-    GroupId, People, PoolId, Reported, Roster, Scale, SheetRules, Standing, Tie, Totals, Unit,
-    UnitId, UnitKind, Worksheet, award, delegates_to_elect, findings, is_award_permitted,
+    GroupId, People, PoolId, Reported, Roster, Scale, SheetRules, Sign, Standing, Tie, Totals,
+    Unit, UnitId, UnitKind, Worksheet, award, delegates_to_elect, findings, is_award_permitted,
     recompute_award, unit_sdes,
 };
 use proptest::prelude::*;
@@ -364,7 +364,7 @@ fn add_sheet(
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
-        .add(unit, &sheet.unwrap(), rules, roster, &scale)
+        .change(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Add)
         .unwrap();
 }
 
@@ -378,7 +378,7 @@ fn remove_sheet(
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
-        .remove(unit, &sheet.unwrap(), rules, roster, &scale)
+        .change(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Remove)
         .unwrap();
 }
 

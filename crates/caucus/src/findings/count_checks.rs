@@ -3,6 +3,7 @@
 //! Numbers of the room count ballots. With several marks, or in a split contest, votes stand for a range of ballots, and
 //! a check of totals passes if any number in that range passes.
 
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -27,23 +28,18 @@ pub(super) fn plain_vote_findings(
     let cells = || result_columns.columns().map(Cell::total).collect();
     if let Some(size) = unit.size().filter(|size| min > *size) {
         let detail = match rules.method().marks() {
-            1 => alloc::format!("{votes} counted, {size} may vote here"),
-            _ => {
-                alloc::format!("{votes} votes need at least {min} ballots, {size} may vote here")
-            }
+            1 => format!("{votes} counted, {size} may vote here"),
+            _ => format!("{votes} votes need at least {min} ballots, {size} may vote here"),
         };
-        findings.push(Finding::new(
-            FindingCode::MoreVotesThanVoters,
-            cells(),
-            detail,
-        ));
+        let code = FindingCode::MoreVotesThanVoters;
+        findings.push(Finding::new(code, cells(), detail));
     }
     let precinct_columns = rules.form().room();
     // A sheet without numbers of the room cannot show that no voter came.
     if votes == 0 && (precinct_columns.is_empty() || !worksheet.is_zero()) {
         let room_texts = precinct_columns.iter().map(|column| {
             let number = worksheet.number(column.id, None);
-            alloc::format!("{} {number}", column.name)
+            format!("{} {number}", column.name)
         });
         let room_texts = room_texts.collect::<Vec<_>>();
         let detail = match room_texts.as_slice() {
@@ -132,8 +128,8 @@ impl CheckSide {
     fn describe(self, is_larger: bool) -> String {
         match (self.is_range, is_larger) {
             (false, _) => self.min.to_string(),
-            (true, true) => alloc::format!("need at least {} ballots", self.min),
-            (true, false) => alloc::format!("fill at most {} ballots", self.max),
+            (true, true) => format!("need at least {} ballots", self.min),
+            (true, false) => format!("fill at most {} ballots", self.max),
         }
     }
 }
@@ -163,7 +159,7 @@ fn run_check(
     };
     let left = left.describe(is_larger);
     let right = right.describe(!is_larger);
-    let detail = alloc::format!(
+    let detail = format!(
         "{} {left}, {} {right}: {demand}",
         rules.form().names(&check.left),
         rules.form().names(&check.right)

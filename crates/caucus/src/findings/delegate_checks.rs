@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, SheetFacts, column_finding, group_cells};
+use super::{Row, SheetFacts, column_finding, count_viable};
 use crate::award_steps::StepLog;
 use crate::column::{Cell, ColumnId};
 use crate::delegates::{Award, settle_ties};
@@ -29,7 +29,7 @@ impl SheetFacts<'_> {
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
     pub(super) fn check_distribution(&self, needed: People, findings: &mut Vec<Finding>) {
         let before = findings.len();
-        let viable = self.count_viable(needed, |row| row.final_size);
+        let viable = count_viable(&self.rows, needed, |row| row.final_size);
         for row in &self.rows {
             let mut report = |code| {
                 let cells = award_cells(row.group);
@@ -191,7 +191,8 @@ impl SheetFacts<'_> {
 }
 
 fn award_cells(group: &GroupId) -> Vec<Cell> {
-    group_cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group)
+    let columns = [ColumnId::FINAL, ColumnId::DELEGATES];
+    columns.map(|column| Cell::of(column, group)).into()
 }
 
 /// The groups that have any: `biden 2, sanders 1`.

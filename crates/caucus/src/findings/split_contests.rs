@@ -25,11 +25,9 @@ pub(super) fn split_findings(
     let checks = checks.filter(|it| {
         it.right.columns().all(is_precinct_column) && !it.left.columns().any(is_precinct_column)
     });
-    let contest_sets = rules
-        .split_contest_sets()
-        .into_iter()
-        .filter(|parts| parts.len() > 1);
-    let findings = contest_sets.flat_map(|parts| {
+    let mut contest_sets = rules.split_contest_sets();
+    contest_sets.retain(|parts| parts.len() > 1);
+    let findings = contest_sets.into_iter().flat_map(|parts| {
         let run = move |check| run_check(unit, rules, &parts, check, sheet);
         checks.clone().filter_map(run)
     });
@@ -66,9 +64,6 @@ fn run_check(
         totals.map(|cell| part.whole_cell(&cell))
     });
     let cells = part_cells.chain(check.right.columns().map(Cell::total));
-    Some(Finding::new(
-        FindingCode::RequiredSumDiffers,
-        cells.collect(),
-        detail,
-    ))
+    let code = FindingCode::RequiredSumDiffers;
+    Some(Finding::new(code, cells.collect(), detail))
 }

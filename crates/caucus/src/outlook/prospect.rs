@@ -31,19 +31,15 @@ pub fn lead_and_delegates_can_change(
     let open = Vec::from_iter(&open);
     let delegates_may_move = delegate_bounds::can_change((rules, roster), results, &open);
     if rules.award().is_none() {
-        return Ok((
-            vote_bounds::can_change(rules, ranking, &open),
-            delegates_may_move,
-        ));
+        let lead_may_move = vote_bounds::can_change(rules, ranking, &open);
+        return Ok((lead_may_move, delegates_may_move));
     }
     let totals = reported_totals(rules, roster, units)?;
     let scale = Scale::of(roster.sections());
     let input = OutlookInput::new((rules, roster, &scale), &totals, results, (units, claims));
     let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);
-    Ok((
-        can_overtake || !ranking.doubtful_units().is_empty(),
-        delegates_may_move,
-    ))
+    let lead_may_move = can_overtake || !ranking.doubtful_units().is_empty();
+    Ok((lead_may_move, delegates_may_move))
 }
 
 impl OutlookInput<'_> {
@@ -115,15 +111,10 @@ impl OutlookInput<'_> {
         };
         self.count_unbounded(area) > 0
             || trailing.iter().any(|line| {
-                let open = self
-                    .open_sizes(area, top.group_index, line.group_index)
-                    .total();
+                let open = self.swing(area, top, line);
                 // A tie also ends if the first of the tied gains, or another of them loses.
-                let ends_tie = top.total == line.total
-                    && self
-                        .open_sizes(area, line.group_index, top.group_index)
-                        .total()
-                        > Score::zero();
+                let ends_tie =
+                    top.total == line.total && self.swing(area, line, top) > Score::zero();
                 ends_tie || open > Score::zero() && top.total <= line.total.plus(&open)
             })
     }
@@ -135,20 +126,20 @@ impl OutlookInput<'_> {
         let pairs = seated.iter().filter(|_| ranking.yes_line().is_none());
         let pairs = pairs.flat_map(|ahead| trailing.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
-            let open = self.open_sizes(
-                &OutlookArea::Statewide,
-                ahead.group_index,
-                behind.group_index,
-            );
-            let best_case = behind.total.plus(&open.total()).floor();
+            let open = self.swing(&OutlookArea::Statewide, ahead, behind);
+            let best_case = behind.total.plus(&open).floor();
             i128::from(ahead.total.floor()).saturating_sub(best_case.into())
         })
     }
 
+    /// The most that all open questions can take from the margin between two lines.
+    fn swing(&self, area: &OutlookArea, ahead: &Line, behind: &Line) -> Score {
+        self.open_sizes(area, ahead.group_index, behind.group_index)
+            .total()
+    }
+
     fn open_units_in(&self, area: &OutlookArea) -> Vec<&OpenUnit<'_>> {
-        let counties = self.counties.values();
-        let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
-        let units = counties.flat_map(|(_, _, units)| units);
+        let units = self.counties_of(area).flat_map(|(_, _, units)| units);
         units
             .chain(self.pools_of(area).flat_map(|it| &it.units))
             .filter(|it| !self.roster.is_test_line(it.unit))

@@ -137,11 +137,6 @@ impl AwardRules {
         &self.inputs
     }
 
-    /// Whether each viable group gets a delegate, even if that makes more than planned.
-    pub(crate) fn guarantees_one_delegate(&self) -> bool {
-        self.variant == AwardVariant::Nevada2020
-    }
-
     pub const fn games_of_chance(&self) -> &'static [Chance] {
         match self.variant {
             AwardVariant::Iowa2020 => &[Chance::Coin, Chance::Straws],

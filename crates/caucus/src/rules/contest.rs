@@ -7,7 +7,7 @@ use core::ops::Deref;
 use super::{DelegateRule, Method, SheetRules};
 use crate::column::{Cell, ColumnId};
 use crate::id::{ContestId, GroupId, SheetId};
-use crate::line_kind::{LineKind, LineKinds};
+use crate::special_groups::{LineKind, LineKinds};
 
 /// One contest as a count of its own: its groups have their short ids, and its `each` numbers are in the room. An
 /// election without `contest` lines has one, which has no heading.

@@ -172,12 +172,8 @@ impl fmt::Display for DelegateRule {
         }
         for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all_share)] {
             if let Some(rule) = rule {
-                writeln!(
-                    f,
-                    "delegates {word} {} {}",
-                    rule.bound_keyword(),
-                    rule.share
-                )?;
+                let bound = rule.bound_keyword();
+                writeln!(f, "delegates {word} {bound} {}", rule.share)?;
             }
         }
         writeln!(f, "delegates rounding {}", self.rounding)

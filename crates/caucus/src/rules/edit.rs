@@ -9,8 +9,8 @@ use super::outline::{ContestOutline, Outline};
 use super::sheet::Preamble;
 use super::{ContestRules, DelegateRule, ElectionRules, Group, NEWEST_LEVEL};
 use crate::id::{ContestId, GroupId};
-use crate::line_kind::LineKind;
 use crate::local_time::LocalTime;
+use crate::special_groups::LineKind;
 use crate::telephone::Telephone;
 
 impl ElectionRules {

@@ -119,12 +119,8 @@ impl fmt::Display for Method {
             writeln!(f, "marks {}", self.marks)?;
         }
         if let Some(threshold) = self.threshold {
-            write!(
-                f,
-                "needs {} {} of ",
-                threshold.bound_keyword(),
-                threshold.share
-            )?;
+            let bound = threshold.bound_keyword();
+            write!(f, "needs {bound} {} of ", threshold.share)?;
             match threshold.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),

@@ -19,10 +19,10 @@ use super::{
 };
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
-use crate::line_kind::{LineKind, LineKinds};
 use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::local_time::LocalTime;
 use crate::quantity::{Delegates, MAX_DELEGATES, People, parse_number};
+use crate::special_groups::{LineKind, LineKinds};
 use crate::telephone::Telephone;
 
 /// The most lines of one kind: as many as there may be groups, and far more than any contest has

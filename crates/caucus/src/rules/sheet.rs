@@ -5,8 +5,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{
-    AwardRules, ContestHeading, ContestRules, Group, HalfRounding, NationalRules, Pool, Rounding,
-    ViabilityRule,
+    AwardRules, AwardVariant, ContestHeading, ContestRules, Group, HalfRounding, NationalRules,
+    Pool, Rounding, ViabilityRule,
 };
 use crate::column::{Cell, Column};
 use crate::form::Form;
@@ -185,6 +185,11 @@ impl SheetRules {
         self.award.as_ref()
     }
 
+    /// Whether each viable group gets a delegate, even if that makes more than planned.
+    pub(crate) fn guarantees_one_delegate(&self) -> bool {
+        self.award().map(AwardRules::variant) == Some(AwardVariant::Nevada2020)
+    }
+
     /// The satellite pools, ascending by id.
     pub fn pools(&self) -> &[Pool] {
         self.award.as_ref().map_or(&[], |award| &award.pools)
@@ -205,9 +210,7 @@ impl SheetRules {
 
     /// How x.5 delegates are rounded.
     pub fn half_rounding(&self) -> HalfRounding {
-        self.award
-            .as_ref()
-            .map_or(HalfRounding::Up, |award| award.half)
+        self.award().map_or(HalfRounding::Up, |award| award.half)
     }
 
     /// What makes a group viable if `delegates` are elected. With no delegates the first step applies.

@@ -69,11 +69,7 @@ pub(super) fn read(
 fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
     let what = "an `each` number that checks only add to their left side";
     optional(lines, "without", what, |text| {
-        let id = form
-            .contest_columns
-            .iter()
-            .find(|it| it.id.as_str() == text)?
-            .id;
+        let id = form.each().iter().find(|it| it.id.as_str() == text)?.id;
         let mut checks = form.checks.iter();
         checks
             .all(|it| it.left.0 != [id] && !it.right.0.contains(&id))

@@ -49,12 +49,8 @@ pub(super) fn is_next(lines: &Lines<'_>) -> bool {
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let mut ids = BTreeSet::new();
     let precinct_columns = read_columns(lines, "room", MAX_ROOM, &mut ids)?;
-    let contest_columns = read_columns(
-        lines,
-        "each",
-        MAX_ROOM.saturating_sub(precinct_columns.len()),
-        &mut ids,
-    )?;
+    let room_left = MAX_ROOM.saturating_sub(precinct_columns.len());
+    let contest_columns = read_columns(lines, "each", room_left, &mut ids)?;
     let columns = read_columns(lines, "column", MAX_COLUMNS, &mut ids)?;
     if columns.is_empty() {
         return Err(lines.error("expected `column …`"));
@@ -119,20 +115,14 @@ fn parse_check(
     text: &str,
     exists: impl Fn(ColumnId) -> bool + Copy,
 ) -> Option<Check> {
-    let sides = |relation: Relation| {
+    Relation::ALL.into_iter().find_map(|relation| {
         let (left, right) = text.split_once(&format!(" {relation} "))?;
-        Some((
-            parse_sum(left, exists)?,
+        Some(Check {
+            severity,
+            left: parse_sum(left, exists)?,
             relation,
-            parse_sum(right, exists)?,
-        ))
-    };
-    let (left, relation, right) = Relation::ALL.into_iter().find_map(sides)?;
-    Some(Check {
-        severity,
-        left,
-        relation,
-        right,
+            right: parse_sum(right, exists)?,
+        })
     })
 }
 
