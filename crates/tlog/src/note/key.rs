@@ -65,15 +65,11 @@ impl VerifierKey {
         let (name, stated, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
-        let actual = key.id;
-        if actual == stated {
-            Ok(key)
-        } else {
-            Err(KeyError::WrongId {
-                computed: actual,
-                stated,
-            })
+        let computed = key.id;
+        if computed != stated {
+            return Err(KeyError::WrongId { computed, stated });
         }
+        Ok(key)
     }
 
     fn new_unchecked(
@@ -155,14 +151,10 @@ impl VerifierKey {
     ) -> Option<UnixSeconds> {
         match self.algorithm {
             Algorithm::CosignatureV1 if self.is_claimed_by(line) => {
-                let (time, signature) = line.body.split_first_chunk()?;
-                let time = UnixSeconds::new(u64::from_be_bytes(*time));
-                if time > UnixSeconds::MAX_COSIGNED {
-                    return None;
-                }
+                let time = line.claimed_time()?;
                 let message = checkpoint.cosigned_text(time);
-                self.accepts(message.as_bytes(), signature.try_into().ok()?)
-                    .then_some(time)
+                let signature = line.body.last_chunk()?;
+                self.accepts(message.as_bytes(), signature).then_some(time)
             }
             Algorithm::Ed25519 | Algorithm::CosignatureV1 => None,
         }

@@ -73,11 +73,7 @@ impl SignedNote {
 pub enum NoteError {
     /// More bytes than this kind of note may have. The content was not read.
     #[error("the note has {bytes} bytes; at most {limit} are read")]
-    TooLarge {
-        bytes: usize,
-        /// Bytes allowed.
-        limit: usize,
-    },
+    TooLarge { bytes: usize, limit: usize },
     #[error("line {line}: {what}")]
     Malformed {
         /// The line, counted from 1.

@@ -9,7 +9,6 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use ed25519_dalek::{Signer as _, SigningKey};
 
@@ -17,6 +16,8 @@ use crate::note::key::{encode_key_bytes, split_key_bytes, split_key_text};
 use crate::note::{Algorithm, Checkpoint, KeyId, KeyName, SignatureLine, UnixSeconds, VerifierKey};
 
 /// A secret key that signs texts (type `0x01`): a chair's, an official's, a node's for the log.
+#[derive(derive_more::Debug)]
+#[debug("SignerKey {{ verifier: {:?}, .. }}", self.verifier())]
 pub struct SignerKey(SecretKey);
 
 impl SignerKey {
@@ -51,14 +52,10 @@ impl SignerKey {
     }
 }
 
-impl fmt::Debug for SignerKey {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt_public("SignerKey", formatter)
-    }
-}
-
 /// A secret key that cosigns checkpoints (type `0x04`): a node's or an outside witness's. It must never
 /// cosign two histories; the crate `witness` ensures that.
+#[derive(derive_more::Debug)]
+#[debug("CosignerKey {{ verifier: {:?}, .. }}", self.verifier())]
 pub struct CosignerKey(SecretKey);
 
 impl CosignerKey {
@@ -97,12 +94,6 @@ impl CosignerKey {
     }
 }
 
-impl fmt::Debug for CosignerKey {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt_public("CosignerKey", formatter)
-    }
-}
-
 /// Why a text is not the expected secret key. The error never contains the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SecretKeyError {
@@ -116,7 +107,7 @@ pub enum SecretKeyError {
     WrongId { computed: KeyId, stated: KeyId },
 }
 
-/// What both kinds have in common.
+/// What both kinds have in common. It has no `Debug`, so that only the public key can be shown.
 struct SecretKey {
     verifier: VerifierKey,
     key: SigningKey,
@@ -141,15 +132,11 @@ impl SecretKey {
             return Err(SecretKeyError::OtherKind);
         }
         let secret = Self::new(name, kind, seed);
-        let actual = secret.verifier.id();
-        if actual == stated {
-            Ok(secret)
-        } else {
-            Err(SecretKeyError::WrongId {
-                computed: actual,
-                stated,
-            })
+        let computed = secret.verifier.id();
+        if computed != stated {
+            return Err(SecretKeyError::WrongId { computed, stated });
         }
+        Ok(secret)
     }
 
     fn to_text(&self) -> String {
@@ -165,13 +152,5 @@ impl SecretKey {
             id: self.verifier.id(),
             body,
         }
-    }
-
-    /// Shows only the public key.
-    fn fmt_public(&self, kind: &str, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter
-            .debug_struct(kind)
-            .field("verifier", &self.verifier)
-            .finish_non_exhaustive()
     }
 }

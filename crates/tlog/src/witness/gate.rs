@@ -42,17 +42,13 @@ pub struct Clocks {
 pub enum Decision {
     /// Save `state` durably, then cosign its size and root at its time.
     Sign {
-        /// What is signed now. It must be saved first.
         state: LastSigned,
-        /// Whether to raise an alarm about the clock.
         clock: ClockStatus,
     },
     /// The same tree head was signed before. Sign it again, with a time that is not earlier. If
     /// `state` is the one already saved, nothing needs writing.
     SignAgain {
-        /// What is signed now. It must be saved first.
         state: LastSigned,
-        /// Whether to raise an alarm about the clock.
         clock: ClockStatus,
     },
     /// This node does not have all entries below that size yet: request it again later.

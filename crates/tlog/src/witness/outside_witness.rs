@@ -4,9 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::merkle::{EMPTY_ROOT, Hash, TreeSize};
-use crate::note::{
-    Algorithm, Checkpoint, Origin, SignatureLine, SignedCheckpoint, UnixSeconds, VerifierKey,
-};
+use crate::note::{Algorithm, Checkpoint, Origin, SignedCheckpoint, UnixSeconds, VerifierKey};
 
 use crate::witness::AddCheckpoint;
 
@@ -156,16 +154,10 @@ impl Witness {
         if checkpoint.origin != self.origin {
             return Err(Decline::UnknownOrigin);
         }
-        let text = checkpoint.text();
-        let log_signers = count_signers(&self.log_keys, signed, |key, line| {
-            key.verifies(&text, line)
-        })?;
-        if log_signers == 0 {
+        if count_signers(&self.log_keys, signed)? == 0 {
             return Err(Decline::NoLogSignature);
         }
-        let have = count_signers(&self.cosigners, signed, |key, line| {
-            key.verify_cosignature(checkpoint, line).is_some()
-        })?;
+        let have = count_signers(&self.cosigners, signed)?;
         let need = self.quorum;
         if have < need {
             return Err(Decline::BelowQuorum { have, need });
@@ -176,15 +168,11 @@ impl Witness {
 
 /// Counts the keys that signed. Fails if a line of one of them does not verify, or if a key has two
 /// lines.
-fn count_signers(
-    keys: &[VerifierKey],
-    signed: &SignedCheckpoint,
-    verifies: impl Fn(&VerifierKey, &SignatureLine) -> bool,
-) -> Result<usize, Decline> {
+fn count_signers(keys: &[VerifierKey], signed: &SignedCheckpoint) -> Result<usize, Decline> {
     let mut signers: usize = 0;
     for key in keys {
         if let Some(line) = signed.line_of(key) {
-            if !verifies(key, line) || signed.has_second_line_of(key) {
+            if !key.signs_checkpoint(signed.checkpoint(), line) || signed.has_second_line_of(key) {
                 return Err(Decline::BadSignature);
             }
             signers = signers.saturating_add(1);

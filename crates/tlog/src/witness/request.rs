@@ -2,7 +2,6 @@
 //! who compare two of its tree heads.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::merkle::{ConsistencyProof, MAX_PROOF_HASHES, TreeSize};
@@ -57,10 +56,7 @@ impl AddCheckpoint {
             body.push_str(&b64::encode_hash(hash));
             body.push('\n');
         }
-        body.push('\n');
-        let mut body = String::into_bytes(body);
-        body.extend(self.checkpoint.to_bytes());
-        body
+        [body.as_bytes(), b"\n", &self.checkpoint.to_bytes()].concat()
     }
 }
 

@@ -129,11 +129,9 @@ impl Contradiction {
             text.extend(["both ", &key.to_string(), "\n"]);
         }
         if let Some(TreePrefix { root, proof }) = &self.beginning {
-            text.push_str("begins ");
-            text.push_str(&b64::encode_hash(root));
-            for hash in &proof.hashes {
-                text.push(' ');
-                text.push_str(&b64::encode_hash(hash));
+            text.push_str("begins");
+            for hash in [root].into_iter().chain(&proof.hashes) {
+                text.extend([" ", &b64::encode_hash(hash)]);
             }
             text.push('\n');
         }

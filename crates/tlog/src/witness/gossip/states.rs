@@ -8,8 +8,6 @@ use core::time::Duration;
 
 use crate::merkle::TreeSize;
 
-use super::Comparison;
-
 /// The least time between the first comparison of a place and one that confirms it: longer than a node takes to
 /// announce what it has written, shorter than a round of gossip.
 pub const CONFIRMED_AFTER: Duration = Duration::from_millis(500);
@@ -35,17 +33,6 @@ pub enum StateComparison {
     /// The states differ at this place for the first time. That does not count yet.
     Unconfirmed(DigestPosition),
     Differs(DigestPosition),
-}
-
-impl StateComparison {
-    /// The result, if it counts.
-    pub const fn confirmed(self) -> Option<Comparison> {
-        match self {
-            Self::Agrees => Some(Comparison::Agrees),
-            Self::Differs(_) => Some(Comparison::Differs),
-            Self::NotCompared | Self::Unconfirmed(_) => None,
-        }
-    }
 }
 
 /// The places at which peers' states differed from this node's.
@@ -110,9 +97,7 @@ impl StateMismatches {
 /// Whether equal digests at `equal` say nothing about `position`.
 fn is_not_covered_by(position: DigestPosition, equal: DigestPosition) -> bool {
     match (position, equal) {
-        (DigestPosition::Leaves(position), DigestPosition::Leaves(equal)) => {
-            position.get() > equal.get()
-        }
+        (DigestPosition::Leaves(position), DigestPosition::Leaves(equal)) => position > equal,
         (DigestPosition::SideState(position), DigestPosition::SideState(equal)) => position > equal,
         (DigestPosition::Leaves(_), DigestPosition::SideState(_))
         | (DigestPosition::SideState(_), DigestPosition::Leaves(_)) => true,
@@ -153,7 +138,7 @@ mod tests {
         let mut states = StateMismatches::default();
         for second in 0..100 {
             let found = compare(&mut states, second * 1_000, &[(second * 50, false)]);
-            assert_eq!(found.confirmed(), None);
+            assert!(matches!(found, StateComparison::Unconfirmed(_)));
         }
         assert_eq!(states.to_recheck(PEER).len(), MAX_RECHECKS);
     }
