@@ -169,9 +169,7 @@ impl DataDir {
 
     /// The copies of the state that exist now, each in a folder of its own.
     pub fn list_snapshots(&self) -> Result<BTreeSet<PathBuf>, Error> {
-        Ok(files::list(&self.snapshots_folder()?)?
-            .into_iter()
-            .collect())
+        files::list(&self.snapshots_folder()?).map(BTreeSet::from_iter)
     }
 
     pub fn space(&self) -> Result<DiskSpace, Error> {

@@ -114,7 +114,7 @@ const SECTOR_BYTES: usize = 512;
 /// The new bytes go to `<path>.tmp`, which is fsynced before the rename: a name that points to bytes in the page cache
 /// would be an empty file after a power cut. The fsync of the directory makes the rename itself durable.
 pub fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    let temporary = temporary_path(path);
+    let temporary = path.with_added_extension("tmp");
     let mut file =
         File::create(&temporary).map_err(|error| Error::file("create", &temporary, error))?;
     file.write_all(bytes)
@@ -179,12 +179,6 @@ pub(crate) fn parent(path: &Path) -> &Path {
         Some(parent) if !parent.as_os_str().is_empty() => parent,
         Some(_) | None => Path::new("."),
     }
-}
-
-fn temporary_path(path: &Path) -> PathBuf {
-    let mut name = path.as_os_str().to_owned();
-    name.push(".tmp");
-    PathBuf::from(name)
 }
 
 fn check_line(text: &str) -> String {

@@ -185,11 +185,7 @@ impl LogDb {
     ) -> Result<Self, Error> {
         let log = check::open(directory, identity, options.boot)?;
         let tail_state = log.mark.tail_state;
-        let purged = log
-            .stored_bounds
-            .purged
-            .as_ref()
-            .map(|purged| purged.position);
+        let purged = log.stored_bounds.purged.as_ref().map(|it| it.position);
         let disk = Arc::new(log.disk);
         let shared = Arc::new(SharedQueue::new(log.stored_bounds, log.metas));
         let writer = Writer::new(
@@ -221,26 +217,27 @@ impl LogDb {
     /// Appends entries after the last one. They are readable when this returns, and durable when
     /// `done` gets `Ok`. Indexes continue the log without a gap; the first entry ever has index 0.
     pub fn append(&self, entries: Vec<Entry>, done: Callback) {
-        self.shared.submit(Operation::Append { entries, done });
+        self.shared.submit(Operation::Append(entries), done);
     }
 
     /// Writes a small value that must survive a power cut, such as a vote. Replaces the previous
     /// value.
     pub fn save_meta(&self, key: &'static str, value: Bytes, done: Callback) {
-        self.shared.submit(Operation::SaveMeta { key, value, done });
+        self.shared.submit(Operation::SaveMeta(key, value), done);
     }
 
     /// Writes a small value that a crash may lose, such as the committed index. It is written
     /// within milliseconds, and goes to disk with the next operation that needs an fsync.
     pub fn save_meta_lazily(&self, key: &'static str, value: Bytes) {
-        self.shared.submit(Operation::LazyMeta { key, value });
+        let operation = Operation::LazyMeta(key, value);
+        self.shared.submit(operation, Box::new(|_| ()));
     }
 
     /// Removes every entry after `after`, or all entries if it is `None`. The mark is lowered
     /// durably before that. [`LogDb::flushed_end`] is lower as soon as this returns.
     pub fn truncate_after(&self, after: Option<u64>, done: Callback) {
         let end = after.map_or(0, |index| index.saturating_add(1));
-        self.shared.submit(Operation::Truncate { end, done });
+        self.shared.submit(Operation::Truncate { end }, done);
     }
 
     /// Removes every entry up to and including `upto`, and keeps its term and `caller_data` instead.
@@ -248,12 +245,11 @@ impl LogDb {
     /// `upto` may lie beyond the end. A snapshot then replaces the whole log, which continues at
     /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
     pub fn purge_to(&self, upto: Position, caller_data: Bytes, done: Callback) {
-        let position = upto;
         let upto = PurgePoint {
-            position,
+            position: upto,
             caller_data,
         };
-        self.shared.submit(Operation::Purge { upto, done });
+        self.shared.submit(Operation::Purge(upto), done);
     }
 
     /// Rewrites the log's files, so that nothing of a purged entry is left on the disk. Returns
@@ -273,7 +269,7 @@ impl LogDb {
     /// Ends [`TailState::TornTail`] for good. The log and its small values must again have
     /// everything that this node may have acknowledged.
     pub fn set_repaired(&self, done: Callback) {
-        self.shared.submit(Operation::SetRepaired { done });
+        self.shared.submit(Operation::SetRepaired, done);
     }
 
     /// The ends of the log, including entries that are not yet durable.

@@ -35,21 +35,17 @@ const INFO_LOG_FILES: usize = 3;
 
 /// The caches that the two databases of a node share.
 #[derive(Clone, derive_more::Debug)]
-#[debug("Memory({} bytes cached)", self.blocks.get_usage())]
-pub(crate) struct BlockCache {
-    blocks: Cache,
-}
+#[debug("Memory({} bytes cached)", self.0.get_usage())]
+pub(crate) struct BlockCache(Cache);
 
 impl BlockCache {
     pub(crate) fn new() -> Self {
-        Self {
-            blocks: Cache::new_lru_cache(BLOCK_CACHE_BYTES),
-        }
+        Self(Cache::new_lru_cache(BLOCK_CACHE_BYTES))
     }
 
     fn table_options(&self) -> BlockBasedOptions {
         let mut table = BlockBasedOptions::default();
-        table.set_block_cache(&self.blocks);
+        table.set_block_cache(&self.0);
         // They count towards the cache's size, which is therefore the limit.
         table.set_cache_index_and_filter_blocks(true);
         table.set_pin_l0_filter_and_index_blocks_in_cache(true);

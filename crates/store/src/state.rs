@@ -71,7 +71,9 @@ impl StateStore {
         let path = generation_path(&folder, generation);
         let database = StateDb::open(&path, tables, &cache, false)?;
         database.verify_rows()?;
-        remove_all_but(&folder, &path)?;
+        for unused in files::list(&folder)?.iter().filter(|it| **it != path) {
+            files::remove_tree(unused)?;
+        }
         Ok(Self {
             folder,
             pointer,
@@ -116,8 +118,7 @@ impl StateStore {
     /// When this returns, the new state survives a power cut. If it fails, the old one is still current. The old one is
     /// deleted when its last user drops it.
     pub fn install(&self, incoming: &Path) -> Result<Arc<StateDb>, Error> {
-        let current_generation = self.generation.lock();
-        let mut current_generation = current_generation;
+        let mut current_generation = self.generation.lock();
         let generation = current_generation.saturating_add(1);
         let path = generation_path(&self.folder, generation);
         files::sync_tree(incoming)?;
@@ -210,15 +211,6 @@ fn create_first(
     files::fsync(folder)?;
     write_pointer(pointer, FIRST)?;
     Ok(FIRST)
-}
-
-fn remove_all_but(folder: &Path, current: &Path) -> Result<(), Error> {
-    for entry in files::list(folder)? {
-        if entry != current {
-            files::remove_tree(&entry)?;
-        }
-    }
-    Ok(())
 }
 
 fn is_incoming(path: &Path) -> bool {

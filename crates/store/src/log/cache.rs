@@ -37,11 +37,11 @@ pub(super) struct LogCache {
     cached: VecDeque<Entry>,
     cached_bytes: usize,
     /// One past the last entry that the writer has made durable.
-    written_end: u64,
+    pub(super) written_end: u64,
     /// The new ends of the truncations that the writer has not carried out yet, in their order.
     truncations: VecDeque<u64>,
     /// Counts truncations and purges, so that a slow read can detect that it mixed two logs.
-    removal_count: u64,
+    pub(super) removal_count: u64,
 }
 
 /// Where to read the entries of a range.
@@ -77,14 +77,6 @@ impl LogCache {
         self.purged
             .as_ref()
             .map_or(0, |purged| purged.position.index.saturating_add(1))
-    }
-
-    pub(super) fn written_end(&self) -> u64 {
-        self.written_end
-    }
-
-    pub(super) fn removal_count(&self) -> u64 {
-        self.removal_count
     }
 
     /// Every index below this one is durable and will stay. Entries that a queued truncation will

@@ -44,8 +44,9 @@ pub(super) fn open(
 ) -> Result<OpenedLog, Error> {
     let file = directory.log_mark_file();
     let path = directory.log_path();
-    let old_mark = LogMark::load(&file)?;
-    if let Some(mark) = &old_mark {
+    let loaded = LogMark::load(&file)?;
+    let old_mark = loaded.as_ref();
+    if let Some(mark) = old_mark {
         check_mark_is_ours(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
             let log = path.display();
@@ -55,16 +56,10 @@ pub(super) fn open(
         }
     }
     make_directory(&path)?;
-    let (disk, tail_state) = open_database(directory, old_mark.as_ref(), &boot)?;
+    let (disk, tail_state) = open_database(directory, old_mark, &boot)?;
     check_owner(&disk, identity, old_mark.is_some())?;
-    let (stored_bounds, metas) = read_all(&disk, old_mark.as_ref())?;
-    check_against_mark(
-        &disk,
-        &stored_bounds,
-        &metas,
-        old_mark.as_ref(),
-        file.path(),
-    )?;
+    let (stored_bounds, metas) = read_all(&disk, old_mark)?;
+    check_against_mark(&disk, &stored_bounds, &metas, old_mark, file.path())?;
 
     let mut mark = LogMark::new(identity, boot);
     mark.position = stored_bounds.last_position();

@@ -4,9 +4,6 @@ use bytes::Bytes;
 
 use super::{Entry, Position, PurgePoint};
 
-const CHECKSUM_BYTES: usize = 4;
-const TERM_BYTES: usize = 8;
-
 /// The key of an index. Big-endian, so that keys sort as indexes do.
 pub(super) fn key(index: u64) -> [u8; 8] {
     index.to_be_bytes()
@@ -27,10 +24,10 @@ pub(super) fn encode(entry: &Entry, value: &mut Vec<u8>) {
 
 /// The entry at `index`, or `None` if the bytes are not what was written for that index.
 pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
-    let (stored, rest) = value.split_at_checked(CHECKSUM_BYTES)?;
-    let (term, payload) = rest.split_at_checked(TERM_BYTES)?;
-    let term = u64::from_be_bytes(term.try_into().ok()?);
-    (u32::from_be_bytes(stored.try_into().ok()?) == checksum(index, term, payload)).then(|| Entry {
+    let (stored, rest) = value.split_first_chunk()?;
+    let (term, payload) = rest.split_first_chunk()?;
+    let term = u64::from_be_bytes(*term);
+    (u32::from_be_bytes(*stored) == checksum(index, term, payload)).then(|| Entry {
         index,
         term,
         payload: Bytes::copy_from_slice(payload),

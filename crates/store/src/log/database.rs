@@ -216,12 +216,8 @@ impl LogDatabase {
         Ok(())
     }
 
-    pub(super) fn add_purged(
-        &self,
-        batch: &mut WriteBatch,
-        purged: &PurgePoint,
-    ) -> Result<(), Error> {
-        batch.put_cf(self.family(META)?, PURGED, codec::encode_purged(purged));
+    pub(super) fn add_purged(&self, batch: &mut WriteBatch, to: &PurgePoint) -> Result<(), Error> {
+        batch.put_cf(self.family(META)?, PURGED, codec::encode_purged(to));
         Ok(())
     }
 

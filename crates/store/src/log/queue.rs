@@ -26,55 +26,25 @@ const OPERATION_BYTES: usize = 64;
 const LAZY_SAVE_DELAY: Duration = Duration::from_millis(10);
 
 pub(super) enum Operation {
-    Append {
-        entries: Vec<Entry>,
-        done: Callback,
-    },
-    SaveMeta {
-        key: &'static str,
-        value: Bytes,
-        done: Callback,
-    },
-    LazyMeta {
-        key: &'static str,
-        value: Bytes,
-    },
-    Truncate {
-        end: u64,
-        done: Callback,
-    },
-    Purge {
-        upto: PurgePoint,
-        done: Callback,
-    },
-    SetRepaired {
-        done: Callback,
-    },
+    Append(Vec<Entry>),
+    SaveMeta(&'static str, Bytes),
+    LazyMeta(&'static str, Bytes),
+    Truncate { end: u64 },
+    Purge(PurgePoint),
+    SetRepaired,
 }
 
 impl Operation {
     fn bytes(&self) -> usize {
         let payload = match self {
-            Self::Append { entries, .. } => entries.iter().fold(0, |sum: usize, entry| {
+            Self::Append(entries) => entries.iter().fold(0, |sum: usize, entry| {
                 sum.saturating_add(entry.payload.len())
                     .saturating_add(OPERATION_BYTES)
             }),
-            Self::SaveMeta { value, .. } | Self::LazyMeta { value, .. } => value.len(),
-            Self::Truncate { .. } | Self::Purge { .. } | Self::SetRepaired { .. } => 0,
+            Self::SaveMeta(_, value) | Self::LazyMeta(_, value) => value.len(),
+            Self::Truncate { .. } | Self::Purge(_) | Self::SetRepaired => 0,
         };
         payload.saturating_add(OPERATION_BYTES)
-    }
-
-    /// Reports the result to the caller, if there is a callback.
-    pub(super) fn finish(self, result: Result<(), Error>) {
-        match self {
-            Self::Append { done, .. }
-            | Self::SaveMeta { done, .. }
-            | Self::Truncate { done, .. }
-            | Self::Purge { done, .. }
-            | Self::SetRepaired { done } => done(result),
-            Self::LazyMeta { .. } => {}
-        }
     }
 }
 
@@ -83,6 +53,7 @@ pub(super) struct AcceptedOperation {
     pub(super) operation: Operation,
     /// The indexes that a truncation or a purge removes.
     pub(super) removed: Range<u64>,
+    pub(super) done: Callback,
 }
 
 pub(super) enum NextWrite {
@@ -123,16 +94,6 @@ enum Phase {
     Stopped(String),
 }
 
-impl Phase {
-    fn refusal(&self) -> Option<Error> {
-        match self {
-            Self::Open => None,
-            Self::Closing | Self::Closed => Some(Error::stopped("it was closed")),
-            Self::Stopped(reason) => Some(Error::stopped(reason)),
-        }
-    }
-}
-
 impl SharedQueue {
     pub(super) fn new(stored_bounds: StoredBounds, metas: BTreeMap<String, Bytes>) -> Self {
         let cache = LogCache::new(stored_bounds);
@@ -153,7 +114,7 @@ impl SharedQueue {
     }
 
     /// Accepts an operation and queues it, or reports at once to its caller why it was refused.
-    pub(super) fn submit(&self, operation: Operation) {
+    pub(super) fn submit(&self, operation: Operation, done: Callback) {
         let mut state = self.state.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
             self.space_signal.wait(&mut state);
@@ -161,10 +122,13 @@ impl SharedQueue {
         match state.accept(&operation) {
             Ok(removed) => {
                 let is_delayed =
-                    state.delays_lazy_saves && matches!(operation, Operation::LazyMeta { .. });
+                    state.delays_lazy_saves && matches!(operation, Operation::LazyMeta(..));
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
-                let accepted = AcceptedOperation { operation, removed };
-                state.queue.push_back(accepted);
+                state.queue.push_back(AcceptedOperation {
+                    operation,
+                    removed,
+                    done,
+                });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
                     .store(state.cache.flushed_end(), Ordering::Release);
@@ -175,7 +139,7 @@ impl SharedQueue {
             }
             Err(error) => {
                 drop(state);
-                operation.finish(Err(error));
+                done(Err(error));
             }
         }
     }
@@ -211,16 +175,14 @@ impl SharedQueue {
         let mut state = self.state.lock();
         for accepted in group {
             match &accepted.operation {
-                Operation::Append { entries, .. } => {
+                Operation::Append(entries) => {
                     if let Some(last) = entries.last() {
                         state.cache.record_appended(last.index.saturating_add(1));
                     }
                 }
                 Operation::Truncate { .. } => state.cache.record_truncated(),
-                Operation::Purge { upto, .. } => state.cache.record_purged(upto.position),
-                Operation::SaveMeta { .. }
-                | Operation::LazyMeta { .. }
-                | Operation::SetRepaired { .. } => {}
+                Operation::Purge(upto) => state.cache.record_purged(upto.position),
+                Operation::SaveMeta(..) | Operation::LazyMeta(..) | Operation::SetRepaired => {}
             }
         }
         state.cache.evict();
@@ -231,7 +193,7 @@ impl SharedQueue {
 
     /// One past the last entry that the writer has written, regardless of queued truncations.
     pub(super) fn written_end(&self) -> u64 {
-        self.state.lock().cache.written_end()
+        self.state.lock().cache.written_end
     }
 
     /// Stops the log. Returns the queued operations, and refuses all later ones.
@@ -272,7 +234,7 @@ impl SharedQueue {
     }
 
     pub(super) fn removal_count(&self) -> u64 {
-        self.state.lock().cache.removal_count()
+        self.state.lock().cache.removal_count
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
@@ -305,23 +267,25 @@ impl State {
     /// Checks an operation against the current log and makes it visible to readers, or refuses it without a change.
     /// Returns the indexes to be removed from the disk.
     fn accept(&mut self, operation: &Operation) -> Result<Range<u64>, Error> {
-        if let Some(refusal) = self.phase.refusal() {
-            return Err(refusal);
+        match &self.phase {
+            Phase::Open => {}
+            Phase::Closing | Phase::Closed => return Err(Error::stopped("it was closed")),
+            Phase::Stopped(reason) => return Err(Error::stopped(reason)),
         }
         match operation {
-            Operation::Append { entries, .. } => {
+            Operation::Append(entries) => {
                 self.cache.check_append(entries)?;
                 self.cache.append(entries);
             }
-            Operation::SaveMeta { key, value, .. } | Operation::LazyMeta { key, value } => {
+            Operation::SaveMeta(key, value) | Operation::LazyMeta(key, value) => {
                 self.metas.insert((*key).to_owned(), value.clone());
             }
-            Operation::Truncate { end, .. } => return Ok(self.cache.truncate(*end)),
-            Operation::Purge { upto, .. } => {
+            Operation::Truncate { end } => return Ok(self.cache.truncate(*end)),
+            Operation::Purge(upto) => {
                 self.cache.check_purge(upto.position)?;
                 return Ok(self.cache.purge(upto).unwrap_or_default());
             }
-            Operation::SetRepaired { .. } => {}
+            Operation::SetRepaired => {}
         }
         Ok(0..0)
     }

@@ -96,10 +96,6 @@ impl Writer {
     }
 
     pub(super) fn run(mut self) {
-        let _guard = PanicGuard {
-            shared: Arc::clone(&self.shared),
-            observer: Arc::clone(&self.observer),
-        };
         loop {
             let mark_at = self.marked_at.checked_add(self.mark_interval);
             match self.shared.next(mark_at.filter(|_| self.is_mark_stale)) {
@@ -141,7 +137,7 @@ impl Writer {
         let old_end = self.shared.flushed_end();
         let flushed_end = self.shared.record_written(&group);
         for accepted in group {
-            accepted.operation.finish(Ok(()));
+            (accepted.done)(Ok(()));
         }
         if flushed_end != old_end {
             self.observer.on_flushed(flushed_end);
@@ -152,10 +148,8 @@ impl Writer {
 
     fn write(&mut self, group: &[AcceptedOperation]) -> Result<GroupCommit, Error> {
         // Tests must not take the time of a disk that is slow already.
-        if self
-            .shared
-            .is_log_mark_requested
-            .swap(false, Ordering::Relaxed)
+        let is_requested = &self.shared.is_log_mark_requested;
+        if is_requested.swap(false, Ordering::Relaxed)
             && self.marked_at.elapsed() >= MARK_INTERVAL
             && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
         {
@@ -170,25 +164,26 @@ impl Writer {
         let mut entries = 0_usize;
         let mut synced = false;
         let mut is_repaired = false;
-        for AcceptedOperation { operation, removed } in group {
-            synced |= !matches!(operation, Operation::LazyMeta { .. });
-            match operation {
-                Operation::Append { entries: added, .. } => {
+        for accepted in group {
+            let removed = &accepted.removed;
+            synced |= !matches!(accepted.operation, Operation::LazyMeta(..));
+            match &accepted.operation {
+                Operation::Append(added) => {
                     entries = entries.saturating_add(added.len());
                     for entry in added {
                         self.disk.add_entry(&mut batch, entry, &mut self.scratch)?;
                     }
                 }
-                Operation::SaveMeta { key, value, .. } | Operation::LazyMeta { key, value } => {
+                Operation::SaveMeta(key, value) | Operation::LazyMeta(key, value) => {
                     self.disk.add_meta(&mut batch, key, value)?;
                 }
                 Operation::Truncate { .. } => self.disk.add_removal(&mut batch, removed.clone())?,
-                Operation::Purge { upto, .. } if !removed.is_empty() => {
+                Operation::Purge(upto) if !removed.is_empty() => {
                     self.disk.add_removal(&mut batch, removed.clone())?;
                     self.disk.add_purged(&mut batch, upto)?;
                 }
-                Operation::Purge { .. } => {}
-                Operation::SetRepaired { .. } => is_repaired = true,
+                Operation::Purge(_) => {}
+                Operation::SetRepaired => is_repaired = true,
             }
         }
         let bytes = batch.size_in_bytes();
@@ -213,12 +208,12 @@ impl Writer {
         synced: bool,
         is_repaired: bool,
     ) -> Result<(), Error> {
-        for AcceptedOperation { operation, removed } in group {
-            if let Operation::Purge { upto, .. } = operation
-                && !removed.is_empty()
+        for accepted in group {
+            if let Operation::Purge(upto) = &accepted.operation
+                && !accepted.removed.is_empty()
             {
                 self.purged = Some(upto.position);
-                self.disk.delete_purged_files(removed.clone());
+                self.disk.delete_purged_files(accepted.removed.clone());
             }
         }
         if synced {
@@ -235,17 +230,10 @@ impl Writer {
     /// Lowers the mark, durably, if the group removes entries that the mark covers. In the other
     /// order, a crash in between would leave a correct log that is shorter than its mark.
     fn lower_mark(&mut self, group: &[AcceptedOperation]) -> Result<(), Error> {
-        let lowest = group
-            .iter()
-            .filter_map(|accepted| match accepted.operation {
-                Operation::Truncate { .. } => Some(accepted.removed.start),
-                Operation::Append { .. }
-                | Operation::SaveMeta { .. }
-                | Operation::LazyMeta { .. }
-                | Operation::Purge { .. }
-                | Operation::SetRepaired { .. } => None,
-            });
-        let Some(end) = lowest.min() else {
+        let is_truncation =
+            |it: &&AcceptedOperation| matches!(it.operation, Operation::Truncate { .. });
+        let truncations = group.iter().filter(is_truncation);
+        let Some(end) = truncations.map(|it| it.removed.start).min() else {
             return Ok(());
         };
         if self.mark.position.is_some_and(|marked| marked.index >= end) {
@@ -297,25 +285,20 @@ impl Writer {
             let error = first_error
                 .take()
                 .unwrap_or_else(|| Error::stopped(&reason));
-            accepted.operation.finish(Err(error));
+            (accepted.done)(Err(error));
         }
     }
 }
 
 /// Ends the log if a completion or an observer panics: callers would otherwise wait for ever.
-struct PanicGuard {
-    shared: Arc<SharedQueue>,
-    observer: Arc<dyn LogObserver>,
-}
-
-impl Drop for PanicGuard {
+impl Drop for Writer {
     fn drop(&mut self) {
         if std::thread::panicking() {
             let reason = "its thread panicked";
             let queued = self.shared.stop(reason);
             self.observer.on_stopped(reason);
             for accepted in queued {
-                accepted.operation.finish(Err(Error::stopped(reason)));
+                (accepted.done)(Err(Error::stopped(reason)));
             }
         }
     }
