@@ -147,9 +147,8 @@ impl ReplicaConfig {
             allow_log_reversion: Some(true),
             ..Config::default()
         };
-        config.validate().map_err(|error| Error::Invalid {
-            what: format!("raft settings: {error}"),
-        })
+        let invalid = |error| Error::invalid(format!("raft settings: {error}"));
+        config.validate().map_err(invalid)
     }
 }
 

@@ -15,10 +15,7 @@ pub enum Error {
     /// No answer in time, or leadership was lost meanwhile. The command may or may not be recorded:
     /// send the same bytes again, which gives the same leaf.
     #[error("no majority answered: {what}")]
-    Unavailable {
-        /// Why there was no answer.
-        what: &'static str,
-    },
+    Unavailable { what: &'static str },
     /// The call is invalid: a setting or a membership is wrong.
     #[error("{what}")]
     Invalid { what: String },
@@ -35,10 +32,7 @@ pub enum Error {
     },
     /// The replica has stopped for good. The process ends, and the next start decides what to do.
     #[error("the replica has stopped: {what}")]
-    Fatal {
-        /// The cause, as reported by the part that failed.
-        what: String,
-    },
+    Fatal { what: String },
 }
 
 fn leader_text(hint: Option<u64>) -> String {
@@ -55,9 +49,8 @@ impl Error {
     }
 
     pub(crate) fn fatal(cause: impl Display) -> Self {
-        Self::Fatal {
-            what: cause.to_string(),
-        }
+        let what = cause.to_string();
+        Self::Fatal { what }
     }
 }
 

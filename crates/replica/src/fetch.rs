@@ -22,11 +22,11 @@ use proto::raft;
 use crate::config::ReplicaConfig;
 use crate::error::{Error, RefusedMessage};
 use crate::interfaces::{Lane, Log, MetaKey, Peer, PeerFailure, State, Transport};
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::LogId;
-use crate::{snapshot, state_machine, wire};
+use crate::{applied_index, snapshot, wire};
 
 /// Fetches a snapshot from another member and installs it, if `state` ends before `log` begins.
 /// Returns the node that sent it, or `None` if nothing was missing. Call this before
@@ -85,10 +85,7 @@ pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, Pe
 /// The index of the last entry that the log or the state has; zero if there is none.
 pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
     let logged = log.bounds().map_err(Error::fatal)?.last;
-    let applied = state_machine::last_applied(state)
-        .map_err(Error::fatal)?
-        .last_log_id;
-    let last = logged.map(|it| it.index).max(applied.map(|it| it.index));
+    let last = logged.map(|it| it.index).max(applied_index(state)?);
     Ok(last.unwrap_or(0))
 }
 
@@ -102,10 +99,7 @@ pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Opti
     let bounds = log.bounds().map_err(Error::fatal)?;
     let purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
     let purged = purged.map_err(Error::fatal)?;
-    let applied = state_machine::last_applied(state)
-        .map_err(Error::fatal)?
-        .last_log_id;
-    let applied = applied.map(|applied| applied.index);
+    let applied = applied_index(state)?;
     Ok(purged.filter(|purged| applied < Some(purged.index)))
 }
 

@@ -22,10 +22,9 @@ use crate::config::{BlockingExecutor, ReplicaConfig};
 use crate::error::RefusedMessage::{self, Invalid};
 use crate::interfaces::State;
 use crate::links::{self, Links};
-use crate::seeded_rng::SeededRng;
 use crate::state_machine::Raft;
 use crate::torn_log::TornLogRecovery;
-use crate::types::{AppendEntries, LogId, Payload, Vote};
+use crate::types::{AppendEntries, LogId, Payload, SeededRng, Vote};
 use crate::watermark::DurableWatermark;
 use crate::{membership, wire};
 

@@ -5,7 +5,6 @@
 //! others, under `tests/`. The interfaces use only bytes, positions and the messages of
 //! `tally.raft.v1`, so no adapter depends on openraft.
 
-use std::future::Future;
 use std::io;
 use std::ops::Range;
 
@@ -15,9 +14,9 @@ use futures::stream::BoxStream;
 use ledger::{Changes, Tables};
 use proto::raft;
 
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 
-pub use store::Position;
+pub use store::{CopiedFile as ImageFile, Position};
 
 /// One entry as the log stores it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -135,13 +134,6 @@ pub trait State: Tables + Send + Sync + 'static {
     /// Replaces the state by a received copy. After a crash, the disk has either the whole old
     /// state or the whole new one. The copy becomes the current image.
     fn install(&self, image: Self::Image) -> io::Result<()>;
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ImageFile {
-    /// Its name, without any directory.
-    pub name: String,
-    pub bytes: u64,
 }
 
 /// A frozen copy of a state, as files. It stays readable while this value exists, even if a newer

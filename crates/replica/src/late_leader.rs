@@ -13,8 +13,8 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use crate::config::ReplicaConfig;
 use crate::interfaces::{Lane, Peer, State, Transport};
 use crate::links::{Links, own_link_report};
-use crate::seeded_rng::SeededRng;
 use crate::state_machine::Raft;
+use crate::types::SeededRng;
 
 /// Watches the leader's requests, until the task is aborted.
 pub(crate) async fn watch<S: State, T: Transport>(

@@ -91,10 +91,8 @@ impl<S: State> Replica<S> {
 
     /// Records that a report got no outcome from the leader. A refusal is an outcome.
     pub fn record_unanswered_report(&self) {
-        self.inner
-            .watchdog
-            .has_unanswered_report
-            .store(true, Relaxed);
+        let watchdog = &self.inner.watchdog;
+        watchdog.has_unanswered_report.store(true, Relaxed);
     }
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.

@@ -37,11 +37,9 @@ mod log;
 mod membership;
 mod membership_change;
 mod network;
-mod peer_node;
 mod propose;
 mod read_index;
 mod recent_digests;
-mod seeded_rng;
 mod snapshot;
 mod state_machine;
 mod status;
@@ -65,9 +63,8 @@ pub use fetch::{fetch_missing_state, last_stored, other_members};
 pub use inbound::Inbound;
 pub use leader_watchdog::{LeaderHealthSource, leader_test_entry};
 pub use links::LinkMap;
-pub use membership::MembersStatus;
+pub use membership::{MembersStatus, PeerNode};
 pub use membership_change::FormerVoter;
-pub use peer_node::PeerNode;
 pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use state_machine::replay;
@@ -99,11 +96,10 @@ use crate::links::Links;
 use crate::log::LogStore;
 use crate::network::Network;
 use crate::recent_digests::RecentDigests;
-use crate::seeded_rng::SeededRng;
 use crate::state_machine::{Raft, StateMachine};
 use crate::torn_log::TornLogRecovery;
 use crate::trace::Event;
-use crate::types::TypeConfig;
+use crate::types::{SeededRng, TypeConfig};
 use crate::watermark::DurableWatermark;
 
 /// A running replica; clones are handles to the same one.
@@ -162,7 +158,7 @@ impl<S: State> Replica<S> {
         raft_config.enable_elect = !log.is_torn();
         let rng = Arc::new(SeededRng::new(config.seed));
         let machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
-        let digests = machine.digests();
+        let digests = Arc::clone(&machine.digests);
         let mut store = LogStore::new(&log, &watermark, &torn_log, &config);
         let log_state = store.get_log_state().await.map_err(Error::fatal)?;
         torn_log.record_flushed(log_state.last_log_id);
@@ -245,11 +241,8 @@ impl<S: State> Replica<S> {
     pub async fn linearize_read(&self) -> Result<(), Error> {
         // Joins the round of another caller or starts one. In a box, as `write` is: callers nest
         // this future deeply, and compilers lay out only so many futures within each other.
-        let read = Box::pin(
-            self.inner
-                .read_rounds
-                .join(async || self.ensure_linearizable().await),
-        );
+        let rounds = &self.inner.read_rounds;
+        let read = Box::pin(rounds.join(async || self.ensure_linearizable().await));
         let call = timeout(self.inner.config.proposal_deadline, read).await;
         call.unwrap_or(Err(Error::Unavailable {
             what: "the state did not catch up within the deadline",
@@ -429,18 +422,34 @@ pub fn applied_index<S: State>(state: &S) -> Result<Option<u64>, Error> {
     Ok(position.last_log_id.map(|log_id| log_id.index))
 }
 
-/// Refuses a state that ends before its log begins.
-fn check_complete<L: Log, S: State>(log: &L, state: &S) -> Result<(), Error> {
-    match fetch::missing_entry(log, state)? {
-        None => Ok(()),
-        Some(missing) => Err(Error::Fatal {
-            what: format!(
-                "the log begins after index {} but the state ends earlier: fetch a snapshot \
-                 first",
-                missing.index
-            ),
-        }),
+/// Refuses a state that ends before its log begins, and rejoins the cluster if the log is torn. Then it puts the applied
+/// state on disk, because the returned watermark and openraft both rely on applied positions being there.
+async fn open_disk<L: Log, S: State, T: Transport>(
+    config: &ReplicaConfig,
+    log: &L,
+    state: &Arc<S>,
+    transport: &T,
+) -> Result<DurableWatermark, Error> {
+    if let Some(missing) = fetch::missing_entry(log, &**state)? {
+        let index = missing.index;
+        return Err(Error::fatal(format!(
+            "the log begins after index {index} but the state ends earlier: fetch a snapshot first"
+        )));
     }
+    if log.is_torn() {
+        rejoin(config, log, &**state, transport).await?;
+    }
+    let state = Arc::clone(state);
+    let syncing = config.blocking.run(move || {
+        state.sync()?;
+        state_machine::applied_position(&*state)
+    });
+    let durable = syncing.await.map_err(Error::fatal)?;
+    let bounds = log.bounds().map_err(Error::fatal)?;
+    let applied = durable.log_index;
+    let last = bounds.last.map(|last| last.index);
+    config.observer.on_event(&Event::Started { applied, last });
+    Ok(DurableWatermark::new(durable, last))
 }
 
 /// Lets a node with a torn log take part again: after it has saved the newest vote, or because an
@@ -458,38 +467,4 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         return log.set_repaired().await.map_err(Error::fatal);
     }
     torn_log::save_newest_vote(config, log, state, transport).await
-}
-
-/// Checks that the log and the state are complete, rejoins the cluster if the log is torn, and returns the watermark.
-async fn open_disk<L: Log, S: State, T: Transport>(
-    config: &ReplicaConfig,
-    log: &L,
-    state: &Arc<S>,
-    transport: &T,
-) -> Result<DurableWatermark, Error> {
-    check_complete(log, &**state)?;
-    if log.is_torn() {
-        rejoin(config, log, &**state, transport).await?;
-    }
-    watermark_at_start(config, log, state).await
-}
-
-/// Puts the applied state on disk and returns how far it and the log go. The durable watermark and
-/// openraft both rely on applied positions being on this node's disk.
-async fn watermark_at_start<L: Log, S: State>(
-    config: &ReplicaConfig,
-    log: &L,
-    state: &Arc<S>,
-) -> Result<DurableWatermark, Error> {
-    let state = Arc::clone(state);
-    let syncing = config.blocking.run(move || {
-        state.sync()?;
-        state_machine::applied_position(&*state)
-    });
-    let durable = syncing.await.map_err(Error::fatal)?;
-    let bounds = log.bounds().map_err(Error::fatal)?;
-    let applied = durable.log_index;
-    let last = bounds.last.map(|last| last.index);
-    config.observer.on_event(&Event::Started { applied, last });
-    Ok(DurableWatermark::new(durable, last))
 }

@@ -83,20 +83,6 @@ impl<L: Log> LogStore<L> {
             })
             .collect()
     }
-
-    /// All entries of `range` that are in the log, in as many reads as that takes.
-    async fn all_entries(&self, range: Range<u64>) -> io::Result<Vec<Entry>> {
-        let mut entries = Vec::new();
-        let mut next = range.start;
-        loop {
-            let chunk = self.entries(next..range.end, self.max_append_bytes).await?;
-            let Some(last) = chunk.last() else {
-                return Ok(entries);
-            };
-            next = last.log_id.index.saturating_add(1);
-            entries.extend(chunk);
-        }
-    }
 }
 
 fn corrupt(what: impl Display) -> io::Error {
@@ -129,7 +115,17 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
     where
         RB: RangeBounds<u64> + Clone + Debug + Send,
     {
-        self.all_entries(half_open(&range)).await
+        let range = half_open(&range);
+        let mut entries = Vec::new();
+        let mut next = range.start;
+        loop {
+            let chunk = self.entries(next..range.end, self.max_append_bytes).await?;
+            let Some(last) = chunk.last() else {
+                return Ok(entries);
+            };
+            next = last.log_id.index.saturating_add(1);
+            entries.extend(chunk);
+        }
     }
 
     async fn entries_stream<RB>(
@@ -213,10 +209,8 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
     }
 
     async fn read_committed(&mut self) -> io::Result<Option<LogId>> {
-        let committed = self
-            .log
-            .meta(MetaKey::Committed)?
-            .map(wire::log_id_from_bytes);
+        let bytes = self.log.meta(MetaKey::Committed)?;
+        let committed = bytes.map(wire::log_id_from_bytes);
         committed.transpose().map_err(corrupt)
     }
 

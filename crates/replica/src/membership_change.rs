@@ -15,8 +15,7 @@ use tokio::time::timeout;
 
 use crate::error::Error;
 use crate::interfaces::State;
-use crate::membership::MAX_NODES;
-use crate::peer_node::PeerNode;
+use crate::membership::{MAX_NODES, PeerNode};
 use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 

@@ -14,7 +14,6 @@ mod heartbeats;
 mod progress;
 
 use std::fmt::Display;
-use std::future::Future;
 use std::marker::PhantomData;
 use std::pin::pin;
 use std::sync::Arc;
@@ -38,29 +37,19 @@ use self::acknowledged::Acknowledgements;
 use self::backoff::SnapshotBackoff;
 use self::follower::Follower;
 use self::heartbeats::Heartbeats;
-use crate::config::{BlockingExecutor, ReplicaConfig};
+use crate::config::ReplicaConfig;
 use crate::interfaces::{Lane, Peer, PeerFailure, State, Transport};
 use crate::links::Links;
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 use crate::snapshot::{self, ErrorSlot};
 use crate::types::{AppendEntries, AppendResult, RpcError, Snapshot, TypeConfig, Vote};
 use crate::wire::{self, Unreadable};
-
-/// Deadlines and identity shared by all links.
-#[derive(Clone, Copy, Debug)]
-struct LinkSettings {
-    own_ordinal: u64,
-    append_stall_timeout: Duration,
-    heartbeat_deadline: Duration,
-    vote_deadline: Duration,
-    blocking: BlockingExecutor,
-}
 
 /// Makes the links to the other nodes.
 #[derive(Debug)]
 pub(crate) struct Network<T, S> {
     transport: Arc<T>,
-    settings: LinkSettings,
+    config: Arc<ReplicaConfig>,
     acknowledged: Arc<Acknowledgements>,
     links: Arc<Links>,
     state: PhantomData<fn() -> S>,
@@ -70,13 +59,7 @@ impl<T, S> Network<T, S> {
     pub(crate) fn new(transport: Arc<T>, links: &Arc<Links>, config: &ReplicaConfig) -> Self {
         Self {
             transport,
-            settings: LinkSettings {
-                own_ordinal: config.ordinal,
-                append_stall_timeout: config.append_stall_timeout,
-                heartbeat_deadline: config.election_max,
-                vote_deadline: config.vote_deadline,
-                blocking: config.blocking,
-            },
+            config: Arc::new(config.clone()),
             acknowledged: Arc::default(),
             links: Arc::clone(links),
             state: PhantomData,
@@ -91,13 +74,13 @@ impl<T: Transport, S: State> Network<T, S> {
             main_lane: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
-                max_wait: self.settings.append_stall_timeout,
+                max_wait: self.config.append_stall_timeout,
                 acknowledged: Arc::clone(&self.acknowledged),
                 links: Arc::clone(&self.links),
             },
             heartbeats: (lane == Lane::Control).then(Heartbeats::default),
             backoff: (lane == Lane::Bulk).then(SnapshotBackoff::default),
-            settings: self.settings,
+            config: Arc::clone(&self.config),
             state: PhantomData,
         }
     }
@@ -130,7 +113,7 @@ pub(crate) struct PeerLink<P, S> {
     heartbeats: Option<Heartbeats>,
     /// The pauses before a snapshot is sent again. Only on the link for snapshots.
     backoff: Option<SnapshotBackoff>,
-    settings: LinkSettings,
+    config: Arc<ReplicaConfig>,
     state: PhantomData<fn() -> S>,
 }
 
@@ -150,7 +133,7 @@ impl<P, S> PeerLink<P, S> {
     fn timeout_error(&self, limit: Duration, action: RPCTypes) -> RpcError {
         RpcError::Timeout(Timeout {
             action,
-            id: self.settings.own_ordinal,
+            id: self.config.ordinal,
             target: self.follower.ordinal,
             timeout: limit,
         })
@@ -180,7 +163,7 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let start = Instant::now();
-        let limit = self.settings.vote_deadline;
+        let limit = self.config.vote_deadline;
         let answer = self.control.vote(wire::encode_vote_request(&request));
         let answer = self.with_timeout(limit, RPCTypes::Vote, answer).await?;
         // A process that was suspended takes an answer before it looks at the time. By then the
@@ -210,7 +193,7 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         request: TransferLeaderRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
-        let limit = self.settings.vote_deadline;
+        let limit = self.config.vote_deadline;
         let action = RPCTypes::TransferLeader;
         let request = wire::encode_transfer(&request);
         let answer = self.control.transfer_leader(request);
@@ -242,7 +225,7 @@ impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
             };
             // openraft sends the next heartbeat only after this one has ended.
             let send = move |heartbeat| async move {
-                let limit = link.settings.heartbeat_deadline;
+                let limit = link.config.election_max;
                 let sending = heartbeats.send(&link.follower, &link.main_lane, heartbeat);
                 let answer = timeout(limit, sending).await;
                 answer.unwrap_or_else(|_| Err(link.timeout_error(limit, RPCTypes::AppendEntries)))
@@ -267,7 +250,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let last = snapshot.meta.last_log_id;
         let failure = ErrorSlot::default();
         let image = snapshot.snapshot;
-        let blocking = self.settings.blocking;
+        let blocking = self.config.blocking;
         let frames = snapshot::frames(header, image, blocking, Arc::clone(&failure));
         let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.main_lane.snapshot(frames));

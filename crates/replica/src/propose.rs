@@ -50,10 +50,8 @@ impl<S: State> Replica<S> {
         at: UnixMillis,
         json: Bytes,
     ) -> Result<DeskReply, Error> {
-        match self
-            .propose_bytes(codec::encode_headquarters(at, json))
-            .await?
-        {
+        let bytes = codec::encode_headquarters(at, json);
+        match self.propose_bytes(bytes).await? {
             Reply::Headquarters(answer) => Ok(answer),
             Reply::Nothing | Reply::Outcome(_) => Err(Error::fatal(
                 "a headquarters command got the reply of another kind of entry",

@@ -9,6 +9,7 @@
 //! hash differs, the whole snapshot is refused and nothing of it is kept.
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 use std::io;
 use std::sync::Arc;
 
@@ -185,9 +186,9 @@ pub(crate) async fn receive<S: State, H, E>(
         return Err(Invalid("a snapshot that begins without header"));
     };
     let (header, meta) = check(header)?;
-    let incoming = run_disk_io(blocking, move || state.receive()).await?;
+    let incoming = blocking.run(move || state.receive()).await;
     let mut receiver = SnapshotReceiver {
-        incoming,
+        incoming: incoming.map_err(not_stored)?,
         names: BTreeSet::new(),
         bytes: 0,
         open_file: None,
@@ -195,13 +196,15 @@ pub(crate) async fn receive<S: State, H, E>(
     loop {
         let frame = next().await?;
         let is_end = matches!(frame, Frame::End(_));
-        receiver = run_disk_io(blocking, move || receiver.accept(frame).map(|()| receiver)).await?;
+        let accepting = blocking.run(move || Ok(receiver.accept(frame).map(|()| receiver)));
+        receiver = accepting.await.map_err(not_stored)??;
         if is_end {
             break;
         }
     }
     let applied = wire::applied_to_bytes(&meta);
-    let image = run_disk_io(blocking, move || receiver.incoming.finish(applied)).await?;
+    let finishing = blocking.run(move || receiver.incoming.finish(applied));
+    let image = finishing.await.map_err(not_stored)?;
     Ok(ReceivedSnapshot {
         header,
         meta,
@@ -270,29 +273,8 @@ fn decode_position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), Refu
     Ok((last, meta))
 }
 
-#[derive(derive_more::From)]
-enum FrameError {
-    Frame(&'static str),
-    Disk(io::Error),
-}
-
-async fn run_disk_io<T, E, F>(blocking: BlockingExecutor, work: F) -> Result<T, RefusedMessage>
-where
-    T: Send + 'static,
-    E: Into<FrameError> + 'static,
-    F: FnOnce() -> Result<T, E> + Send + 'static,
-{
-    let result = blocking
-        .run(move || Ok(work().map_err(|error| refusal(error.into()))))
-        .await;
-    result.unwrap_or_else(|error| Err(refusal(FrameError::Disk(error))))
-}
-
-fn refusal(error: FrameError) -> RefusedMessage {
-    match error {
-        FrameError::Frame(what) => Invalid(what),
-        FrameError::Disk(error) => RefusedMessage::Storage(error.to_string()),
-    }
+fn not_stored(error: impl Display) -> RefusedMessage {
+    RefusedMessage::Storage(error.to_string())
 }
 
 struct SnapshotReceiver<I> {
@@ -308,9 +290,9 @@ struct OpenFile {
 }
 
 impl<I: IncomingImage> SnapshotReceiver<I> {
-    fn accept(&mut self, frame: Frame) -> Result<(), FrameError> {
+    fn accept(&mut self, frame: Frame) -> Result<(), RefusedMessage> {
         match frame {
-            Frame::Header(_) => Err(FrameError::Frame("a second header")),
+            Frame::Header(_) => Err(Invalid("a second header")),
             Frame::File(file) => self.begin(file),
             Frame::Chunk(chunk) => self.write(&chunk),
             Frame::FileEnd(end) => self.close(&end),
@@ -318,23 +300,23 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
         }
     }
 
-    fn begin(&mut self, file: FileStart) -> Result<(), FrameError> {
+    fn begin(&mut self, file: FileStart) -> Result<(), RefusedMessage> {
         if self.open_file.is_some() {
-            return Err(FrameError::Frame("a file within a file"));
+            return Err(Invalid("a file within a file"));
         }
         if !is_plain_name(&file.name) {
-            return Err(FrameError::Frame("a file name that is not plain"));
+            return Err(Invalid("a file name that is not plain"));
         }
         if self.names.len() >= MAX_FILES {
-            return Err(FrameError::Frame("too many files"));
+            return Err(Invalid("too many files"));
         }
         self.bytes = self.bytes.saturating_add(file.size_bytes);
         if self.bytes > MAX_IMAGE_BYTES {
-            return Err(FrameError::Frame("too large a snapshot"));
+            return Err(Invalid("too large a snapshot"));
         }
-        self.incoming.create(&file.name)?;
+        self.incoming.create(&file.name).map_err(not_stored)?;
         if !self.names.insert(file.name) {
-            return Err(FrameError::Frame("a file name twice"));
+            return Err(Invalid("a file name twice"));
         }
         self.open_file = Some(OpenFile {
             remaining: file.size_bytes,
@@ -343,38 +325,38 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
         Ok(())
     }
 
-    fn write(&mut self, chunk: &Bytes) -> Result<(), FrameError> {
+    fn write(&mut self, chunk: &Bytes) -> Result<(), RefusedMessage> {
         let Some(open) = &mut self.open_file else {
-            return Err(FrameError::Frame("bytes outside a file"));
+            return Err(Invalid("bytes outside a file"));
         };
         if chunk.is_empty() || chunk.len() > MAX_CHUNK_BYTES {
-            return Err(FrameError::Frame("a chunk of no bytes or of too many"));
+            return Err(Invalid("a chunk of no bytes or of too many"));
         }
         let remaining = open.remaining.checked_sub(length(chunk));
-        open.remaining = remaining.ok_or(FrameError::Frame("a file longer than announced"))?;
+        open.remaining = remaining.ok_or(Invalid("a file longer than announced"))?;
         open.hash.update(chunk);
-        Ok(self.incoming.write(chunk)?)
+        self.incoming.write(chunk).map_err(not_stored)
     }
 
-    fn close(&mut self, end: &FileEnd) -> Result<(), FrameError> {
+    fn close(&mut self, end: &FileEnd) -> Result<(), RefusedMessage> {
         let Some(open) = self.open_file.take() else {
-            return Err(FrameError::Frame("the end of no file"));
+            return Err(Invalid("the end of no file"));
         };
         if open.remaining != 0 {
-            return Err(FrameError::Frame("a file shorter than announced"));
+            return Err(Invalid("a file shorter than announced"));
         }
         if open.hash.finalize()[..] != end.sha256[..] {
-            return Err(FrameError::Frame("a file with a wrong hash"));
+            return Err(Invalid("a file with a wrong hash"));
         }
         Ok(())
     }
 
-    fn end(&mut self, end: SnapshotEnd) -> Result<(), FrameError> {
+    fn end(&mut self, end: SnapshotEnd) -> Result<(), RefusedMessage> {
         if self.open_file.is_some() {
-            return Err(FrameError::Frame("an end within a file"));
+            return Err(Invalid("an end within a file"));
         }
         if usize::try_from(end.files) != Ok(self.names.len()) {
-            return Err(FrameError::Frame("another number of files than announced"));
+            return Err(Invalid("another number of files than announced"));
         }
         Ok(())
     }

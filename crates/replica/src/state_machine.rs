@@ -32,7 +32,7 @@ use crate::{codec, wire};
 pub(crate) struct StateMachine<S> {
     state: Arc<S>,
     watermark: Arc<DurableWatermark>,
-    digests: Arc<RecentDigests>,
+    pub(crate) digests: Arc<RecentDigests>,
     blocking: BlockingExecutor,
     observer: Arc<dyn Observer>,
     max_entries: usize,
@@ -65,11 +65,6 @@ impl<S: State> StateMachine<S> {
             max_entries: config.max_apply_entries.max(1),
             announce_delay: config.announce_delay,
         }
-    }
-
-    /// The digests of the states after the last applied entries.
-    pub(crate) fn digests(&self) -> Arc<RecentDigests> {
-        Arc::clone(&self.digests)
     }
 
     async fn run_step(&self, chunk: Vec<EntryResponder<TypeConfig>>) -> io::Result<()> {
@@ -106,16 +101,10 @@ impl<S: State> StateMachine<S> {
 
 /// Applies a whole log up to `last_index` to an empty state, as a node does that rebuilds its state.
 pub async fn replay(log: &impl Log, state: &impl State, last_index: u64) -> io::Result<()> {
-    let records = log
-        .read(0..last_index.saturating_add(1), usize::MAX)
-        .await?;
-    let entries = records
-        .into_iter()
-        .map(|record| wire::entry_from_bytes(record.bytes));
-    let entries = entries
-        .collect::<Result<_, _>>()
-        .map_err(io::Error::other)?;
-    apply(state, entries).map(drop)
+    let range = 0..last_index.saturating_add(1);
+    let records = log.read(range, usize::MAX).await?.into_iter();
+    let entries: Result<_, _> = records.map(|it| wire::entry_from_bytes(it.bytes)).collect();
+    apply(state, entries.map_err(io::Error::other)?).map(drop)
 }
 
 /// Applies `entries` in order and commits them in one step.

@@ -29,7 +29,7 @@ use tokio::time::timeout;
 use crate::candidacy::Candidacy;
 use crate::config::ReplicaConfig;
 use crate::interfaces::{Lane, Log, Peer, State, Transport};
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 use crate::state_machine::Raft;
 use crate::types::{LogId, TypeConfig, Vote};
 use crate::wire;
@@ -69,10 +69,6 @@ impl TornLogRecovery {
         // This cannot fail, because `self` owns the sender.
         let _ = flushed.wait_for(|flushed| *flushed >= last).await;
     }
-
-    fn set_repaired(&self) {
-        self.torn.store(false, Ordering::Release);
-    }
 }
 
 /// Lets this node vote again once its log has every entry of the leader's.
@@ -93,7 +89,7 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         tracing::error!(%error, "cannot save that the log is recovered; this node still does not vote");
         return;
     }
-    torn_log.set_repaired();
+    torn_log.torn.store(false, Ordering::Release);
     candidacy.set_repaired();
     tracing::info!("the log has caught up with the leader; this node votes again");
 }

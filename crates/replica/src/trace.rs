@@ -30,69 +30,27 @@ pub enum Event {
         committed: bool,
     },
     /// Entries up to `index` were handed to the log.
-    Appended {
-        /// The last of them.
-        index: u64,
-        term: u64,
-    },
+    Appended { index: u64, term: u64 },
     /// The log is on disk up to `index`.
-    Flushed {
-        /// The last entry.
-        index: u64,
-        term: u64,
-    },
+    Flushed { index: u64, term: u64 },
     /// Entries above `index` were removed, or all entries.
-    Truncated {
-        /// The last entry that remained.
-        index: Option<u64>,
-    },
+    Truncated { index: Option<u64> },
     /// Entries up to `index` were removed because a snapshot covers them.
-    Purged {
-        /// The last removed entry.
-        index: u64,
-    },
+    Purged { index: u64 },
     /// Entries up to `index` are known to be committed.
-    Committed {
-        /// The last of them.
-        index: u64,
-        term: u64,
-    },
-    /// Entries up to `index` are in its state.
-    Applied {
-        /// The last of them.
-        index: u64,
-        /// Leaves in the tree after it.
-        size: u64,
-    },
+    Committed { index: u64, term: u64 },
+    /// Entries up to `index` are in its state, whose tree then has `size` leaves.
+    Applied { index: u64, size: u64 },
     /// Callers that proposed entries up to `index` on this node have been answered.
-    Answered {
-        /// The last of them.
-        index: u64,
-    },
+    Answered { index: u64 },
     /// A snapshot that covers the log up to `index` was made here.
-    Snapshot {
-        /// The last entry it covers.
-        index: u64,
-    },
-    /// A received snapshot has taken the place of the state.
-    Installed {
-        /// The last entry it covers.
-        index: u64,
-        /// Leaves in its tree.
-        size: u64,
-    },
-    Leads {
-        term: u64,
-    },
-    /// It gave its cosignature, with `durable` leaves on its own disk.
-    Cosigned {
-        /// For a tree of this size.
-        size: u64,
-        /// The first eight bytes of its root.
-        root: u64,
-        /// Leaves that are all on its own disk.
-        durable: u64,
-    },
+    Snapshot { index: u64 },
+    /// A received snapshot up to `index`, with `size` leaves, has taken the place of the state.
+    Installed { index: u64, size: u64 },
+    /// It has become the leader.
+    Leads { term: u64 },
+    /// It cosigned a tree of `size` leaves whose root begins with these eight bytes, with `durable` leaves on its own disk.
+    Cosigned { size: u64, root: u64, durable: u64 },
 }
 
 impl Event {

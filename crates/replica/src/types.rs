@@ -2,21 +2,25 @@
 //!
 //! These types are private to the crate and never serialised, so a new openraft changes no data.
 
+use std::cell::Cell;
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use bytes::Bytes;
 use openraft::impls::leader_id_adv;
 use openraft::rt::deterministic_rng::DeterministicRng;
+use openraft::rt::task_local::TaskLocalFuture;
 use openraft_rt_tokio::TokioRuntime;
 
 use headquarters::DeskReply;
 use ledger::Outcome;
 
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 
 openraft::declare_raft_types!(
     /// A command is opaque bytes here; the reply is the ledger's outcome. Randomness (election
     /// timers) comes from the seed in [`ReplicaConfig`](crate::ReplicaConfig), so that a
     /// simulation can repeat a run; every entry into openraft therefore goes through
-    /// [`SeededRng::run_seeded`](crate::seeded_rng::SeededRng::run_seeded).
+    /// [`SeededRng::run_seeded`].
     pub(crate) TypeConfig:
         D = CommandBytes,
         R = Reply,
@@ -52,4 +56,20 @@ pub(crate) enum Reply {
     Nothing,
     Outcome(Outcome),
     Headquarters(DeskReply),
+}
+
+/// Gives each entry into openraft its own seed. There is no other randomness in the crate.
+#[derive(Debug)]
+pub(crate) struct SeededRng(AtomicU64);
+
+impl SeededRng {
+    pub(crate) fn new(seed: u64) -> Self {
+        Self(AtomicU64::new(seed))
+    }
+
+    /// Runs `work` with its own random numbers. Tasks that openraft spawns within inherit them.
+    pub(crate) fn run_seeded<F: Future>(&self, work: F) -> TaskLocalFuture<Cell<u64>, F> {
+        let seed = self.0.fetch_add(1, Ordering::Relaxed);
+        DeterministicRng::<TokioRuntime>::scope(seed, work)
+    }
 }

@@ -18,8 +18,7 @@ use proto::raft;
 use crate::config::milliseconds;
 use crate::error::RefusedMessage;
 use crate::link_report::{LinkReport, WatchdogStatus};
-use crate::membership::MAX_NODES;
-use crate::peer_node::PeerNode;
+use crate::membership::{MAX_NODES, PeerNode};
 use crate::types::{
     AppendEntries, AppendResult, CommandBytes, Entry, LeaderId, LogId, Membership, Payload,
     SnapshotMeta, StoredMembership, TypeConfig, Vote,

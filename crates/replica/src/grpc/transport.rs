@@ -32,12 +32,25 @@ use super::{
 };
 use crate::error::Error;
 use crate::interfaces::{AppendResponses, Lane, Peer, PeerFailure, SnapshotFrames, Transport};
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
+
+/// The domain that follows a node's id in the name that its certificate must have.
+const DOMAIN: &str = "tally.internal";
+
+/// A node in the same building answers in a millisecond, one across the country in fifty.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(300);
+
+/// Without this limit, a channel would wait for ever for a node that froze while its kernel still accepted connections,
+/// even once the node is back, because nothing tells this side that the connection is dead. A handshake needs processor
+/// time on both machines, which may be busy: if it were given up too early, it would only start again.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// With these, a connection that has been dead for under a second is replaced.
+const PING_INTERVAL: Duration = Duration::from_millis(300);
+const PING_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// A client for calls between nodes outside consensus.
 pub type PeerConnection = PeerClient<InterceptedService<Channel, Headers>>;
-
-type RaftConnection = RaftClient<Channel>;
 
 /// This node's credentials towards the others, as PEM.
 #[derive(Clone, derive_more::Debug)]
@@ -48,7 +61,7 @@ pub struct PeerTls {
     pub key_pem: Vec<u8>,
 }
 
-/// How this node calls the others. [`TransportConfig::new`] has the defaults.
+/// Who this node is when it calls the others.
 #[derive(Clone, Debug)]
 pub struct TransportConfig {
     /// The election's genesis, as 44 characters of base64.
@@ -56,36 +69,15 @@ pub struct TransportConfig {
     pub own_ordinal: u64,
     pub incarnation: String,
     pub tls: PeerTls,
-    /// The domain that follows a node's id in the name that its certificate must have.
-    pub domain: String,
-    /// How long the other machine may take to accept a connection.
-    pub connect_timeout: Duration,
-    /// How long the TLS handshake may take after that. Without this limit, a channel would wait for
-    /// ever for a node that froze while its kernel still accepted connections, even once the node
-    /// is back, because nothing tells this side that the connection is dead.
-    pub handshake_timeout: Duration,
-    /// How often a connection is tested with a ping.
-    pub keep_alive_interval: Duration,
-    /// How long the answer to a ping may take before the connection is closed.
-    pub keep_alive_timeout: Duration,
 }
 
 impl TransportConfig {
-    /// The defaults. A node in the same building answers in a millisecond, one across the country
-    /// in fifty. A connection that has been dead for under a second is replaced. A handshake may
-    /// take longer, because it needs processor time on both machines, which may be busy: if it were
-    /// given up too early, it would only start again.
     pub fn new(genesis: String, from: u64, incarnation: String, tls: PeerTls) -> Self {
         Self {
             genesis,
             own_ordinal: from,
             incarnation,
             tls,
-            domain: "tally.internal".to_owned(),
-            connect_timeout: Duration::from_millis(300),
-            handshake_timeout: Duration::from_secs(1),
-            keep_alive_interval: Duration::from_millis(300),
-            keep_alive_timeout: Duration::from_millis(500),
         }
     }
 }
@@ -93,13 +85,7 @@ impl TransportConfig {
 /// The metadata of every call: the election, the caller, the receiver, and the data directories of
 /// both.
 #[derive(Clone, Debug)]
-pub struct Headers {
-    genesis: MetadataValue<Ascii>,
-    from: MetadataValue<Ascii>,
-    to: MetadataValue<Ascii>,
-    from_incarnation: MetadataValue<Ascii>,
-    to_incarnation: MetadataValue<Ascii>,
-}
+pub struct Headers([(&'static str, MetadataValue<Ascii>); 5]);
 
 impl Headers {
     fn request<T>(&self, message: T) -> Request<T> {
@@ -109,11 +95,9 @@ impl Headers {
     }
 
     fn insert_into(&self, metadata: &mut MetadataMap) {
-        metadata.insert(GENESIS, self.genesis.clone());
-        metadata.insert(FROM, self.from.clone());
-        metadata.insert(TO, self.to.clone());
-        metadata.insert(FROM_INCARNATION, self.from_incarnation.clone());
-        metadata.insert(TO_INCARNATION, self.to_incarnation.clone());
+        for (name, value) in &self.0 {
+            metadata.insert(*name, value.clone());
+        }
     }
 }
 
@@ -149,9 +133,8 @@ impl GrpcTransport {
     /// A transport whose consensus lanes are driven by `runtime`, the one that
     /// [`Replica::start`](crate::Replica::start) is called on.
     pub fn new(config: TransportConfig, runtime: Handle) -> Result<Self, Error> {
-        let genesis = config.genesis.parse().map_err(|_| Error::Invalid {
-            what: "the genesis is not base64".to_owned(),
-        })?;
+        let not_base64 = |_| Error::invalid("the genesis is not base64");
+        let genesis = config.genesis.parse().map_err(not_base64)?;
         let tls = Mutex::new(client_config(&config.tls));
         Ok(Self(Arc::new(Channels {
             config,
@@ -237,9 +220,9 @@ impl Channels {
     }
 
     fn endpoint(&self, node: &PeerNode, lane: Lane) -> Result<Endpoint, String> {
-        let domain = format!("{}.{}", node.name, self.config.domain);
+        let domain = format!("{}.{DOMAIN}", node.name);
         let tls = self.tls.lock().clone().domain_name(domain);
-        let tls = tls.timeout(self.config.handshake_timeout);
+        let tls = tls.timeout(HANDSHAKE_TIMEOUT);
         // How much of an answer may arrive before it is read. For requests, the receiver sets this
         // limit. The only large answer is a snapshot that this node has requested.
         let window = match lane {
@@ -251,9 +234,9 @@ impl Channels {
             .map_err(|error| format!("peer address `{}`: {error}", node.peer_address))?;
         Ok(endpoint
             .tcp_nodelay(true)
-            .connect_timeout(self.config.connect_timeout)
-            .http2_keep_alive_interval(self.config.keep_alive_interval)
-            .keep_alive_timeout(self.config.keep_alive_timeout)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .http2_keep_alive_interval(PING_INTERVAL)
+            .keep_alive_timeout(PING_TIMEOUT)
             // Nodes call each other every second on these lanes, and a call is tested too.
             .keep_alive_while_idle(!matches!(lane, Lane::Probe | Lane::Application))
             .http2_adaptive_window(false)
@@ -287,13 +270,14 @@ impl Channels {
     }
 
     fn headers(&self, to: u64, node: &PeerNode) -> Headers {
-        Headers {
-            genesis: self.genesis.clone(),
-            from: self.config.own_ordinal.into(),
-            to: to.into(),
-            from_incarnation: incarnations::to_metadata(&self.config.incarnation),
-            to_incarnation: incarnations::to_metadata(&node.incarnation),
-        }
+        let own_incarnation = incarnations::to_metadata(&self.config.incarnation);
+        Headers([
+            (GENESIS, self.genesis.clone()),
+            (FROM, self.config.own_ordinal.into()),
+            (TO, to.into()),
+            (FROM_INCARNATION, own_incarnation),
+            (TO_INCARNATION, incarnations::to_metadata(&node.incarnation)),
+        ])
     }
 }
 
@@ -324,7 +308,7 @@ pub struct GrpcPeer {
 }
 
 impl GrpcPeer {
-    fn client(&self) -> Result<RaftConnection, PeerFailure> {
+    fn client(&self) -> Result<RaftClient<Channel>, PeerFailure> {
         // An invalid address is detected only here, when it is used.
         let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
         Ok(RaftClient::new(channel.map_err(PeerFailure::Unreachable)?)
@@ -357,25 +341,17 @@ fn describe(status: &Status) -> String {
 /// Classifies a failed call. An immediate retry is pointless after a refused or missing connection,
 /// or if the node refuses calls from this one.
 fn peer_failure(status: &Status) -> PeerFailure {
-    match status.code() {
-        Code::Unavailable
-        | Code::DeadlineExceeded
-        | Code::Unauthenticated
-        | Code::PermissionDenied
-        | Code::FailedPrecondition => PeerFailure::Unreachable(describe(status)),
-        Code::Ok
-        | Code::Cancelled
-        | Code::Unknown
-        | Code::InvalidArgument
-        | Code::NotFound
-        | Code::AlreadyExists
-        | Code::ResourceExhausted
-        | Code::Aborted
-        | Code::OutOfRange
-        | Code::Unimplemented
-        | Code::Internal
-        | Code::DataLoss => PeerFailure::Broken(describe(status)),
+    let unreachable_codes = [
+        Code::Unavailable,
+        Code::DeadlineExceeded,
+        Code::Unauthenticated,
+        Code::PermissionDenied,
+        Code::FailedPrecondition,
+    ];
+    if unreachable_codes.contains(&status.code()) {
+        return PeerFailure::Unreachable(describe(status));
     }
+    PeerFailure::Broken(describe(status))
 }
 
 /// A stream of outgoing messages. As a separate type it shows the compiler that it borrows nothing,

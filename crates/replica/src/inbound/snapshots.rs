@@ -95,8 +95,7 @@ impl<S: State> Inbound<S> {
         if from == self.ordinal {
             return Err(Invalid("this node called itself"));
         }
-        let min_index = request.reach;
-        let build = self.snapshot_covering(min_index);
+        let build = self.snapshot_covering(request.reach);
         let snapshot = timeout(self.snapshot_deadline, build)
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;

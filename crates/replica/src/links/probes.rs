@@ -15,7 +15,7 @@ use proto::raft;
 
 use super::Links;
 use crate::interfaces::{Lane, Peer, State, Transport};
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 use crate::state_machine::Raft;
 use crate::wire;
 

@@ -47,12 +47,8 @@ impl Follower {
         let leader = first_request.vote.leader_id;
         let input = stream::iter([first_request]).chain(input);
         // A request may wait for the flush before its own.
-        let disk_time = self
-            .links
-            .link_map()
-            .flush_time(self.ordinal)
-            .min(SLOWEST_FLUSH)
-            * 2;
+        let flush_time = self.links.link_map().flush_time(self.ordinal);
+        let disk_time = flush_time.min(SLOWEST_FLUSH) * 2;
         let progress = Arc::new(AppendProgress::new(self.max_wait + disk_time));
         let on_request = Arc::clone(&progress);
         let on_end = Arc::clone(&progress);

@@ -20,7 +20,7 @@ use caucus::Roster;
 use headquarters::Headquarters;
 use ledger::{CachedValue, Changes, Fault, KeyGroup, Overlay, Table, Tables, Value, Visit};
 use lru::LruCache;
-use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
+use store::{DataDir, StateDb, StateSnapshot, StateStore};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use super::cache::{CommitCount, NotCached, TableCache};
@@ -104,10 +104,7 @@ impl RocksState {
     /// Whether commands of headquarters are missing, because a release that skips them ran on this
     /// state after headquarters had begun.
     pub fn has_skipped_headquarters_commands(&self) -> Result<bool, Fault> {
-        let applied = State::applied(self).map_err(|error| Fault::Storage {
-            table: Table::Side,
-            what: error.to_string(),
-        })?;
+        let applied = State::applied(self).map_err(to_fault(Table::Side))?;
         let applies_headquarters = applied.is_some_and(wire::applies_headquarters);
         Ok(!applies_headquarters && Headquarters::new(self, 0).was_used()?)
     }
@@ -161,10 +158,10 @@ impl Drop for RocksState {
     }
 }
 
-fn to_fault(table: Table) -> impl FnOnce(store::Error) -> Fault {
-    move |error| Fault::Storage {
+fn to_fault<E: Into<io::Error>>(table: Table) -> impl FnOnce(E) -> Fault {
+    move |error: E| Fault::Storage {
         table,
-        what: io::Error::from(error).to_string(),
+        what: error.into().to_string(),
     }
 }
 
@@ -231,23 +228,17 @@ impl TablesSnapshot<'_> {
     /// paired with data read here.
     pub fn applied_index(&self) -> Result<Option<u64>, Fault> {
         let position = read_position(self.applied().map_err(to_fault(Table::Side))?);
-        let position = position.map_err(|error| Fault::Storage {
-            table: Table::Side,
-            what: error.to_string(),
-        })?;
+        let position = position.map_err(to_fault(Table::Side))?;
         Ok(position.last_log_id.map(|log_id| log_id.index))
     }
 
     /// The label of the last commit.
     fn applied(&self) -> Result<Option<Bytes>, store::Error> {
-        match self.pending.applied_label() {
-            Some(applied) => Ok(Some(applied.clone())),
-            None => Ok(self
-                .stored
-                .0
-                .get(REPLICA_TABLE, APPLIED_KEY)?
-                .map(Bytes::from)),
+        if let Some(applied) = self.pending.applied_label() {
+            return Ok(Some(applied.clone()));
         }
+        let row = self.stored.0.get(REPLICA_TABLE, APPLIED_KEY)?;
+        Ok(row.map(Bytes::from))
     }
 }
 
@@ -293,10 +284,8 @@ impl Tables for TablesSnapshot<'_> {
     fn keep_roster(&self, new_roster: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
         if let Some(capacity) = NonZeroUsize::new(new_roster.unit_count().saturating_mul(2)) {
-            self.state
-                .decoded
-                .lock()
-                .resize(capacity.max(DECODED_CAPACITY));
+            let capacity = capacity.max(DECODED_CAPACITY);
+            self.state.decoded.lock().resize(capacity);
         }
         if let Ok(last_change) = cache.last_change(self.commits, Table::OF_ROSTER) {
             roster.put(last_change, Arc::clone(new_roster));
@@ -337,7 +326,7 @@ impl State for RocksState {
         let applied = applied_in(&self.store, &folder.path)?;
         let image = RocksImage {
             folder: Arc::new(folder),
-            files: files.into_iter().map(image_file).collect(),
+            files: files.into(),
             applied,
         };
         self.set_if_newer(&image);
@@ -369,13 +358,6 @@ impl State for RocksState {
         // The received folder is the state now, so other nodes are sent a copy of it.
         self.make_image()?;
         Ok(())
-    }
-}
-
-fn image_file(file: CopiedFile) -> ImageFile {
-    ImageFile {
-        name: file.name,
-        bytes: file.bytes,
     }
 }
 

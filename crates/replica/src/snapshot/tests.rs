@@ -16,7 +16,7 @@ use super::{
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage;
 use crate::interfaces::State;
-use crate::peer_node::PeerNode;
+use crate::membership::PeerNode;
 use crate::tests::sim::disk::{SimDisk, SimImage, SimState};
 use crate::types::{LeaderId, LogId, Membership, SnapshotMeta, StoredMembership, Vote};
 use crate::wire;

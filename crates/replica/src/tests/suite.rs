@@ -20,10 +20,9 @@ use crate::config::ReplicaConfig;
 use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record, State};
 use crate::log::LogStore;
 use crate::rocks::{RocksLog, RocksState};
-use crate::seeded_rng::SeededRng;
 use crate::state_machine::StateMachine;
 use crate::torn_log::TornLogRecovery;
-use crate::types::TypeConfig;
+use crate::types::{SeededRng, TypeConfig};
 use crate::watermark::{AppliedPosition, DurableWatermark};
 
 use super::sim::disk::{SimDisk, SimLog, SimState};
