@@ -15,7 +15,7 @@ use core::fmt;
 use caucus::LineError;
 
 use crate::leaf::Header;
-use crate::lines::Lines;
+use crate::lines::{Lines, check_canonical};
 
 const HEADING: &str = "precinct-tally/freeze/v1";
 const ANY_BUILD: &str = "*";
@@ -98,11 +98,7 @@ impl BuildFreeze {
             builds: lines.value("builds", "<build>,<build>", AllowedBuilds::parse)?,
         };
         lines.end()?;
-        if freeze.text() == text {
-            Ok(freeze)
-        } else {
-            Err(LineError::new(1, "not the canonical form of its content"))
-        }
+        check_canonical(&freeze.text(), text).map(|()| freeze)
     }
 
     /// Whether the bytes begin like a freeze. They may still be malformed.

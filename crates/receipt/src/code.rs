@@ -131,11 +131,8 @@ impl VoucherCode {
 
     /// The hash of this voucher in the roll: `SHA-256("precinct-tally/voucher" NUL unit NUL code)`.
     pub fn hash(&self, unit: &UnitId) -> Hash {
-        let mut bytes = Vec::from(&b"precinct-tally/voucher\0"[..]);
-        bytes.extend_from_slice(unit.as_str().as_bytes());
-        bytes.push(0);
-        bytes.extend_from_slice(encode(&self.0).as_bytes());
-        sha256(&bytes)
+        let text = ["precinct-tally/voucher", unit.as_str(), &encode(&self.0)].join("\0");
+        sha256(text.as_bytes())
     }
 }
 

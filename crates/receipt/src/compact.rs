@@ -148,9 +148,7 @@ impl CompactReceipt {
             bytes.push(line.signer.tag_byte());
             bytes.extend_from_slice(&line.body);
         }
-        let mut text = String::from(PREFIX);
-        text.push_str(&base45::encode(&bytes));
-        text
+        [PREFIX, &base45::encode(&bytes)].concat()
     }
 
     /// Reads the text of a QR code, exactly as [`CompactReceipt::to_text`] writes it. Line ends around it are
@@ -176,7 +174,7 @@ impl CompactReceipt {
             return None;
         }
         let genesis = reader.array()?;
-        let leaf = LeafHash::from_hash(Hash::from_bytes(reader.array()?));
+        let leaf = LeafHash::from_bytes(reader.array()?);
         let index = u32::from_be_bytes(reader.array()?);
         let size = u32::from_be_bytes(reader.array()?);
         let hashes = usize::from(reader.byte()?);
@@ -392,9 +390,7 @@ struct ByteReader<'b>(&'b [u8]);
 
 impl<'b> ByteReader<'b> {
     fn take(&mut self, length: usize) -> Option<&'b [u8]> {
-        let (taken, rest) = self.0.split_at_checked(length)?;
-        self.0 = rest;
-        Some(taken)
+        self.0.split_off(..length)
     }
 
     fn array<const N: usize>(&mut self) -> Option<[u8; N]> {
@@ -402,7 +398,6 @@ impl<'b> ByteReader<'b> {
     }
 
     fn byte(&mut self) -> Option<u8> {
-        let [byte] = self.array()?;
-        Some(byte)
+        self.0.split_off_first().copied()
     }
 }

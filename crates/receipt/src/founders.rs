@@ -12,7 +12,8 @@ use core::fmt::Write as _;
 
 use tlog::{Hash, sha256};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+#[display("{ordinal} {name} {incarnation} {peer_address} {api_address}")]
 pub struct Founder<'f> {
     /// The ordinal of its line in the manifest.
     pub ordinal: u64,
@@ -32,18 +33,8 @@ pub fn founders_hash<'f>(founders: impl IntoIterator<Item = Founder<'f>>) -> Has
         .collect();
     let mut text = String::from("tally/founders/v1\n");
     for founder in founders.values() {
-        let Founder {
-            ordinal,
-            name,
-            incarnation,
-            peer_address,
-            api_address,
-        } = founder;
         // Writing to a string does not fail.
-        let _ = writeln!(
-            text,
-            "{ordinal} {name} {incarnation} {peer_address} {api_address}"
-        );
+        let _ = writeln!(text, "{founder}");
     }
     sha256(text.as_bytes())
 }

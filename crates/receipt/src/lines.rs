@@ -199,6 +199,14 @@ impl<'t> Lines<'t> {
     }
 }
 
+/// Refuses a text that differs from the one that its content writes.
+pub(crate) fn check_canonical(written: &str, text: &str) -> Result<(), LineError> {
+    if written != text {
+        return Err(LineError::new(1, "not the canonical form of its content"));
+    }
+    Ok(())
+}
+
 /// Exactly `N` fields between single spaces.
 pub(crate) fn split_fields<const N: usize>(line: &str) -> Option<[&str; N]> {
     let mut rest = Some(line);
@@ -226,13 +234,8 @@ pub(crate) fn parse_positive(text: &str) -> Option<u64> {
     parse_number(text).filter(|number| *number > 0)
 }
 
-/// 44 canonical base64 characters of 32 bytes.
-pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
-    b64::decode_hash(text)
-}
-
 pub(crate) fn parse_leaf_hash(text: &str) -> Option<LeafHash> {
-    parse_hash(text).map(LeafHash::from_hash)
+    b64::decode_hash(text).map(LeafHash::from_hash)
 }
 
 /// A field that is neither `-` nor the value it should be.

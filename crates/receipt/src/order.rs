@@ -27,7 +27,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{LineError, parse_number};
-use tlog::{Hash, UnixSeconds, b64};
+use tlog::b64::{self, decode_hash};
+use tlog::{Hash, UnixSeconds};
 
 use crate::leaf::Header;
 use crate::leaf::manifest::MAX_ORDINAL;
@@ -100,18 +101,12 @@ impl Order {
         }
         let order = Self {
             header,
-            until: lines.value("until", "<seconds>", |text| {
-                parse_number(text).map(UnixSeconds::new)
-            })?,
+            until: UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?),
             expected_value: lines.value("expects", "<number>", parse_number)?,
             verb: OrderVerb::read(&mut lines)?,
         };
         lines.end()?;
-        if order.text() == text {
-            Ok(order)
-        } else {
-            Err(LineError::new(1, "not the canonical form of its content"))
-        }
+        lines::check_canonical(&order.text(), text).map(|()| order)
     }
 
     pub fn text(&self) -> String {
@@ -122,9 +117,7 @@ impl Order {
 impl OrderVerb {
     fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         let shape = "<ordinal>";
-        if let Some(members) =
-            lines.optional("found", "<hash of the members>", lines::parse_hash)?
-        {
+        if let Some(members) = lines.optional("found", "<hash of the members>", decode_hash)? {
             return Ok(Self::FoundCluster(members));
         }
         if let Some(add) =
@@ -147,9 +140,7 @@ impl OrderVerb {
         if let Some(node) = lines.optional("resume-cosigning", shape, parse_ordinal)? {
             return Ok(Self::ResumeCosigning(node));
         }
-        lines
-            .value("resume", shape, parse_ordinal)
-            .map(Self::Resume)
+        Ok(Self::Resume(lines.value("resume", shape, parse_ordinal)?))
     }
 }
 

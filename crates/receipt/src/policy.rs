@@ -43,7 +43,8 @@ pub struct PolicyWitness {
     pub url: Option<String>,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("group {name} {needed} {}\n", members.join(" "))]
 struct SignerGroup {
     name: String,
     needed: Threshold,
@@ -51,9 +52,11 @@ struct SignerGroup {
 }
 
 /// How many members of a group are enough.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 enum Threshold {
+    #[display("all")]
     All,
+    #[display("any")]
     Any,
     Count(usize),
 }
@@ -66,7 +69,7 @@ enum Quorum {
 }
 
 /// The result of checking a checkpoint's signature lines against one policy.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Evaluation {
     /// Log keys whose signature verifies.
     pub verified_log_keys: BTreeSet<VerifierKey>,
@@ -94,13 +97,7 @@ impl Policy {
     pub fn evaluate(&self, signed: &SignedCheckpoint) -> Evaluation {
         let checkpoint = signed.checkpoint();
         let text = checkpoint.text();
-        let mut evaluation = Evaluation {
-            verified_log_keys: BTreeSet::new(),
-            cosigners: BTreeMap::new(),
-            failing: Vec::new(),
-            unknown: Vec::new(),
-            met: false,
-        };
+        let mut evaluation = Evaluation::default();
         for line in signed.lines() {
             if let Some(log) = self.logs.iter().find(|log| log.key.is_claimed_by(line)) {
                 let is_origin = log.key.name() == checkpoint.origin.key_name();
@@ -235,21 +232,6 @@ fn write_url(f: &mut impl fmt::Write, url: Option<&str>) -> fmt::Result {
     match url {
         Some(url) => writeln!(f, " {url}"),
         None => writeln!(f),
-    }
-}
-
-impl fmt::Display for SignerGroup {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "group {} ", self.name)?;
-        match self.needed {
-            Threshold::All => write!(f, "all")?,
-            Threshold::Any => write!(f, "any")?,
-            Threshold::Count(count) => write!(f, "{count}")?,
-        }
-        for member in &self.members {
-            write!(f, " {member}")?;
-        }
-        writeln!(f)
     }
 }
 

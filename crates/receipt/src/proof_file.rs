@@ -14,6 +14,7 @@ use tlog::{
 };
 
 use crate::code::ShortCode;
+use crate::lines::line_at;
 
 const HEADING: &str = "c2sp.org/tlog-proof@v1";
 
@@ -30,11 +31,7 @@ pub struct UnverifiedReceipt {
 pub enum ReceiptError {
     /// More bytes than any receipt has. The content was not read.
     #[error("the file has {bytes} bytes; at most {limit} are read")]
-    TooLarge {
-        bytes: usize,
-        /// Bytes allowed.
-        limit: usize,
-    },
+    TooLarge { bytes: usize, limit: usize },
     #[error(transparent)]
     Malformed(LineError),
 }
@@ -95,9 +92,7 @@ impl UnverifiedReceipt {
             }
             hashes.push(hash);
         }
-        let first_line = u32::try_from(hashes.len())
-            .unwrap_or(u32::MAX)
-            .saturating_add(5);
+        let first_line = line_at(5, hashes.len());
         let checkpoint = SignedCheckpoint::parse(checkpoint.as_bytes())
             .map_err(|error| malformed(first_line, format!("the checkpoint: {error}")))?;
         let index = LeafIndex::new(index);

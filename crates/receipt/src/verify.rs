@@ -16,7 +16,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::vec::Vec;
 
-use tlog::{InclusionProof, LeafHash, LeafIndex, SignedCheckpoint};
+use tlog::{Checkpoint, InclusionProof, LeafHash, LeafIndex, SignedCheckpoint};
 
 use crate::code::ShortCode;
 use crate::election::{Election, Version};
@@ -158,13 +158,8 @@ impl ReceiptParts<'_> {
     }
 
     fn check_inclusion(&self) -> Check {
-        let checkpoint = self.checkpoint.checkpoint();
-        let proven = self.proof.verify(
-            self.index,
-            checkpoint.size,
-            self.leaf_hash,
-            &checkpoint.root,
-        );
+        let Checkpoint { size, root, .. } = self.checkpoint.checkpoint();
+        let proven = self.proof.verify(self.index, *size, self.leaf_hash, root);
         let hashes = self.proof.hashes.len();
         let hashes_lead = caucus::counted_as(hashes, "hash leads", "hashes lead");
         if proven.is_err() {

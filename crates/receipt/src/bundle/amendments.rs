@@ -33,10 +33,9 @@ impl Bundle {
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
     for receipt in verify_all(election, bundle, false).values() {
         if let Leaf::Amend(amend) = receipt.leaf() {
-            amend
-                .edits
-                .iter()
-                .for_each(|edit| election.apply_edit(edit));
+            for edit in &amend.edits {
+                election.apply_edit(edit);
+            }
         }
     }
 }

@@ -42,12 +42,12 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLi
         let pinned = pinned.short_code();
         return Err(BundleError::NotPinned { found, pinned });
     }
-    check_authority_signatures(&first.manifest, first)?;
+    check_endorsed(&first.manifest, first)?;
     for link in links.iter().skip(1) {
         let previous = predecessor(&links, link)?;
         check_follows(previous, link, first).map_err(|what| link.does_not_follow(what))?;
         check_no_reuse(&links, link).map_err(|what| link.does_not_follow(what))?;
-        check_authority_signatures(&previous.manifest, link)?;
+        check_endorsed(&previous.manifest, link)?;
     }
     Ok(links)
 }
@@ -88,13 +88,9 @@ impl ChainLink {
     }
 }
 
-fn check_authority_signatures(
-    signing_version: &Manifest,
-    link: &ChainLink,
-) -> Result<(), BundleError> {
+fn check_endorsed(by: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
     let version = link.manifest.version;
-    signing_version
-        .check_endorsement(&link.note)
+    by.check_endorsement(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }
 
@@ -123,39 +119,24 @@ fn check_follows(
         return Err("a rehearsal cannot become a live election, or the reverse");
     }
     match &new.recovered_prefix {
-        None if new.origin != old.origin => {
-            return Err("only a recovery changes the origin");
-        }
+        None if new.origin != old.origin => Err("only a recovery changes the origin"),
         Some(recovered) if recovered.origin != old.origin => {
-            return Err("it recovers another log than the one before it");
+            Err("it recovers another log than the one before it")
         }
-        Some(_) | None => {}
+        Some(_) | None => Ok(()),
     }
-    Ok(())
 }
 
-/// Checks that ordinals, ids and keys are never reused. Under the same origin, an earlier ordinal or id must
-/// belong to the same node with the same keys. Under a new origin every node needs new keys.
+/// Checks that ordinals, ids and keys are never reused.
 fn check_no_reuse(links: &[ChainLink], link: &ChainLink) -> Result<(), String> {
     let mut ancestor = Some(link);
     while let Some(previous) = ancestor.and_then(|child| predecessor(links, child).ok()) {
-        for old in previous.manifest.nodes_and_spares() {
-            let same_origin = previous.manifest.origin == link.manifest.origin;
-            let reused = link.manifest.nodes_and_spares().find(|new| {
-                if same_origin {
-                    (new.ordinal == old.ordinal || new.id == old.id) && *new != old
-                } else {
-                    new.log_key.public_bytes() == old.log_key.public_bytes()
-                        || new.cosigner.public_bytes() == old.cosigner.public_bytes()
-                }
-            });
-            if let Some(new) = reused {
-                let version = previous.manifest.version;
-                return Err(format!(
-                    "node {} ({}) reuses an ordinal, id or key of version {version}",
-                    new.ordinal, new.id
-                ));
-            }
+        if let Some((_, new)) = link.manifest.find_reuse(&previous.manifest) {
+            let version = previous.manifest.version;
+            return Err(format!(
+                "node {} ({}) reuses an ordinal, id or key of version {version}",
+                new.ordinal, new.id
+            ));
         }
         ancestor = Some(previous);
     }

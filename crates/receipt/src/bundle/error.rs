@@ -24,7 +24,6 @@ pub enum BundleError {
     #[error("manifest version {version} is not signed by the authority")]
     NotEndorsed {
         version: u64,
-        /// Why its signatures are not enough.
         #[source]
         why: NotEndorsed,
     },

@@ -38,12 +38,7 @@ impl<'b> FileCache<'b> {
     }
 
     pub(super) fn load_version(&mut self, link: ChainLink) -> Result<Version, BundleError> {
-        let ChainLink {
-            manifest,
-            hash,
-            leaf,
-            ..
-        } = link;
+        let manifest = link.manifest;
         let (receipt_policy, final_policy) = self.policies(&manifest)?;
         let file = self.open(&manifest, "rule", manifest.rules_hash)?;
         let rules = file.parse_once(&mut self.rules, ElectionRules::parse)?;
@@ -51,8 +46,8 @@ impl<'b> FileCache<'b> {
         let roll = self.roll(&manifest, &roster)?;
         Ok(Version {
             manifest,
-            hash,
-            leaf,
+            hash: link.hash,
+            leaf: link.leaf,
             receipt_policy,
             final_policy,
             roll,
@@ -68,10 +63,8 @@ impl<'b> FileCache<'b> {
         hash: Hash,
     ) -> Result<FileOfVersion<'b>, BundleError> {
         let version = manifest.version;
-        let bytes = self
-            .bytes
-            .get(&hash)
-            .ok_or(BundleError::MissingFile { version, what })?;
+        let missing = BundleError::MissingFile { version, what };
+        let bytes = self.bytes.get(&hash).ok_or(missing)?;
         Ok(FileOfVersion {
             version,
             what,

@@ -74,10 +74,8 @@ fn read_edit(line: &str) -> Option<Edit> {
         ("group", Some((id, name))) => (EditSubject::Group(GroupId::parse(id).ok()?), name),
         ("unit", Some((id, name))) => (EditSubject::Unit(UnitId::parse(id).ok()?), name),
         ("district", Some((id, district))) => {
-            return Some(Edit::to_district(
-                UnitId::parse(id).ok()?,
-                &district.parse().ok()?,
-            ));
+            let unit = UnitId::parse(id).ok()?;
+            return Some(Edit::to_district(unit, &district.parse().ok()?));
         }
         ("telephone", _) => (EditSubject::Telephone, rest),
         ("title", _) => (EditSubject::Title, rest),

@@ -2,8 +2,8 @@
 
 use core::fmt;
 
-use caucus::{LineError, UnitId};
-use tlog::{Hash, LeafHash, b64};
+use caucus::{ElectionId, LineError, UnitId, parse_number};
+use tlog::{Hash, LeafHash, UnixSeconds, b64};
 
 use super::{Channel, Earlier, KeyReference, Scope, StatedReason, YesNo};
 use crate::lines::{self, Lines};
@@ -58,11 +58,13 @@ values! {
     StatedReason: "<1 to 200 printable characters>", |text| Self::parse(text);
     Scope: "<all|county <county>|unit <unit>>", |text| Self::parse(text);
     UnitId: "<unit>", |text| Self::parse(text).ok();
+    ElectionId: "<election>", |text| Self::parse(text).ok();
+    UnixSeconds: "<seconds>", |text| parse_number(text).map(Self::new);
 }
 
 impl Field for Hash {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {
-        lines.value(keyword, "<hash>", lines::parse_hash)
+        lines.value(keyword, "<hash>", b64::decode_hash)
     }
 
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -47,7 +47,7 @@ impl Evidence {
     fn parse(text: &str) -> Option<(String, Self)> {
         let [hash, media_type, bytes] = lines::split_fields(text)?;
         let evidence = Self {
-            hash: lines::parse_hash(hash)?,
+            hash: b64::decode_hash(hash)?,
             media_type: MediaType::parse(media_type)?,
             byte_count: parse_number(bytes)?,
         };
@@ -210,10 +210,9 @@ impl AttestedFigures {
 
     pub fn as_worksheet(&self) -> Option<Worksheet> {
         let cells = self.worksheet.cells().iter();
-        let cells: Option<Vec<_>> = cells
-            .map(|(cell, number)| Some((cell.clone(), (*number)?)))
-            .collect();
-        Some(Worksheet::new(cells?, self.worksheet.ties.clone()))
+        let cells = cells.map(|(cell, number)| Some((cell.clone(), (*number)?)));
+        let cells: Vec<_> = cells.collect::<Option<_>>()?;
+        Some(Worksheet::new(cells, self.worksheet.ties.clone()))
     }
 }
 
@@ -279,10 +278,8 @@ const TIE_SHAPE: &str =
 
 fn parse_tie(text: &str) -> Option<Tie> {
     let [kind, groups, settled_for, chance] = lines::split_fields(text)?;
-    let groups = groups
-        .split(',')
-        .map(|group| GroupId::parse(group).ok())
-        .collect::<Option<_>>()?;
+    let groups = groups.split(',').map(GroupId::parse);
+    let groups = groups.collect::<Result<_, _>>().ok()?;
     let settled_for = GroupId::parse(settled_for).ok()?;
     let kind = TieKind::parse(kind)?;
     let chance = Chance::parse(chance)?;

@@ -3,9 +3,10 @@
 use alloc::string::String;
 use core::fmt;
 
-use caucus::{ElectionId, ElectionRules, LineError, SubmissionId, parse_number};
-use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, UnixSeconds, VerifierKey};
+use caucus::{ElectionId, ElectionRules, LineError, SubmissionId};
+use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, UnixSeconds, VerifierKey, b64};
 
+use super::field::Field;
 use crate::lines::{self, Lines};
 
 /// The lines after the first one: the election, the note's id and the claimed time.
@@ -28,11 +29,8 @@ impl Header {
     /// Lets the id begin like the hash of `latest_leaf`: the newest leaf that the signer was shown before she decided.
     pub fn name_leaf(&mut self, latest_leaf: &LeafHash) {
         let mut id = *self.id.as_bytes();
-        for (byte, source) in id
-            .iter_mut()
-            .zip(latest_leaf.as_bytes())
-            .take(Self::HASH_PREFIX_LEN)
-        {
+        let prefix = latest_leaf.as_bytes().iter().take(Self::HASH_PREFIX_LEN);
+        for (byte, source) in id.iter_mut().zip(prefix) {
             *byte = *source;
         }
         self.id = SubmissionId::from_bytes(id);
@@ -47,18 +45,14 @@ impl Header {
     /// it.
     pub(crate) fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         Ok(Self {
-            election: lines.value("election", "<election>", |text| {
-                ElectionId::parse(text).ok()
-            })?,
+            election: Field::read(lines, "election")?,
             genesis: lines.value("genesis", "<hash>", |text| {
-                lines::parse_or_dash(text, lines::parse_hash).ok()
+                lines::parse_or_dash(text, b64::decode_hash).ok()
             })?,
             id: lines.value("id", "<32 lower-case hexadecimal characters>", |text| {
                 SubmissionId::parse(text).ok()
             })?,
-            time: lines.value("time", "<seconds>", |text| {
-                parse_number(text).map(UnixSeconds::new)
-            })?,
+            time: Field::read(lines, "time")?,
         })
     }
 }

@@ -159,12 +159,7 @@ impl NodeId {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotEndorsed {
     #[error("{got} of the authority's keys signed, {need} are needed")]
-    TooFew {
-        /// How many must.
-        need: u64,
-        /// How many did.
-        got: u64,
-    },
+    TooFew { need: u64, got: u64 },
     #[error("`{name}` is not a key of the authority")]
     UnknownKey { name: KeyName },
     #[error("the signature of `{name}` does not verify")]
@@ -232,6 +227,22 @@ impl Manifest {
         self.nodes.iter().chain(&self.spares)
     }
 
+    /// A machine of an `earlier` version, and one of this version that reuses its ordinal, its id or its keys. Under the
+    /// same origin, an ordinal or id must keep its keys. Under a new origin every machine needs new keys.
+    pub fn find_reuse<'m>(&'m self, earlier: &'m Self) -> Option<(&'m NodeLine, &'m NodeLine)> {
+        earlier.nodes_and_spares().find_map(|old| {
+            let new = self.nodes_and_spares().find(|new| {
+                if earlier.origin == self.origin {
+                    (new.ordinal == old.ordinal || new.id == old.id) && *new != old
+                } else {
+                    new.log_key.public_bytes() == old.log_key.public_bytes()
+                        || new.cosigner.public_bytes() == old.cosigner.public_bytes()
+                }
+            });
+            Some((old, new?))
+        })
+    }
+
     /// The node with this ordinal. Spares are not searched.
     pub fn node(&self, ordinal: u64) -> Option<&NodeLine> {
         self.nodes.iter().find(|node| node.ordinal == ordinal)
@@ -258,10 +269,8 @@ impl Manifest {
         let mut signers = BTreeSet::new();
         for line in note.signatures() {
             let name = line.name.clone();
-            let Some(key) = self
-                .keys_of(Role::Authority)
-                .find(|key| key.is_claimed_by(line))
-            else {
+            let mut keys = self.keys_of(Role::Authority);
+            let Some(key) = keys.find(|key| key.is_claimed_by(line)) else {
                 return Err(NotEndorsed::UnknownKey { name });
             };
             if !key.verifies(note.text(), line) {

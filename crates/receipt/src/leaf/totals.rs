@@ -10,7 +10,8 @@ use core::fmt;
 use caucus::{ElectionId, GroupId, LineError, parse_number};
 use tlog::{Hash, LeafIndex, b64, parse_decimal};
 
-use crate::lines::{self, Lines};
+use super::field::Field;
+use crate::lines::Lines;
 
 /// Statewide totals at one leaf. They are a pure function of the leaves before it, so a replay compares them
 /// and never applies them. They have neither a time nor an id.
@@ -120,15 +121,11 @@ impl DerivedTotals {
     pub(super) fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         const ROW_SHAPE: &str = "<group or -> <sum> … [<fraction>]";
         Ok(Self {
-            election: lines.value("election", "<election>", |text| {
-                ElectionId::parse(text).ok()
-            })?,
-            genesis: lines.value("genesis", "<hash>", lines::parse_hash)?,
-            after_leaf: lines.value("of", "<leaf index>", |text| {
-                parse_number(text).map(LeafIndex::new)
-            })?,
+            election: Field::read(lines, "election")?,
+            genesis: Field::read(lines, "genesis")?,
+            after_leaf: LeafIndex::new(lines.value("of", "<leaf index>", parse_number)?),
             rows: lines.sorted_list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
-            results_hash: lines.value("results", "<hash>", lines::parse_hash)?,
+            results_hash: Field::read(lines, "results")?,
         })
     }
 

@@ -9,7 +9,7 @@ use tlog::{Hash, b64};
 
 use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use crate::lines::{Lines, parse_hash};
+use crate::lines::Lines;
 
 /// The vouchers of a unit that has none. They are valid from the next leaf on.
 ///
@@ -42,7 +42,7 @@ fields!(Vouchers: unit, hashes, reason);
 impl Field for BTreeSet<Hash> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         let hashes = lines.non_empty_list("voucher", "<hash>", Vouchers::MAX.into(), |text| {
-            Some((text, parse_hash(text)?))
+            Some((text, b64::decode_hash(text)?))
         })?;
         Ok(hashes.into_iter().collect())
     }

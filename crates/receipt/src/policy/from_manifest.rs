@@ -65,9 +65,7 @@ impl Policy {
         if let Some(policy) = Self::of_final_level(manifest) {
             return policy.to_string();
         }
-        let mut text = nodes_section(manifest);
-        text.push_str(NO_WITNESS_TAIL);
-        text
+        nodes_section(manifest) + NO_WITNESS_TAIL
     }
 
     /// Whether a file is the valid `policy final` of a manifest. If the manifest names an outside witness,

@@ -135,11 +135,7 @@ fn identify_author(
 /// The key that a line claims, if this version's manifest or roll has it.
 fn find_key(version: &Version, line: &SignatureLine) -> Option<(KeyPurpose, VerifierKey)> {
     let manifest = version.manifest();
-    let person = manifest
-        .keys
-        .iter()
-        .find(|person| person.key.is_claimed_by(line));
-    if let Some(person) = person {
+    if let Some(person) = manifest.keys.iter().find(|it| it.key.is_claimed_by(line)) {
         return Some((KeyPurpose::Role(person.role), person.key.clone()));
     }
     let election_id = manifest.header.election.as_str();

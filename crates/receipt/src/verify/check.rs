@@ -55,12 +55,7 @@ pub enum Reason {
     BadLine { name: KeyName },
     /// Fewer nodes cosigned than receipt level requires.
     #[error("{got} nodes cosigned, {need} are needed")]
-    TooFewNodes {
-        /// How many must.
-        need: usize,
-        /// How many did.
-        got: usize,
-    },
+    TooFewNodes { need: usize, got: usize },
     /// The path does not lead from the leaf to the root.
     #[error("the report is not in the tree")]
     NotIncluded,
@@ -78,27 +73,23 @@ pub enum Reason {
 }
 
 impl Check {
-    pub(super) fn passed(name: CheckName, sentence: impl Into<String>) -> Self {
+    fn new(name: CheckName, result: CheckResult, sentence: String) -> Self {
         Self {
             name,
-            result: CheckResult::Passed,
-            sentence: sentence.into(),
+            result,
+            sentence,
         }
+    }
+
+    pub(super) fn passed(name: CheckName, sentence: impl Into<String>) -> Self {
+        Self::new(name, CheckResult::Passed, sentence.into())
     }
 
     pub(super) fn failed(name: CheckName, reason: Reason, sentence: impl Into<String>) -> Self {
-        Self {
-            name,
-            result: CheckResult::Failed(reason),
-            sentence: sentence.into(),
-        }
+        Self::new(name, CheckResult::Failed(reason), sentence.into())
     }
 
     pub(super) fn not_checked(name: CheckName, sentence: impl Into<String>) -> Self {
-        Self {
-            name,
-            result: CheckResult::NotChecked,
-            sentence: sentence.into(),
-        }
+        Self::new(name, CheckResult::NotChecked, sentence.into())
     }
 }

@@ -97,11 +97,8 @@ impl LineChecker {
     ) {
         let manifest = version.manifest();
         let checkpoint = signed.checkpoint();
-        if let Some(node) = manifest
-            .nodes
-            .iter()
-            .find(|node| node.log_key.is_claimed_by(line))
-        {
+        let nodes = manifest.nodes.iter();
+        if let Some(node) = nodes.clone().find(|node| node.log_key.is_claimed_by(line)) {
             if node.log_key.verifies(&checkpoint.text(), line)
                 && !signed.has_second_line_of(&node.log_key)
             {
@@ -114,18 +111,11 @@ impl LineChecker {
             }
             return;
         }
-        let nodes = manifest
-            .nodes
-            .iter()
-            .map(|node| (&node.cosigner, &node.id, CosignerKind::Node(node.ordinal)));
-        let witnesses = manifest
-            .witnesses
-            .iter()
-            .map(|witness| (&witness.key, &witness.id, CosignerKind::Witness));
-        match nodes
-            .chain(witnesses)
-            .find(|(key, _, _)| key.is_claimed_by(line))
-        {
+        let nodes = nodes.map(|node| (&node.cosigner, &node.id, CosignerKind::Node(node.ordinal)));
+        let witnesses = manifest.witnesses.iter();
+        let witnesses = witnesses.map(|it| (&it.key, &it.id, CosignerKind::Witness));
+        let mut cosigners = nodes.chain(witnesses);
+        match cosigners.find(|(key, _, _)| key.is_claimed_by(line)) {
             Some((key, id, kind)) => match key.verify_cosignature(checkpoint, line) {
                 Some(time) if !signed.has_second_line_of(key) => self.signers.push(Cosigner {
                     id: id.clone(),

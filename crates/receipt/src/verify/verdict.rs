@@ -16,12 +16,7 @@ pub enum Verdict {
     RecordedHashOnly(Box<HashOnlyLeaf>),
     /// Everything is valid, but too few nodes have cosigned. The report may be recorded, but this does not
     /// prove it yet.
-    TooFewCosigners {
-        /// How many nodes must cosign.
-        need: usize,
-        /// How many did.
-        got: usize,
-    },
+    TooFewCosigners { need: usize, got: usize },
     /// The nodes that signed are not in this bundle's manifests. The bundle may be out of date.
     ///
     /// It is also the verdict if the program is out of date: see [`Verification::needs_newer_program`]. Released

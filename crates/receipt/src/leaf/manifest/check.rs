@@ -30,30 +30,16 @@ const MIN_KEYS: [(Role, usize); 6] = [
     (Role::Reviewer, 2),
 ];
 
-/// The line on which each list begins, for error messages.
-struct LineNumbers {
-    keys: u32,
-    nodes: u32,
-    spares: u32,
-    witnesses: u32,
-}
-
 pub(super) fn validate(manifest: &Manifest, first_key_line: u32) -> Result<(), LineError> {
-    let nodes = line_at(first_key_line, manifest.keys.len());
-    let spares = line_at(nodes, manifest.nodes.len());
-    let witnesses = line_at(spares, manifest.spares.len());
-    let first_lines = LineNumbers {
-        keys: first_key_line,
-        nodes,
-        spares,
-        witnesses,
-    };
+    let first_node_line = line_at(first_key_line, manifest.keys.len());
+    let first_witness_line = line_at(first_node_line, manifest.nodes_and_spares().count());
     check_version(manifest)?;
     let mut used = UsedNames::default();
-    check_people(manifest, &first_lines, &mut used)?;
-    check_machines(manifest, &first_lines, &mut used)?;
+    check_people(manifest, first_key_line, &mut used)?;
+    check_machines(manifest, first_node_line, &mut used)?;
+    check_witnesses(manifest, first_witness_line, &mut used)?;
     if manifest.opens > manifest.closes {
-        let opens = line_at(witnesses, manifest.witnesses.len());
+        let opens = line_at(first_witness_line, manifest.witnesses.len());
         let line = line_at(opens, 1);
         return Err(LineError::new(line, "it closes before it opens"));
     }
@@ -90,12 +76,12 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
 
 fn check_people(
     manifest: &Manifest,
-    first_lines: &LineNumbers,
+    first_line: u32,
     used: &mut UsedNames,
 ) -> Result<(), LineError> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, person) in manifest.keys.iter().enumerate() {
-        let line = line_at(first_lines.keys, offset);
+        let line = line_at(first_line, offset);
         let name = person.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(LineError::new(line, "a person's key has a node's name"));
@@ -107,7 +93,7 @@ fn check_people(
         .keys_of(Role::Authority)
         .map(VerifierKey::name)
         .collect();
-    let authority_line = first_lines.keys.saturating_sub(1);
+    let authority_line = first_line.saturating_sub(1);
     if !manifest.authority.names.iter().eq(names.iter().copied()) {
         let what = "the names are not those of the keys of role authority";
         return Err(LineError::new(authority_line, what));
@@ -120,7 +106,7 @@ fn check_people(
     for (role, needed) in MIN_KEYS {
         if manifest.keys_of(role).count() < needed {
             let what = format!("role {role} needs at least {needed} keys");
-            return Err(LineError::new(first_lines.keys, what));
+            return Err(LineError::new(first_line, what));
         }
     }
     Ok(())
@@ -128,11 +114,11 @@ fn check_people(
 
 fn check_machines(
     manifest: &Manifest,
-    first_lines: &LineNumbers,
+    first_line: u32,
     used: &mut UsedNames,
 ) -> Result<(), LineError> {
     if manifest.nodes.is_empty() {
-        return Err(LineError::new(first_lines.nodes, "at least one node"));
+        return Err(LineError::new(first_line, "at least one node"));
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
@@ -141,23 +127,26 @@ fn check_machines(
     if nodes.saturating_add(witnesses).saturating_add(1) > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
-        return Err(LineError::new(first_lines.nodes, what));
+        return Err(LineError::new(first_line, what));
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
-        used.add_key(first_lines.nodes, key)?;
+        used.add_key(first_line, key)?;
     }
-    for (start, list) in [
-        (first_lines.nodes, &manifest.nodes),
-        (first_lines.spares, &manifest.spares),
-    ] {
-        for (offset, node) in list.iter().enumerate() {
-            check_machine(manifest, line_at(start, offset), node, used)?;
-        }
+    for (offset, node) in manifest.nodes_and_spares().enumerate() {
+        check_machine(manifest, line_at(first_line, offset), node, used)?;
     }
+    Ok(())
+}
+
+fn check_witnesses(
+    manifest: &Manifest,
+    first_line: u32,
+    used: &mut UsedNames,
+) -> Result<(), LineError> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, witness) in manifest.witnesses.iter().enumerate() {
-        let line = line_at(first_lines.witnesses, offset);
+        let line = line_at(first_line, offset);
         used.add_id(line, &witness.id)?;
         used.add_name(line, &witness.key)?;
         used.add_key(line, &witness.key)?;

@@ -22,7 +22,7 @@ impl Manifest {
     pub(crate) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
         let version = lines.value("version", "<number from 1>", lines::parse_positive)?;
         let previous = lines.value("previous", "<hash or ->", |text| {
-            lines::parse_or_dash(text, lines::parse_hash).ok()
+            lines::parse_or_dash(text, b64::decode_hash).ok()
         })?;
         let takes_effect = if lines.take_flag("successor") {
             VersionStart::OnceActivated
@@ -33,13 +33,9 @@ impl Manifest {
         let origin = lines.value("origin", "<origin>", parse_origin)?;
         let recovered = lines.optional("recovered", "<origin> <size> <root>", parse_recovered)?;
         let lost = lines.sorted_list("lost", "<hash>", NO_LIMIT, |text| {
-            Some((text, lines::parse_hash(text)?))
+            Some((text, b64::decode_hash(text)?))
         })?;
-        let authority = lines.value(
-            "authority",
-            "<threshold> <names, ascending>",
-            parse_authority,
-        )?;
+        let authority = lines.value("authority", AUTHORITY_SHAPE, parse_authority)?;
         let first_key_line = lines.number();
         let seconds = |text: &str| parse_number(text).map(UnixSeconds::new);
         let manifest = Self {
@@ -55,12 +51,7 @@ impl Manifest {
             keys: lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?,
             nodes: lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?,
             spares: lines.sorted_list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?,
-            witnesses: lines.sorted_list(
-                "witness",
-                "<id> <verifier key>",
-                NO_LIMIT,
-                parse_witness,
-            )?,
+            witnesses: lines.sorted_list("witness", WITNESS_SHAPE, NO_LIMIT, parse_witness)?,
             opens: lines.value("opens", "<seconds>", seconds)?,
             closes: lines.value("closes", "<seconds>", seconds)?,
             receipt_policy_hash: lines.value("policy", "receipt <hash>", |it| {
@@ -70,7 +61,7 @@ impl Manifest {
                 .value("policy", "final <hash>", |it| parse_named_hash(it, "final"))?,
             roll: lines.value("roll", "<count> <hash>", parse_counted_file)?,
             roster: lines.value("roster", "<count> <hash>", parse_counted_file)?,
-            rules_hash: lines.value("rules", "<hash>", lines::parse_hash)?,
+            rules_hash: lines.value("rules", "<hash>", b64::decode_hash)?,
         };
         check::validate(&manifest, first_key_line)?;
         Ok(manifest)
@@ -100,29 +91,15 @@ impl Manifest {
         for PersonKey { role, key } in &self.keys {
             writeln!(f, "key {role} {key}")?;
         }
-        self.write_machines(f)?;
-        self.write_hours_and_hashes(f)
-    }
-
-    fn write_machines(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let nodes = self.nodes.iter().map(|node| ("node", node));
         let spares = self.spares.iter().map(|node| ("spare", node));
         for (keyword, node) in nodes.chain(spares) {
-            let ordinal = node.ordinal;
-            let id = &node.id;
-            writeln!(
-                f,
-                "{keyword} {ordinal} {id} {} {}",
-                node.log_key, node.cosigner
-            )?;
+            write!(f, "{keyword} {} {} ", node.ordinal, node.id)?;
+            writeln!(f, "{} {}", node.log_key, node.cosigner)?;
         }
         for WitnessLine { id, key } in &self.witnesses {
             writeln!(f, "witness {id} {key}")?;
         }
-        Ok(())
-    }
-
-    fn write_hours_and_hashes(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "opens {}", self.opens)?;
         writeln!(f, "closes {}", self.closes)?;
         for (level, hash) in [
@@ -138,6 +115,8 @@ impl Manifest {
     }
 }
 
+const AUTHORITY_SHAPE: &str = "<threshold> <names, ascending>";
+const WITNESS_SHAPE: &str = "<id> <verifier key>";
 const NODE_SHAPE: &str = "<ordinal> <id> <log key> <cosigner key>";
 
 fn parse_origin(text: &str) -> Option<Origin> {
@@ -149,7 +128,7 @@ fn parse_recovered(text: &str) -> Option<RecoveredPrefix> {
     Some(RecoveredPrefix {
         origin: parse_origin(old)?,
         size: lines::parse_positive(size).map(TreeSize::new)?,
-        root: lines::parse_hash(root)?,
+        root: b64::decode_hash(root)?,
     })
 }
 
@@ -199,13 +178,13 @@ fn parse_cosigner_key(text: &str) -> Option<VerifierKey> {
 
 fn parse_named_hash(text: &str, name: &str) -> Option<Hash> {
     let [word, hash] = lines::split_fields(text)?;
-    (word == name).then(|| lines::parse_hash(hash))?
+    (word == name).then(|| b64::decode_hash(hash))?
 }
 
 fn parse_counted_file(text: &str) -> Option<CountedFile> {
     let [count, hash] = lines::split_fields(text)?;
     Some(CountedFile {
         count: parse_number(count)?,
-        hash: lines::parse_hash(hash)?,
+        hash: b64::decode_hash(hash)?,
     })
 }
