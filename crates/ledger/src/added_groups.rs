@@ -6,9 +6,8 @@ use alloc::vec::Vec;
 use caucus::{EditSubject, ElectionRules, GroupId, Refusal, Unit, UnitId, UnitKind, Worksheet};
 use receipt::Leaf;
 
-use crate::apply_error::ApplyError;
 use crate::rows;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 
 /// Whether a report is what `tally canary` sends: zeros, in a county that is worth nothing.
 pub(crate) fn is_canary_report<T: Tables>(

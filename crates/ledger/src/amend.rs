@@ -12,7 +12,6 @@ use caucus::{Edit, EditSubject, ElectionRules, Refusal, Roster, Unit, UnitId};
 use receipt::leaf::{Amend, Leaf, Scope};
 
 use crate::added_groups::is_canary_report;
-use crate::apply_error::ApplyError;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::RawBytes;
 use crate::examined::ExaminedNote;
@@ -22,7 +21,7 @@ use crate::publish_gates::release_of;
 use crate::roster::{adjust_unit_count, bad_amendment};
 use crate::rows::{self, GateRow};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::view::View;
 

@@ -5,7 +5,6 @@ use alloc::vec::Vec;
 use caucus::Refusal;
 use receipt::Leaf;
 
-use crate::apply_error::ApplyError;
 use crate::changes::Changes;
 use crate::command::{Command, CommandBody, UnixMillis};
 use crate::examined::ExaminedNote;
@@ -13,7 +12,7 @@ use crate::intake::{self, Admission, AuthenticAct};
 use crate::old_rules::compatible_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, RecountKind, Release};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
     amend, attest, close, correction, dispute, keys, manifest, publish, recount, review, roster,

@@ -16,12 +16,11 @@ use alloc::vec::Vec;
 use caucus::{ElectionRules, FindingCode, Severity, Standing, Unit, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
-use crate::apply_error::ApplyError;
 use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, HeadRow, RecordSet, RecordStanding, Signer, StatusRow, UnitCounts};
 use crate::sheet_hashes::{self, SheetHashes};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 use crate::{added_groups, call_without_code, second_entry};
 use sums::CountedHead;
@@ -79,7 +78,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     let new_status = reassess(txn, unit, rules, status, figures, duplicate_leaf)?;
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
     txn.put(rows::STATUSES, &unit.id, new_status);
-    txn.set_states(&unit.id, before, after);
+    txn.unit_changes.set_states(&unit.id, before, after);
     update_unit_counts(txn, before.standing, after.standing)?;
     let old_figures = if is_same_head {
         figures
@@ -140,11 +139,8 @@ fn update_duplicates<T: Tables>(
         let other_units = sheet_hashes::duplicates(txn, &duplicate, hash)?;
         let is_open = status.review_codes.contains(&FindingCode::DuplicateSheet);
         let is_unchanged = is_open != other_units.is_empty();
-        if is_unchanged
-            && status
-                .settlement_leaf(FindingCode::DuplicateSheet)
-                .is_none()
-        {
+        let settlement = status.settlement_leaf(FindingCode::DuplicateSheet);
+        if is_unchanged && settlement.is_none() {
             continue;
         }
         if let Some(unit) = rows::UNITS.get(txn, &duplicate)? {
@@ -273,19 +269,14 @@ struct Comparison<'s> {
 impl Comparison<'_> {
     fn compare_rivals<T: Tables>(&mut self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
         for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
-            if rival.standing == RecordStanding::Agrees
-                && !second_entry::same_cells(
-                    &self.corrected.applied_to(
-                        index,
-                        rows::leaf_figures(txn, index)?,
-                        self.worksheet,
-                    ),
-                    self.worksheet,
-                )
-            {
-                rival.standing = RecordStanding::Differs;
-                let key = (RecordSet::Rivals(self.unit.id.clone()), index);
-                txn.put(rows::OTHER_RECORDS, &key, rival.clone());
+            if rival.standing == RecordStanding::Agrees {
+                let figures = rows::leaf_figures(txn, index)?;
+                let figures = self.corrected.applied_to(index, figures, self.worksheet);
+                if !second_entry::same_cells(&figures, self.worksheet) {
+                    rival.standing = RecordStanding::Differs;
+                    let key = (RecordSet::Rivals(self.unit.id.clone()), index);
+                    txn.put(rows::OTHER_RECORDS, &key, rival.clone());
+                }
             }
             match rival.standing {
                 RecordStanding::Agrees => self.add_confirmation(txn, index, &rival.signers)?,

@@ -5,12 +5,11 @@ use caucus::{ElectionRules, Refusal, Slot, Unit};
 use receipt::leaf::Attest;
 use tlog::LeafIndex;
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS, Signer};
-use crate::tables::Tables;
+use crate::tables::{ApplyError, Tables};
 use crate::transaction::Transaction;
 use crate::{added_groups, assess, override_limits, stray_notes, trials};
 
@@ -25,7 +24,7 @@ pub(crate) fn record<T: Tables>(
     let has_votes = cells.any(|(_, number)| *number > Some(0));
     let unit = stray_notes::unit_unless_stray(txn, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
-        stray_notes::check_limit(txn, act, &attest.unit)?;
+        act.check_limit(&rows::strays(txn, &attest.unit)?)?;
     } else if rules.has_safeguards() {
         check_entry_limit(txn, act, attest)?;
     }

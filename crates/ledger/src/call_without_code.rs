@@ -7,11 +7,10 @@ use caucus::{Refusal, UnitId};
 use receipt::Leaf;
 use receipt::leaf::{Channel, Figures, Submission};
 
-use crate::apply_error::ApplyError;
 use crate::outcome::Head;
 use crate::rows::{self, HeadOrigin, NamedRow, StatusRow};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Table, Tables};
+use crate::tables::{ApplyError, Fault, Table, Tables};
 use crate::transaction::Transaction;
 
 /// The units in which a report has replaced such figures by others, in the order in which that happened.

@@ -9,10 +9,9 @@ use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 use tlog::{Hash, LeafIndex, b64};
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
-use crate::tables::Tables;
+use crate::tables::{ApplyError, Tables};
 use crate::transaction::Transaction;
 use crate::view::View;
 use crate::{rows, totals};
@@ -87,9 +86,12 @@ pub fn results_file(
     salt: Option<&[u8]>,
     contests: &[(&ContestRules, Results)],
 ) -> String {
-    let mut file = heading(election, genesis, act_index);
+    let genesis = b64::encode_hash(genesis);
+    let mut file = alloc::format!(
+        "precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {act_index}\n"
+    );
     if let Some(act) = salt {
-        write_salt(&mut file, act);
+        file.extend(["salt ", &b64::encode_hash(&tlog::sha256(act)), "\n"]);
     }
     for (contest_rules, results) in contests {
         if let Some(contest) = contest_rules.contest() {
@@ -98,17 +100,6 @@ pub fn results_file(
         write_rows(&mut file, results);
     }
     file
-}
-
-fn heading(election: &ElectionId, genesis: &Hash, act_index: LeafIndex) -> String {
-    let genesis = b64::encode_hash(genesis);
-    alloc::format!(
-        "precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {act_index}\n"
-    )
-}
-
-fn write_salt(text: &mut String, act: &[u8]) {
-    text.extend(["salt ", &b64::encode_hash(&tlog::sha256(act)), "\n"]);
 }
 
 fn write_rows(text: &mut String, results: &Results) {

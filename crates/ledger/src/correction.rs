@@ -9,12 +9,11 @@ use caucus::{Cell, Difference, ElectionRules, FindingCode, Refusal, Unit, Worksh
 use receipt::leaf::{AttestedFigures, CellCorrection, Decision, Leaf};
 use tlog::LeafIndex;
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{assess, call_without_code, dispute, publish_gates, review, second_entry};
 
@@ -34,11 +33,8 @@ pub(crate) fn record<T: Tables>(
     let old_figures = rows::head_figures(txn, &old_head)?.completed(unit_rules);
     let mut changes = caucus::differences(unit_rules, &old_figures, figures);
     changes.sort_by(|one, other| one.cell.cmp(&other.cell));
-    if !changes
-        .iter()
-        .map(|it| (&it.cell, it.head_figure))
-        .eq(correction.was.iter().map(|(cell, was)| (cell, *was)))
-    {
+    let old_cells = changes.iter().map(|it| (&it.cell, it.head_figure));
+    if !old_cells.eq(correction.was.iter().map(|(cell, was)| (cell, *was))) {
         return Err(Refusal::WrongCells.into());
     }
 
@@ -134,12 +130,8 @@ pub(crate) fn lasting_errors(
             let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
             let joint_findings = findings.iter().filter(|it| it.cells.iter().any(is_own));
             let own_findings = caucus::contest_findings(unit, contest, &sheet);
-            codes.retain(|code| {
-                own_findings
-                    .iter()
-                    .chain(joint_findings.clone())
-                    .all(|it| it.code != *code)
-            });
+            let contest_findings = own_findings.iter().chain(joint_findings);
+            codes.retain(|code| contest_findings.clone().all(|it| it.code != *code));
         }
     }
     codes
@@ -153,16 +145,11 @@ fn reset_rivals<T: Tables>(
 ) -> Result<(), Fault> {
     for (index, mut rival) in rows::rivals(txn, &unit.id)? {
         let figures = rows::leaf_figures(txn, index)?;
-        if changes
-            .iter()
-            .any(|it| *figures.get(&it.cell).unwrap_or(&0) != it.head_figure)
-        {
+        let differs = |it: &Difference| *figures.get(&it.cell).unwrap_or(&0) != it.head_figure;
+        if changes.iter().any(differs) {
             rival.standing = RecordStanding::Agrees;
-            txn.put(
-                rows::OTHER_RECORDS,
-                &(RecordSet::Rivals(unit.id.clone()), index),
-                rival,
-            );
+            let key = (RecordSet::Rivals(unit.id.clone()), index);
+            txn.put(rows::OTHER_RECORDS, &key, rival);
         }
     }
     Ok(())
@@ -266,10 +253,7 @@ impl CorrectedCells {
     }
 
     pub(crate) fn overruled_by(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {
-        self.cells
-            .get(cell)
-            .copied()
-            .filter(|correction| *correction > record)
+        self.cells.get(cell).copied().filter(|it| *it > record)
     }
 
     /// The newest of the corrections that have overruled all these cells. `None` if one cell is left.
@@ -294,11 +278,8 @@ impl CorrectedCells {
         let differs = |cell, stated| {
             *current.get(cell).unwrap_or(&0) != stated && self.overruled_by(leaf, cell).is_none()
         };
-        entry
-            .worksheet
-            .cells()
-            .iter()
-            .any(|(cell, stated)| stated.is_some_and(|it| differs(cell, it)))
+        let mut cells = entry.worksheet.cells().iter();
+        cells.any(|(cell, stated)| stated.is_some_and(|it| differs(cell, it)))
     }
 
     /// A record's sheet, with the `current` figures in the cells in which it is overruled.
@@ -311,10 +292,8 @@ impl CorrectedCells {
         if self.cells.is_empty() {
             return sheet;
         }
-        let overruled = current
-            .cells()
-            .iter()
-            .filter(|(cell, _)| self.overruled_by(record, cell).is_some());
+        let cells = current.cells().iter();
+        let overruled = cells.filter(|(cell, _)| self.overruled_by(record, cell).is_some());
         sheet.with(overruled.map(|(cell, number)| (cell.clone(), N::from(*number))))
     }
 }

@@ -5,13 +5,12 @@ use caucus::{Refusal, UnitId, Worksheet};
 use receipt::leaf::{Answer, Dispute, Leaf, YesNo};
 use tlog::LeafIndex;
 
-use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, DisputeRow};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 
 /// How many disputes one key may have open about one unit.
@@ -38,11 +37,7 @@ pub(crate) fn dispute<T: Tables>(
     }
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let rules = rows::unit_rules(txn, &rules, unit)?;
-    if !dispute
-        .cells
-        .iter()
-        .all(|claim| rules.has_cell(&claim.cell))
-    {
+    if !dispute.cells.iter().all(|it| rules.has_cell(&it.cell)) {
         return Err(Refusal::WrongGroups.into());
     }
     let signer = act.signers.first().ok_or(Refusal::UnknownKey)?;

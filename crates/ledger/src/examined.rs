@@ -21,7 +21,7 @@ use crate::tables::{Tables, parse_cached};
 #[derive(Debug)]
 pub struct ExaminedNote {
     hash: LeafHash,
-    content: Result<Box<ParsedNote>, UnreadableNote>,
+    pub(crate) content: Result<Box<ParsedNote>, UnreadableNote>,
 }
 
 /// A note of a known type, and the known keys whose signatures of it verify.
@@ -97,14 +97,6 @@ impl ExaminedNote {
             Ok(parsed) => parsed.note.bytes(),
             Err(unreadable) => &unreadable.bytes,
         }
-    }
-
-    pub(crate) const fn content(&self) -> &Result<Box<ParsedNote>, UnreadableNote> {
-        &self.content
-    }
-
-    pub(crate) fn into_content(self) -> Result<Box<ParsedNote>, UnreadableNote> {
-        self.content
     }
 }
 

@@ -6,10 +6,9 @@
 use caucus::{ElectionRules, FindingCode, Unit, Worksheet};
 use tlog::LeafIndex;
 
-use crate::apply_error::ApplyError;
 use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{assess, dispute, publish_gates, second_entry};
 

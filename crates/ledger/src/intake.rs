@@ -21,17 +21,16 @@ use alloc::vec::Vec;
 use caucus::{Refusal, SubmissionId, UnitId};
 use receipt::Manifest;
 use receipt::leaf::{KeyPurpose, KeyReference, Leaf, Scope};
-use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, SignedNote, b64};
+use tlog::{Hash, KeyId, KeyName, LeafHash, LeafIndex, SignatureLine, SignedNote, b64};
 
-use crate::apply_error::ApplyError;
 use crate::examined::{ExaminedNote, KnownKeys, ParsedNote};
 use crate::old_rules::{
     compatible_refusal, reader_role_refusal, rule_level_refusal, unsupported_syntax,
 };
 use crate::outcome::{Effect, Outcome};
-use crate::rows::{self, Signer};
+use crate::rows::{self, MAX_RIVALS, OtherRecordRow, Signer};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::{contact_details, signers};
 
 /// A note that is signed by active keys of the roles that its type requires.
@@ -49,6 +48,22 @@ pub(crate) struct AuthenticAct {
     pub(crate) known_keys: KnownKeys,
 }
 
+impl AuthenticAct {
+    /// Refuses the act if one of its signers has signed [`MAX_RIVALS`] of these records.
+    pub(crate) fn check_limit(
+        &self,
+        records: &[(LeafIndex, OtherRecordRow)],
+    ) -> Result<(), Refusal> {
+        for signer in &self.signers {
+            let signed = |row: &OtherRecordRow| row.signers.iter().any(|it| it.key == signer.key);
+            if records.iter().filter(|(_, row)| signed(row)).count() >= MAX_RIVALS {
+                return Err(Refusal::TooManyRecords);
+            }
+        }
+        Ok(())
+    }
+}
+
 /// The result of the checks that all types share.
 #[derive(Debug)]
 pub(crate) enum Admission {
@@ -64,7 +79,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Adm
         let refusal = compatible_refusal(tables, refusal)?;
         Ok(Admission::Decided(Outcome::Refused { refusal, head }))
     };
-    let parsed = match examined.into_content() {
+    let parsed = match examined.content {
         Ok(parsed) => *parsed,
         Err(unreadable) => return refuse(unreadable.refusal, None),
     };

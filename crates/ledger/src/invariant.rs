@@ -18,7 +18,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, Roster, Scale, SheetRules, Standing, Totals, Unit, UnitId, UnitKind, Worksheet,
+    Basis, Roster, Scale, SheetRules, Sign, Standing, Totals, Unit, UnitId, UnitKind, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::{Decision, YesNo};
@@ -76,10 +76,8 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     let size = view.tree_size()?;
     let root = view.root()?;
     if view.root_of_tree_nodes(size)? != root {
-        return Err(violation(
-            Table::TreeNode,
-            "the root does not match the nodes",
-        ));
+        let what = "the root does not match the nodes";
+        return Err(violation(Table::TreeNode, what));
     }
     let statuses = rows::STATUSES.all(tables)?.into_iter();
     let current_reports = statuses.filter_map(|(_, status)| status.head);
@@ -147,10 +145,8 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Invariant
         return Err(violation(Table::Meta, what));
     }
     if rows::TREE_NODES.all(tables)?.len() != node_count {
-        return Err(violation(
-            Table::TreeNode,
-            "there are nodes of missing leaves",
-        ));
+        let what = "there are nodes of missing leaves";
+        return Err(violation(Table::TreeNode, what));
     }
     Ok(())
 }
@@ -239,7 +235,7 @@ fn check_contest_sums<T: Tables>(
         let mut sums = Totals::default();
         for head in heads {
             if let Some((unit, sheet)) = head.contribution(basis, rules) {
-                sums.add(unit, &sheet, rules, roster, scale)
+                sums.change(unit, &sheet, (rules, roster, scale), Sign::Add)
                     .map_err(|_| violation(Table::CountyTotal, "the heads cannot be added up"))?;
             }
         }
@@ -312,10 +308,8 @@ fn checked_figures<T: Tables>(
 /// Whether every table derived from leaves has the same rows as the replayed one.
 fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), InvariantError> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
-    for &table in Table::ALL
-        .iter()
-        .filter(|it| it.row_source() == RowSource::Leaves)
-    {
+    let all = Table::ALL.iter();
+    for &table in all.filter(|it| it.row_source() == RowSource::Leaves) {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
         let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;
         if stored_rows != replayed_rows {

@@ -7,13 +7,12 @@ use caucus::{ElectionId, Refusal, Slot, UnitId};
 use receipt::leaf::{Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role};
 use tlog::VerifierKey;
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::key_index::{KeyGroup, keys_in};
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{assess, person_keys};
 

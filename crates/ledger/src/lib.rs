@@ -43,7 +43,6 @@ extern crate alloc;
 mod added_groups;
 mod amend;
 mod apply;
-mod apply_error;
 mod assess;
 mod attest;
 mod barriers;

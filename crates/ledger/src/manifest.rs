@@ -11,10 +11,9 @@ use alloc::vec::Vec;
 
 use caucus::{ElectionRules, Refusal, Roll, Roster, Scale, Slot, UnitId};
 use receipt::leaf::{Activate, KeyPurpose, KeyReference};
-use receipt::{Manifest, NodeLine, PersonKey, Policy, VersionStart};
+use receipt::{Manifest, PersonKey, Policy, VersionStart};
 use tlog::{Algorithm, Hash, VerifierKey, b64};
 
-use crate::apply_error::ApplyError;
 use crate::codec::RawBytes;
 use crate::examined::KnownKeys;
 use crate::intake::AuthenticAct;
@@ -22,7 +21,7 @@ use crate::key_index::KeyGroup;
 use crate::old_rules::reader_role_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, Area, ManifestRow, VoucherRow};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 use crate::{keys, publish_gates, trials};
 
@@ -122,39 +121,19 @@ fn check_succession<T: Tables>(
         }
         Some(_) | None => {}
     }
-    check_node_identities(txn, manifest)?;
+    for (_, row) in rows::MANIFESTS.all(txn)? {
+        let earlier = rows::manifest_at_leaf(txn, row.index)?;
+        if let Some((old, _)) = manifest.find_reuse(&earlier) {
+            return Err(bad_manifest(format!(
+                "ordinal {}, id `{}` or its keys were another node's in version {}",
+                old.ordinal, old.id, earlier.version
+            )));
+        }
+    }
     if manifest.takes_effect == VersionStart::OnceActivated
         && !rows::ACTIVATIONS.has(txn, text_hash)?
     {
         return Err(Refusal::NotActivated.into());
-    }
-    Ok(())
-}
-
-/// Checks that a log never reuses a node's ordinal or id for other keys, and that the nodes of a recovered log have new
-/// keys.
-fn check_node_identities<T: Tables>(
-    txn: &Transaction<'_, T>,
-    manifest: &Manifest,
-) -> Result<(), ApplyError> {
-    for (_, row) in rows::MANIFESTS.all(txn)? {
-        let earlier = rows::manifest_at_leaf(txn, row.index)?;
-        for old in earlier.nodes.iter().chain(&earlier.spares) {
-            let conflicts = |new: &NodeLine| {
-                if earlier.origin == manifest.origin {
-                    (new.ordinal == old.ordinal || new.id == old.id) && new != old
-                } else {
-                    new.log_key.public_bytes() == old.log_key.public_bytes()
-                        || new.cosigner.public_bytes() == old.cosigner.public_bytes()
-                }
-            };
-            if manifest.nodes.iter().chain(&manifest.spares).any(conflicts) {
-                return Err(bad_manifest(format!(
-                    "ordinal {}, id `{}` or its keys were another node's in version {}",
-                    old.ordinal, old.id, earlier.version
-                )));
-            }
-        }
     }
     Ok(())
 }
@@ -179,13 +158,7 @@ impl Files {
             .map(|file| (tlog::sha256(file), file))
             .collect();
         let mut by_hash = BTreeMap::new();
-        for hash in [
-            manifest.rules_hash,
-            manifest.roster.hash,
-            manifest.roll.hash,
-            manifest.receipt_policy_hash,
-            manifest.final_policy_hash,
-        ] {
+        for hash in manifest.named_files() {
             let file = match sent_files.get(&hash) {
                 Some(file) => (*file).clone(),
                 None => rows::file(txn, &hash)?.ok_or(Refusal::MissingFile)?,

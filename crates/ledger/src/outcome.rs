@@ -33,56 +33,36 @@ pub struct Head {
     pub seq: u64,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Effect {
-    /// A submission became the first head of its unit.
-    Recorded,
-    /// A submission extended its unit's chain and replaced the head.
-    Corrected,
-    /// A submission was recorded beside the head, which did not change. A reviewer must decide.
-    Rival,
-    /// A late submission: the head's own chain already named it as a predecessor.
-    Superseded,
-    /// A note for a closed or merged unit, or with votes for the test line, was recorded. It counts nowhere.
-    Stray,
-    /// This text is already a leaf. That is the answer even if its signer's key was revoked since.
-    AlreadyRecorded,
-    /// An act other than a submission took effect. Leaves derived from it follow its leaf directly.
-    Applied,
-    /// A report or second entry was signed long before the night. It is recorded, and does not count. That is also the
-    /// answer if it is sent again.
-    Trial,
-    /// The chair has sent the report that counts once more, in another note.
-    Repeated,
+caucus::words! {
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "snake_case")]
+    pub Effect {
+        /// A submission became the first head of its unit.
+        Recorded "recorded",
+        /// A submission extended its unit's chain and replaced the head.
+        Corrected "corrected",
+        /// A submission was recorded beside the head, which did not change. A reviewer must decide.
+        Rival "rival",
+        /// A late submission: the head's own chain already named it as a predecessor.
+        Superseded "superseded",
+        /// A note for a closed or merged unit, or with votes for the test line, was recorded. It counts nowhere.
+        Stray "stray",
+        /// This text is already a leaf. That is the answer even if its signer's key was revoked since.
+        AlreadyRecorded "already_recorded",
+        /// An act other than a submission took effect. Leaves derived from it follow its leaf directly.
+        Applied "applied",
+        /// A report or second entry was signed long before the night. It is recorded, and does not count. That is also the
+        /// answer if it is sent again.
+        Trial "trial",
+        /// The chair has sent the report that counts once more, in another note.
+        Repeated "repeated",
+    }
 }
 
 impl Effect {
-    pub const ALL: [Self; 9] = [
-        Self::Recorded,
-        Self::Corrected,
-        Self::Rival,
-        Self::Superseded,
-        Self::Stray,
-        Self::AlreadyRecorded,
-        Self::Applied,
-        Self::Trial,
-        Self::Repeated,
-    ];
-
     /// Its name, from a closed set, so that it can label a metric.
     pub const fn name(self) -> &'static str {
-        match self {
-            Self::Recorded => "recorded",
-            Self::Corrected => "corrected",
-            Self::Rival => "rival",
-            Self::Superseded => "superseded",
-            Self::Stray => "stray",
-            Self::AlreadyRecorded => "already_recorded",
-            Self::Applied => "applied",
-            Self::Trial => "trial",
-            Self::Repeated => "repeated",
-        }
+        self.as_str()
     }
 }
 

@@ -6,12 +6,11 @@ use caucus::{Refusal, UnitId};
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, KeyReference, Review};
 
-use crate::apply_error::ApplyError;
 use crate::person_keys::{is_same_holder, is_same_person};
 use crate::rows::{self, MAX_RIVALS};
 use crate::rule_level::RuleLevel;
 use crate::second_entry::{attested_figures, differs_from, signers_of_leaf};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 
 /// Refuses an operator's entry if she has sent too many for this unit, or if her paper entry differs from the current
 /// figures. Any new entry would replace it, and end the review.

@@ -18,10 +18,9 @@ use caucus::Refusal;
 use receipt::leaf::{Enrol, KeyReference, Leaf, Role};
 use tlog::KeyName;
 
-use crate::apply_error::ApplyError;
 use crate::rows;
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 
 /// A person at headquarters, as named in a key's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

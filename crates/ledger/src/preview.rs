@@ -4,10 +4,9 @@ use caucus::Refusal;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 
-use crate::apply_error::ApplyError;
 use crate::overlay::Overlay;
 use crate::rows::{self, Release};
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{apply, intake};
 

@@ -4,12 +4,11 @@
 use caucus::Refusal;
 use receipt::leaf::{Gate, Scope};
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Release};
-use crate::tables::Tables;
+use crate::tables::{ApplyError, Tables};
 use crate::transaction::Transaction;
 use crate::{close, embargo, publish_gates};
 

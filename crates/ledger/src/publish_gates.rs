@@ -61,11 +61,8 @@ pub(crate) fn set_release<T: Tables>(
     (release, leaf): (Release, LeafIndex),
 ) -> Result<(), Fault> {
     for gate in gates_of(txn, scope)? {
-        txn.put(
-            rows::GATES,
-            &gate,
-            GateRow::after_act(old_row, release, leaf),
-        );
+        let row = GateRow::after_act(old_row, release, leaf);
+        txn.put(rows::GATES, &gate, row);
     }
     if release == Release::Withheld {
         end_publications(txn, scope, leaf)?;

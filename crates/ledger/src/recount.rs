@@ -7,14 +7,13 @@
 use caucus::Refusal;
 use receipt::leaf::{NewCount, YesNo};
 
-use crate::apply_error::ApplyError;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, HeadOrigin, HeadRow, RecountKind, RecountRow};
 use crate::rule_level::RuleLevel;
-use crate::tables::Tables;
+use crate::tables::{ApplyError, Tables};
 use crate::transaction::Transaction;
 use crate::{call_without_code, stray_notes};
 
@@ -30,7 +29,7 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !count.figures.worksheet.is_zero();
     let unit = stray_notes::unit_unless_stray(txn, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
-        stray_notes::check_limit(txn, act, &count.unit)?;
+        act.check_limit(&rows::strays(txn, &count.unit)?)?;
     }
     let unit_rules = rows::unit_rules(txn, &rules, &count.unit)?;
     if !count.figures.worksheet.lists_cells_of(unit_rules) {

@@ -52,10 +52,8 @@ pub(crate) fn is_repeat_of_head<T: Tables>(
     hash: &LeafHash,
     head: &HeadRow,
 ) -> Result<bool, Fault> {
-    let Some(index) = rows::LEAF_HASHES
-        .get(tables, hash)?
-        .filter(|it| *it > head.leaf.index)
-    else {
+    let index = rows::LEAF_HASHES.get(tables, hash)?;
+    let Some(index) = index.filter(|it| *it > head.leaf.index) else {
         return Ok(false);
     };
     let row =

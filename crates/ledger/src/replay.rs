@@ -104,7 +104,7 @@ impl<'f, S: Absorb> Replay<'f, S> {
     pub fn push_examined(&mut self, leaf: ExaminedNote) -> Result<(), ReplayError> {
         let index = self.leaf_count;
         self.leaf_count = self.leaf_count.saturating_add(1);
-        if let Ok(parsed_note) = leaf.content() {
+        if let Ok(parsed_note) = &leaf.content {
             let hash = leaf.leaf_hash().as_hash();
             let parsed = Arc::clone(&parsed_note.leaf);
             self.cache.get_mut().put(*hash, parsed);
@@ -158,7 +158,7 @@ fn changes_of(
         let what = "differs from the leaf that is derived here";
         return Err(refuse(what.to_string()));
     }
-    let Ok(parsed) = leaf.content() else {
+    let Ok(parsed) = &leaf.content else {
         return Err(refuse(parse_error(leaf.bytes())));
     };
     let files = parsed.leaf.manifest().map(|it| files_of(it, files));

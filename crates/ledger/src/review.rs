@@ -10,7 +10,6 @@ use caucus::{FindingCode, Refusal, Unit, UnitId, Worksheet};
 use receipt::leaf::{Decision, Leaf, Review, Void};
 use tlog::{LeafHash, LeafIndex};
 
-use crate::apply_error::ApplyError;
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
@@ -18,7 +17,7 @@ use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RecordStanding, Signer, StatusRow,
 };
-use crate::tables::{Table, Tables, corrupt};
+use crate::tables::{ApplyError, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 use crate::{assess, second_entry, submit};
 

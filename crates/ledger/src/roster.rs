@@ -12,13 +12,12 @@ use caucus::{
 use receipt::leaf::{RosterChange, RosterEdit, Scope, Vouchers};
 use tlog::LeafIndex;
 
-use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, Area, RemovedRow, VoucherRow};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 
 pub(crate) fn apply_change<T: Tables>(

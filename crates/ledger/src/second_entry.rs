@@ -36,10 +36,8 @@ pub(crate) fn last_theft_revocation<'k, T: Tables>(
 ) -> Result<Option<LeafIndex>, Fault> {
     let mut last = None;
     for key in keys {
-        match rows::KEYS
-            .get_shared(tables, key)?
-            .and_then(|row| row.revoked)
-        {
+        let row = rows::KEYS.get_shared(tables, key)?;
+        match row.and_then(|row| row.revoked) {
             Some(Revocation::Stolen(leaf)) => last = last.max(Some(leaf)),
             Some(Revocation::NotStolen) | None => {}
         }

@@ -34,15 +34,12 @@ impl SheetHashes {
         figures: &Worksheet,
     ) -> Result<Self, Fault> {
         let (sheet, leaf) = UncorrectedSheet::for_comparison(tables, head, figures)?;
-        let SheetFingerprints {
-            whole: all,
-            columns,
-        } = SheetFingerprints::of(rules, &sheet);
+        let SheetFingerprints { whole, columns } = SheetFingerprints::of(rules, &sheet);
         let hash = |text: String| tlog::sha256(text.as_bytes());
         let columns = columns.into_iter();
         Ok(Self {
             leaf,
-            whole_sheet: all.map(hash),
+            whole_sheet: whole.map(hash),
             columns: columns.map(|(column, text)| (column, hash(text))).collect(),
         })
     }

@@ -13,11 +13,10 @@ use caucus::{Refusal, Slot, Unit};
 use receipt::Manifest;
 use receipt::leaf::{KeyPurpose, KeyReference, Leaf, Role, Signers};
 
-use crate::apply_error::ApplyError;
 use crate::examined::ParsedNote;
 use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::{certification, override_limits, person_keys, publish_gates};
 
 /// Checks the signers of a note and returns them in the note's order. `first_manifest` is the manifest that creates the
@@ -29,16 +28,16 @@ pub(crate) fn check<T: Tables>(
 ) -> Result<Vec<Signer>, ApplyError> {
     let note = &parsed.note;
     let leaf = &*parsed.leaf;
-    let source = match first_manifest {
-        Some(manifest) => KeySource::Manifest(authority_of(manifest)),
-        None => KeySource::Tables(tables),
-    };
+    let authority = first_manifest.map(authority_of);
     let required = required_signers(tables, leaf)?;
     let mut keys = Vec::with_capacity(note.signatures().len());
     for line in note.signatures() {
         let key = KeyReference::of_line(line);
-        let row = source.key(&key)?.ok_or(Refusal::UnknownKey)?;
-        keys.push((key, row));
+        let row = match &authority {
+            Some(authority) => authority.get(&key).cloned(),
+            None => rows::KEYS.get_shared(tables, &key)?,
+        };
+        keys.push((key, row.ok_or(Refusal::UnknownKey)?));
     }
     let mut grants = Vec::with_capacity(keys.len());
     for (_, row) in &keys {
@@ -103,20 +102,6 @@ pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool,
     }
     let certifies = matches!(act, Leaf::Close(close) if close.certified_totals().is_some());
     Ok(certifies || certification::newest(tables)?.is_some())
-}
-
-enum KeySource<'a, T> {
-    Tables(&'a T),
-    Manifest(BTreeMap<KeyReference, Arc<KeyRow>>),
-}
-
-impl<T: Tables> KeySource<'_, T> {
-    fn key(&self, key: &KeyReference) -> Result<Option<Arc<KeyRow>>, Fault> {
-        match self {
-            Self::Tables(tables) => rows::KEYS.get_shared(*tables, key),
-            Self::Manifest(keys) => Ok(keys.get(key).cloned()),
-        }
-    }
 }
 
 fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {

@@ -23,11 +23,10 @@ use receipt::Leaf;
 use receipt::leaf::{Decision, Scope, YesNo};
 use tlog::{LeafHash, LeafIndex, UnixSeconds};
 
-use crate::apply_error::ApplyError;
 use crate::override_limits::is_decisive;
 use crate::rows::{self, Release};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::{barriers, certification};
 
 /// How far the clock of the publishers who close the night may be behind, and still date the close.

@@ -1,13 +1,12 @@
 //! Notes for closed or merged units, and with safeguards votes for the test line. They are recorded and get a receipt, but count nowhere.
 
-use caucus::{ElectionRules, Refusal, Unit, UnitId};
+use caucus::{ElectionRules, Unit, UnitId};
 
-use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding};
-use crate::tables::{Fault, Tables};
+use crate::rows::{self, OtherRecordRow, RecordSet, RecordStanding};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 
 /// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
@@ -23,22 +22,6 @@ pub(crate) fn unit_unless_stray<T: Tables>(
         }
         unit => unit,
     })
-}
-
-/// Limits the strays of one key to as many as it may send rivals.
-pub(crate) fn check_limit<T: Tables>(
-    txn: &Transaction<'_, T>,
-    act: &AuthenticAct,
-    unit: &UnitId,
-) -> Result<(), ApplyError> {
-    let strays = rows::strays(txn, unit)?;
-    for signer in &act.signers {
-        let own_strays = strays.iter().filter(|(_, row)| row.is_signed_by(signer));
-        if own_strays.count() >= MAX_RIVALS {
-            return Err(Refusal::TooManyRecords.into());
-        }
-    }
-    Ok(())
 }
 
 pub(crate) fn record<T: Tables>(

@@ -7,18 +7,17 @@ use caucus::{ElectionRules, Refusal, Standing, Unit, UnitId};
 use receipt::leaf::{Channel, Leaf, Submission};
 use tlog::{Hash, LeafHash};
 
-use crate::apply_error::ApplyError;
 use crate::call_without_code::{self, has_proper_report};
 use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding, Release,
-    Signer, StatusRow, VoucherRow,
+    self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RecordStanding, Release, Signer,
+    StatusRow, VoucherRow,
 };
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
     added_groups, assess, certification, keys, publish_gates, repeat, stray_notes, trials,
@@ -56,15 +55,10 @@ pub(crate) fn record<T: Tables>(
     if submission.is_call_without_code() {
         call_without_code::refuse_if_stale(txn, submission, &status)?;
     }
-    match position {
-        Some(ChainPosition::Rival) => check_rival_limit(txn, act, &submission.unit)?,
-        Some(
-            ChainPosition::First
-            | ChainPosition::Extends
-            | ChainPosition::Superseded
-            | ChainPosition::Repeats(_),
-        ) => {}
-        None => stray_notes::check_limit(txn, act, &submission.unit)?,
+    if position == Some(ChainPosition::Rival) {
+        act.check_limit(&rows::rivals(txn, &submission.unit)?)?;
+    } else if position.is_none() {
+        act.check_limit(&rows::strays(txn, &submission.unit)?)?;
     }
     added_groups::check_cells(txn, &rules, &submission.unit, worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
@@ -114,11 +108,7 @@ fn classify<T: Tables>(
         return Ok(ChainPosition::Superseded);
     }
     let position = position_in_chain(txn, signers, submission, unit, status)?;
-    let Some(head) = status
-        .head
-        .as_ref()
-        .filter(|_| position == ChainPosition::Rival)
-    else {
+    let (Some(head), ChainPosition::Rival) = (&status.head, position) else {
         return Ok(position);
     };
     let effect = repeat::effect_of(txn, submission, signers, head)?;
@@ -220,21 +210,6 @@ fn check_voucher<T: Tables>(
     }
 }
 
-fn check_rival_limit<T: Tables>(
-    txn: &Transaction<'_, T>,
-    act: &AuthenticAct,
-    unit: &UnitId,
-) -> Result<(), ApplyError> {
-    let rivals = rows::rivals(txn, unit)?;
-    for signer in &act.signers {
-        let own_rivals = rivals.iter().filter(|(_, row)| row.is_signed_by(signer));
-        if own_rivals.count() >= MAX_RIVALS {
-            return Err(Refusal::TooManyRecords.into());
-        }
-    }
-    Ok(())
-}
-
 /// A report that is a leaf already, and whose effect on the unit is not applied yet.
 #[derive(Debug)]
 pub(crate) struct Report<'r> {
@@ -287,7 +262,11 @@ impl Report<'_> {
                 txn.add_event(&self.unit.id, event);
                 self.update_unit(txn, effect)
             }
-            ChainPosition::Rival => self.become_rival(txn),
+            ChainPosition::Rival => {
+                self.put_other_record(txn, RecordStanding::Agrees);
+                txn.add_event(&self.unit.id, UnitEvent::Rival);
+                self.update_unit(txn, Effect::Rival)
+            }
         }
     }
 
@@ -345,12 +324,6 @@ impl Report<'_> {
             link_predecessor(txn, &self.unit.id, predecessor)?;
         }
         self.update_unit(txn, Effect::Superseded)
-    }
-
-    fn become_rival<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<Outcome, ApplyError> {
-        self.put_other_record(txn, RecordStanding::Agrees);
-        txn.add_event(&self.unit.id, UnitEvent::Rival);
-        self.update_unit(txn, Effect::Rival)
     }
 
     /// Recomputes the unit's standing with this report beside its head. A chain belongs to a head, so the unit has one,

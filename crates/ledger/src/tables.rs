@@ -11,7 +11,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::ControlFlow;
 
-use caucus::{ElectionRules, Roster};
+use caucus::{ElectionRules, Refusal, Roster};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::key_index::KeyGroup;
@@ -151,6 +151,13 @@ pub enum Fault {
     /// A row is not in the form that this crate writes.
     #[error("row of table `{table}` is corrupt: {what}")]
     Corrupt { table: Table, what: &'static str },
+}
+
+/// Why an act stopped: it was refused, or the state cannot be read.
+#[derive(Debug, derive_more::From)]
+pub(crate) enum ApplyError {
+    Refused(Refusal),
+    Fault(Fault),
 }
 
 pub(crate) const fn corrupt(table: Table, what: &'static str) -> Fault {

@@ -9,9 +9,8 @@ use caucus::{
     Totals, TotalsError,
 };
 
-use crate::apply_error::ApplyError;
 use crate::rows::{self, Area, RowKey as _, SumsKey};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 
 /// How many units are under review, by area. Areas without any are left out.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]

@@ -7,7 +7,6 @@ use caucus::UnitId;
 use receipt::leaf::Scope;
 use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
 
-use crate::apply_error::ApplyError;
 use crate::changes::{self, EMPTY_DIGEST};
 use crate::codec::RawBytes;
 use crate::intake::{self, AuthenticAct};
@@ -15,7 +14,7 @@ use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::overlay::Overlay;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, NamedRow, RowKey, TypedTable};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::value::{CacheableRow, Value};
 
 /// The pending writes of one command. The next digest covers the rows written since the last leaf was finished.
@@ -96,10 +95,6 @@ impl<T: Tables> Transaction<'_, T> {
         self.unit_changes.add_event(unit, event);
     }
 
-    pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
-        self.unit_changes.set_states(unit, before, after);
-    }
-
     /// Records that the current leaf is about a county or about everything.
     pub(crate) fn set_leaf_scope(&mut self, scope: Scope) {
         self.unit_changes.set_leaf_scope(scope);
@@ -125,10 +120,8 @@ impl<T: Tables> Transaction<'_, T> {
     /// Ends a leaf: everything written since the previous one enters the digest under this index.
     pub(crate) fn finish_leaf(&mut self, index: LeafIndex) -> Result<(), Fault> {
         self.write_unit_changes(index)?;
-        let missing = corrupt(
-            Table::LeafDigest,
-            "the digest of the leaf before is missing",
-        );
+        let what = "the digest of the leaf before is missing";
+        let missing = corrupt(Table::LeafDigest, what);
         let previous = rows::leaf_digest(self, TreeSize::new(index.get()))?.ok_or(missing)?;
         let digest = changes::leaf_digest(&previous, index, self.undigested_rows());
         self.put(rows::LEAF_DIGESTS, &index, digest);

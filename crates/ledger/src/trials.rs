@@ -14,13 +14,12 @@ use receipt::leaf::{Gate, Header, Leaf};
 use receipt::{ElectionKind, Manifest};
 use tlog::UnixSeconds;
 
-use crate::apply_error::ApplyError;
 use crate::intake::{self, AuthenticAct};
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::{UnitChange, UnitEvent, UnitState};
-use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding};
+use crate::rows::{self, OtherRecordRow, RecordSet, RecordStanding};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Tables};
+use crate::tables::{ApplyError, Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{attest, second_entry, staleness, submit};
 
@@ -56,13 +55,7 @@ pub(crate) fn record<T: Tables>(
     unit: &UnitId,
 ) -> Result<LeafRef, ApplyError> {
     let records = RecordSet::Trials(unit.clone());
-    let trials = rows::OTHER_RECORDS.with_prefix(txn, &records)?;
-    for signer in &act.signers {
-        let own_trials = trials.iter().filter(|(_, row)| row.is_signed_by(signer));
-        if own_trials.count() >= MAX_RIVALS {
-            return Err(Refusal::TooManyRecords.into());
-        }
-    }
+    act.check_limit(&rows::OTHER_RECORDS.with_prefix(txn, &records)?)?;
     let leaf = txn.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
     let row = OtherRecordRow {
         hash: leaf.hash,

@@ -11,7 +11,6 @@ mod embargo;
 mod findings;
 mod history;
 mod paper;
-mod recovery;
 mod released_results;
 mod roster_status;
 mod scenario;
@@ -42,9 +41,8 @@ pub use contrary_records::{ContraryRecord, RecordKind};
 pub use delegate_worth::WorthInputs;
 pub use embargo::ReadAccess;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
-pub use history::LeafChange;
+pub use history::{LeafChange, Recovery};
 pub use paper::{Paper, PaperState};
-pub use recovery::Recovery;
 pub use released_results::{Coverage, GateView, ReleasedResults};
 pub use roster_status::RosterStatus;
 pub use scenario::Scenario;
@@ -55,7 +53,6 @@ pub use unit::{
     RecountView, UnitView,
 };
 
-use crate::apply_error::ApplyError;
 use crate::changes::EMPTY_DIGEST;
 use crate::command::UnixMillis;
 use crate::key_index::{KeyGroup, keys_in};
@@ -63,7 +60,7 @@ use crate::keys;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, RowKey, UnitCounts, VoucherRow};
 use crate::rule_level::RuleLevel;
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::totals::{self, HeldUnitCounts};
 
 /// Typed reads over tables, of the whole election or of one contest ([`View::of_contest`]).
@@ -209,11 +206,8 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// Whether a chair's next report would wait for reviewers instead of counting at once.
     pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
-        crate::submit::next_report_needs_review(
-            self.tables,
-            unit,
-            &rows::status(self.tables, &unit.id)?,
-        )
+        let status = rows::status(self.tables, &unit.id)?;
+        crate::submit::next_report_needs_review(self.tables, unit, &status)
     }
 
     pub fn standing(&self, unit: &UnitId) -> Result<Standing, Fault> {

@@ -9,9 +9,8 @@ use caucus::{
     UnitKind, Worksheet,
 };
 
-use crate::apply_error::ApplyError;
 use crate::rows::{self, Area, RowKey, SumsKey, TypedTable};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 use crate::totals::to_apply_error;
 use crate::transaction::Transaction;
 use crate::value::CacheableRow;

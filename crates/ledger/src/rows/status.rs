@@ -9,10 +9,9 @@ use tlog::{LeafHash, LeafIndex};
 use super::key::Signer;
 use super::row_key::RowKey;
 use super::{ATTESTS, OTHER_RECORDS, STATUSES, parsed_leaf, parsed_leaf_by_ref};
-use crate::apply_error::ApplyError;
 use crate::codec::{DecodeError, impl_codec};
 use crate::outcome::{Head, LeafRef};
-use crate::tables::{Fault, Table, Tables, corrupt};
+use crate::tables::{ApplyError, Fault, Table, Tables, corrupt};
 
 /// The head of a unit: its current report.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -165,12 +164,6 @@ impl RowKey for RecordSet {
             3 => Ok(Self::Trials(unit)),
             _ => Err("an unknown group of records beside a head"),
         }
-    }
-}
-
-impl OtherRecordRow {
-    pub(crate) fn is_signed_by(&self, signer: &Signer) -> bool {
-        self.signers.iter().any(|other| other.key == signer.key)
     }
 }
 

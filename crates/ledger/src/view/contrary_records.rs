@@ -23,40 +23,24 @@ use tlog::LeafIndex;
 
 use super::View;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self};
-use crate::second_entry;
 use crate::tables::{Fault, Tables};
+use crate::{rows, second_entry};
 
-/// What a contrary record is. `Display` gives the words that people read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RecordKind {
-    Report,
-    /// A record for a precinct that was closed or merged before.
-    OfClosedPrecinct,
-    /// A second entry from the signed paper.
-    Paper,
-    SecondEntry,
-    /// A dispute that is open or was rejected.
-    Dispute,
-    UpheldDispute,
-    Recanvass,
-    Recount,
-    CellCorrection,
-}
-
-impl core::fmt::Display for RecordKind {
-    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
-        f.write_str(match self {
-            Self::Report => "report",
-            Self::OfClosedPrecinct => "report of a closed precinct",
-            Self::Paper => "paper sheet",
-            Self::SecondEntry => "second entry",
-            Self::Dispute => "dispute",
-            Self::UpheldDispute => "upheld dispute",
-            Self::Recanvass => "recanvass",
-            Self::Recount => "recount",
-            Self::CellCorrection => "correction",
-        })
+caucus::words! {
+    /// What a contrary record is, with the words that people read.
+    pub RecordKind {
+        Report "report",
+        /// A record for a precinct that was closed or merged before.
+        OfClosedPrecinct "report of a closed precinct",
+        /// A second entry from the signed paper.
+        Paper "paper sheet",
+        SecondEntry "second entry",
+        /// A dispute that is open or was rejected.
+        Dispute "dispute",
+        UpheldDispute "upheld dispute",
+        Recanvass "recanvass",
+        Recount "recount",
+        CellCorrection "correction",
     }
 }
 
@@ -248,12 +232,8 @@ impl<T: Tables> View<'_, T> {
             let Some((kind, claims)) = stated else {
                 continue;
             };
-            let number_of = |cell| {
-                current_sheet
-                    .as_ref()
-                    .and_then(|it| it.get(cell))
-                    .unwrap_or(&0)
-            };
+            let sheet = current_sheet.as_ref();
+            let number_of = |cell| sheet.and_then(|it| it.get(cell)).unwrap_or(&0);
             let cells = claims
                 .iter()
                 .filter(|(cell, claim)| claim != number_of(cell));
@@ -281,10 +261,8 @@ impl<T: Tables> View<'_, T> {
         let mut steps = Vec::new();
         for index in trail.iter().copied() {
             let leaf = rows::parsed_leaf(self.tables, index)?;
-            let change = self
-                .unit_changes(index)?
-                .into_iter()
-                .find(|it| it.unit == *unit);
+            let changes = self.unit_changes(index)?;
+            let change = changes.into_iter().find(|it| it.unit == *unit);
             if let Some(change) = change.filter(|_| leaf.unit() == Some(unit)) {
                 let before = change.before.head;
                 let after = change.after.head;
@@ -435,10 +413,8 @@ fn stated_cells(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
     }
     if let Leaf::CellCorrection(correction) = leaf {
         let sheet = &correction.figures.worksheet;
-        let cells = correction
-            .was
-            .iter()
-            .filter_map(|(cell, _)| Some((cell.clone(), *sheet.get(cell)?)));
+        let cells = correction.was.iter();
+        let cells = cells.filter_map(|(cell, _)| Some((cell.clone(), *sheet.get(cell)?)));
         return Some((RecordKind::CellCorrection, cells.collect()));
     }
     if let Leaf::Attest(attest) = leaf {

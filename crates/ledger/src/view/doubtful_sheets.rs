@@ -60,10 +60,8 @@ impl<T: Tables> View<'_, T> {
         head: &Head,
         end: LeafIndex,
     ) -> Result<bool, Fault> {
-        let Some(rules) = self
-            .contest_rules()?
-            .filter(|it| it.threshold_counts_ballots())
-        else {
+        let rules = self.contest_rules()?;
+        let Some(rules) = rules.filter(|it| it.threshold_counts_ballots()) else {
             return Ok(false);
         };
         let sheet = self.figures_of(head)?.and_then(|it| it.part(&rules));

@@ -93,11 +93,8 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = rules.of_unit(unit);
         let mut findings = self.duplicate_findings(unit, rules, worksheet)?;
-        findings.extend(self.other_record_findings(
-            unit,
-            rules,
-            (source.figures_leaf, worksheet),
-        )?);
+        let current = (source.figures_leaf, worksheet);
+        findings.extend(self.other_record_findings(unit, rules, current)?);
         Ok(findings)
     }
 

@@ -13,7 +13,7 @@ use crate::key_index::{KeyGroup, keys_in};
 use crate::outcome::{Head, LeafRef};
 use crate::rows::history::UnitChange;
 use crate::tables::{Fault, Table, Tables, corrupt};
-use crate::{call_without_code, rows};
+use crate::{call_without_code, rows, staleness};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeafChange {
@@ -27,6 +27,15 @@ pub struct LeafChange {
     pub scope: Option<Scope>,
     /// The units that the leaf changed, ascending by id.
     pub units: Vec<UnitChange>,
+}
+
+/// The version of the manifest that has continued the log from a copy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Recovery {
+    /// Its leaf. All earlier leaves come from the copy.
+    pub leaf: LeafIndex,
+    /// The time that its signers state.
+    pub signed_at: UnixSeconds,
 }
 
 impl<T: Tables> View<'_, T> {
@@ -181,6 +190,13 @@ impl<T: Tables> View<'_, T> {
         Ok(call_without_code::REPLACED_CALL_UNITS
             .get(self.tables)?
             .unwrap_or_default())
+    }
+
+    pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {
+        let Some(leaf) = staleness::newest_recovery(self.tables)? else {
+            return Ok(None);
+        };
+        Ok(staleness::signed_at(self.tables, leaf)?.map(|signed_at| Recovery { leaf, signed_at }))
     }
 
     fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {

@@ -168,16 +168,11 @@ impl<T: Tables> View<'_, T> {
         code: FindingCode,
         record: LeafIndex,
     ) -> Result<Option<LeafIndex>, Fault> {
-        let Some(review) = status
-            .settlement_leaf(code)
-            .filter(|review| *review > record)
-        else {
+        let Some(review) = status.settlement_leaf(code).filter(|it| *it > record) else {
             return Ok(None);
         };
-        Ok(self
-            .theft_revocation_of_leaf(review)?
-            .is_none()
-            .then_some(review))
+        let theft = self.theft_revocation_of_leaf(review)?;
+        Ok(theft.is_none().then_some(review))
     }
 }
 

@@ -5,7 +5,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, CountyId, ElectionRules, PoolId, Results, Roster, Scale, Totals, Unit, UnitId, UnitKind,
+    Basis, CountyId, ElectionRules, PoolId, Results, Roster, Scale, Sign, Totals, Unit, UnitId,
+    UnitKind,
 };
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
@@ -220,23 +221,22 @@ impl<T: Tables> View<'_, T> {
         release: Release,
         inputs: &ResultInputs,
     ) -> Result<(), Fault> {
-        let roster = &inputs.roster;
-        let rules = &inputs.rules;
-        let scale = &inputs.scale;
         let status = rows::status(self.tables, &unit.id)?;
         let Some(head) = &status.head else {
             return Ok(());
         };
         let worksheet = rows::head_figures(self.tables, head)?;
         let head = CountedHead::new(unit, &worksheet, status.standing());
-        let Some((_, sheet)) = head.contribution(basis, rules) else {
+        let Some((_, sheet)) = head.contribution(basis, &inputs.rules) else {
             return Ok(());
         };
-        match release {
-            Release::Released => sums.add(unit, &sheet, rules, roster, scale),
-            Release::Withheld => sums.remove(unit, &sheet, rules, roster, scale),
-        }
-        .map_err(|_| TOO_LARGE)
+        let sign = match release {
+            Release::Released => Sign::Add,
+            Release::Withheld => Sign::Remove,
+        };
+        let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
+        let changed = sums.change(unit, &sheet, context, sign);
+        changed.map_err(|_| TOO_LARGE)
     }
 }
 

@@ -6,8 +6,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, ContestRules, Edit, ElectionRules, GroupId, Ranking, Roster, Scale, Standing, Totals,
-    Unit, UnitId, UnitKind, Winners, Worksheet,
+    Basis, ContestRules, Edit, ElectionRules, GroupId, Ranking, Roster, Scale, SheetRules, Sign,
+    Standing, Totals, Unit, UnitId, UnitKind, Winners, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::RosterEdit;
@@ -68,7 +68,7 @@ impl Scenario {
     ) -> Result<bool, Fault> {
         let rules = &self.rules;
         let roster = &self.roster;
-        let scale = &self.scale;
+        let context: (&SheetRules, &Roster, &Scale) = (rules, roster, &self.scale);
         let [old, new] = [old, new].map(|sheet| sheet?.part(rules));
         if old == new || roster.is_test_line(unit) {
             return Ok(false);
@@ -76,13 +76,11 @@ impl Scenario {
         let basis_sheet = |sheet: Option<Worksheet>| {
             Basis::Reported.sheet(rules, unit, &sheet?, Standing::ReportedOnce)
         };
-        if let Some(sheet) = basis_sheet(old) {
-            let removed = self.totals.remove(unit, &sheet, rules, roster, scale);
-            removed.map_err(|_| MISSING_SHEET)?;
-        }
-        if let Some(sheet) = basis_sheet(new) {
-            let added = self.totals.add(unit, &sheet, rules, roster, scale);
-            added.map_err(|_| MISSING_SHEET)?;
+        for (sheet, sign) in [(old, Sign::Remove), (new, Sign::Add)] {
+            if let Some(sheet) = basis_sheet(sheet) {
+                let changed = self.totals.change(unit, &sheet, context, sign);
+                changed.map_err(|_| MISSING_SHEET)?;
+            }
         }
         self.doubtful_sheets.remove(&unit.id);
         Ok(true)
@@ -128,10 +126,8 @@ impl Scenario {
                     &[],
                 );
             }
-            let part = self
-                .rules
-                .contest()
-                .and_then(|it| self.whole_rules.part(it.id));
+            let heading = self.rules.contest();
+            let part = heading.and_then(|it| self.whole_rules.part(it.id));
             if let Some(contest) = part.or_else(|| self.whole_rules.only_contest()) {
                 self.rules = Arc::clone(contest);
             }
@@ -236,10 +232,7 @@ impl<T: Tables> View<'_, T> {
 
     fn first_roster(&self) -> Result<Option<Roster>, Fault> {
         let manifest = rows::manifest_in_force(self.tables)?;
-        let file = manifest
-            .map(|it| self.file(&it.roster.hash))
-            .transpose()?
-            .flatten();
+        let file = manifest.map_or(Ok(None), |it| self.file(&it.roster.hash))?;
         Ok(file.and_then(|it| Roster::parse(core::str::from_utf8(&it).ok()?).ok()))
     }
 
