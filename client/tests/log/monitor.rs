@@ -254,7 +254,8 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
             .any(|event| matches!(event, Event::Stale { .. }));
         assert_eq!(found, stale, "{now}: {events:?}");
     }
-    assert_eq!(monitor.archive().tree().size(), TreeSize::new(40));
+    let archive = Archive::open(Folder::at(archive_dir.path())).unwrap();
+    assert_eq!(archive.tree().size(), TreeSize::new(40));
 }
 
 fn three_folders() -> (tempfile::TempDir, tempfile::TempDir, tempfile::TempDir) {

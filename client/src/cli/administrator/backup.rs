@@ -12,11 +12,11 @@ use clap::{Args, Subcommand};
 use files::dates::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde::Serialize;
+use tlog::UnixSeconds;
 
 use crate::cli::auditor::log::verify::Verdict;
 use crate::cli::block_on;
-use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliResult, Output, Progress, trust};
+use crate::cli::shared::{BundleFlags, CliResult, Output, Progress, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
@@ -69,11 +69,19 @@ impl BackupCommand {
     }
 }
 
-#[derive(Serialize)]
+#[derive(derive_more::Display, Serialize)]
+#[display(
+    "{}backup of {election}, log `{origin}`, fingerprint {fingerprint}\n\
+     taken {}, {leaves} leaves, root {root}\n\
+     checkpoint of {level} level, as of manifest {manifest}\n\
+     {files} files, {bytes} bytes",
+    if *kind == ElectionKind::Rehearsal.as_str() { "REHEARSAL: " } else { "" },
+    timestamp(UnixSeconds::new(*taken))
+)]
 struct BackupSummary {
     file: String,
     election: String,
-    kind: String,
+    kind: &'static str,
     fingerprint: String,
     origin: String,
     manifest: u64,
@@ -90,7 +98,7 @@ impl BackupSummary {
         Self {
             file: file.display().to_string(),
             election: inventory.election.to_string(),
-            kind: inventory.kind.to_string(),
+            kind: inventory.kind.as_str(),
             fingerprint: Fingerprint::of(inventory.genesis).to_string(),
             origin: inventory.origin.to_string(),
             manifest: inventory.manifest_version,
@@ -104,62 +112,34 @@ impl BackupSummary {
     }
 }
 
-fn describe(inventory: &Inventory) -> String {
-    let rehearsal = match inventory.kind {
-        ElectionKind::Rehearsal => "REHEARSAL: ",
-        ElectionKind::Live => "",
-    };
-    format!(
-        "{rehearsal}backup of {}, log `{}`, fingerprint {}\n\
-         taken {}, {} leaves, root {}\n\
-         checkpoint of {} level, as of manifest {}\n\
-         {} files, {} bytes",
-        inventory.election,
-        inventory.origin,
-        Fingerprint::of(inventory.genesis),
-        timestamp(inventory.taken_at),
-        inventory.size,
-        inventory.root.to_hex(),
-        inventory.level.as_str(),
-        inventory.manifest_version,
-        inventory.files.len(),
-        inventory.total_bytes(),
-    )
-}
-
 impl InspectBackup {
     fn run(self, output: Output) -> CliResult {
         let inventory = backup::inspect(&self.file)?;
         let summary = BackupSummary::new(&self.file, &inventory);
         output.result("tally.backup-inspected/v1", &summary, || {
-            let description = describe(&inventory);
-            format!("{description}\nevery file has the hash that was saved")
+            format!("{summary}\nevery file has the hash that was saved")
         })
     }
 }
 
 #[derive(Serialize)]
-struct BackupVerdict<V> {
+struct BackupVerdict {
     #[serde(flatten)]
-    log: V,
+    log: Verdict,
     backup: BackupSummary,
 }
 
 impl VerifyBackup {
     fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
-        let backup = verify(
-            output,
-            &self.file,
-            trust::expected_fingerprint(&self.trust)?,
-        )?;
-        let verdict = Verdict::new(&backup.log, &backup.election, &self.trust);
+        let fingerprint = trust::expected_fingerprint(&self.trust)?;
+        let backup = verify(output, &self.file, fingerprint)?;
         let json = BackupVerdict {
-            log: verdict.json(),
+            log: Verdict::new(&backup.log, &backup.election, &self.trust),
             backup: BackupSummary::new(&self.file, &backup.inventory),
         };
         output.result("tally.backup-verified/v1", &json, || {
-            format!("{}\n{}", describe(&backup.inventory), verdict.text())
+            format!("{}\n{}", json.backup, json.log.text())
         })?;
         Ok(self.trust.exit_after_check())
     }
@@ -171,9 +151,8 @@ fn verify(
     fingerprint: Option<Fingerprint>,
 ) -> CliResult<VerifiedBackup> {
     // The verification reports an inventory that cannot be read.
-    let leaves = read_inventory(file)
-        .ok()
-        .and_then(|it| it.size.get().try_into().ok());
+    let inventory = read_inventory(file).ok();
+    let leaves = inventory.and_then(|it| it.size.get().try_into().ok());
     let _progress = leaves.map(|leaves| Progress::start(output, "verifying", leaves, "leaves"));
     backup::verify(file, fingerprint)
 }

@@ -16,9 +16,10 @@ use super::canvass::summary_text;
 use super::log::verify::{LATER_LEAVES, LogSource};
 use super::log::{source, time_zone};
 use crate::cli::shared::card_addresses::ReadersFlag;
-use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names, warn,
+};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
@@ -84,9 +85,8 @@ impl PrintStatement {
             document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
         document.site_url = self.readers.address();
-        let statement = document
-            .statement(self.paper.into())
-            .or_fail(Exit::Failed, READ_ERROR)?;
+        let statement = document.statement(self.paper.into());
+        let statement = statement.or_fail(Exit::Failed, READ_ERROR)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;
         drop(progress);
@@ -191,12 +191,12 @@ impl PrintStatement {
 }
 
 fn warn_of_later_records(log: &CoveredLog, document: &Document<'_>) {
-    if let Some(latest) = log.canvass.as_ref().filter(|latest| {
-        let certified = &document.canvass;
-        !log.later_records.is_empty()
+    let certified = &document.canvass;
+    if let Some(latest) = &log.canvass
+        && (!log.later_records.is_empty()
             || latest.lead != certified.lead
-            || latest.contests != certified.contests
-    }) {
+            || latest.contests != certified.contests)
+    {
         warn(&format!(
             "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
             summary_text(latest)

@@ -1,15 +1,6 @@
 //! A backup of a running cluster: one file with the public log in the form of an archive. It begins with
 //! an inventory of its contents.
 //!
-//! ```text
-//! tar        the ustar format with fixed settings: every byte follows from name and size
-//! inventory  the first file in it: which log, up to which leaf, every other file with its hash
-//! write      saves the nodes' log in one file, durably
-//! keep       saves one after the other in a folder, and removes old ones
-//! read       checks one file byte by byte, and can unpack it
-//! verify     verifies the log in it, and finds the best backup in a folder
-//! ```
-//!
 //! The file is a `tar` that any `tar` unpacks:
 //!
 //! ```text

@@ -1,22 +1,6 @@
 //! The public log outside the cluster: a folder with the whole log, and the checks that compare a cluster
 //! with it.
 //!
-//! ```text
-//! fetch           fetches a node's whole log into memory and recomputes the state from its leaves
-//! source          reads a log from a node over gRPC, or from a web server that has tiles
-//! archive         writes a log and its bundle into a folder, or continues a log there
-//! download        chooses the source to copy from
-//! readme          describes the folder for people
-//! folder          reads and writes the folder's files, by the paths of c2sp.org/tlog-tiles
-//! hashes          the tree over leaves that were read, and the contents of its tiles
-//! examine         reads files of leaves and verifies every signature, on all cores
-//! state           the state that the rules lead to, without all leaves in memory
-//! submission_ids  its largest table in a compact form: which signer used which id
-//! folder_bundle   opens the bundle of a folder and checks each file against the log
-//! verify          verifies a folder: tiles, bundle, signatures, rules, totals, checkpoint
-//! monitor         compares the checkpoints of many nodes and witnesses with one tree
-//! ```
-//!
 //! The folder is
 //!
 //! ```text

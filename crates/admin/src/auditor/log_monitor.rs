@@ -25,8 +25,7 @@ use super::log::fetch::fetch_checkpoint;
 use super::log::source::LogLocation;
 use super::log::verify::verify_checkpoint;
 use crate::health::Comparison;
-use crate::members::View;
-use crate::members::view::RespondingNode;
+use crate::members::view::{RespondingNode, View};
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -142,8 +141,7 @@ impl LogMonitor {
         let incarnations = logs.iter().map(|log| log.incarnation.clone());
         record.directories.extend(incarnations);
         let majority_proves = async |tree: &Checkpoint| {
-            let answers = logs.iter().map(|log| log.proves(tree));
-            let answers = join_all(answers).await;
+            let answers = join_all(logs.iter().map(|log| log.proves(tree))).await;
             let count = |verdict| answers.iter().filter(|it| **it == Some(verdict)).count();
             let has_majority = |it: &bool| count(*it) >= majority;
             [true, false].into_iter().find(has_majority)

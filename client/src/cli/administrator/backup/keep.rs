@@ -13,8 +13,7 @@ use tokio::sync::watch;
 use super::BackupSummary;
 use super::save::connect;
 use crate::cli::administrator::repeat::repeat;
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliResult, Output, ReadKeyFlag, listener, trust};
+use crate::cli::shared::{CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, listener, trust};
 
 /// Save the log repeatedly, and keep the newest backups.
 #[derive(Debug, Args)]
@@ -62,18 +61,15 @@ impl KeepBackups {
             let routes = metrics_route(move || encode_metrics(&stats, *is_lost.borrow()));
             listener::serve(address, routes).await?;
         }
-        let save = async || self.save_once(output, &mut keeper).await;
+        let save = async || {
+            let (sources, election) = connect(output, &self.remote, &self.reader).await?;
+            let (file, inventory) = keeper.save(output, &sources, &election).await?;
+            let saved = BackupSummary::new(&file, &inventory);
+            output.result("tally.backup-saved/v1", &saved, || {
+                format!("{}: {} leaves", saved.file, saved.leaves)
+            })?;
+            Ok(saved.leaves)
+        };
         repeat(output, (self.every, self.every, None), &stats, save).await
-    }
-
-    /// Returns the number of leaves.
-    async fn save_once(&self, output: Output, keeper: &mut Keeper) -> CliResult<u64> {
-        let (sources, election) = connect(output, &self.remote, &self.reader).await?;
-        let (file, inventory) = keeper.save(output, &sources, &election).await?;
-        let saved = BackupSummary::new(&file, &inventory);
-        output.result("tally.backup-saved/v1", &saved, || {
-            format!("{}: {} leaves", saved.file, saved.leaves)
-        })?;
-        Ok(saved.leaves)
     }
 }

@@ -2,17 +2,16 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::{PassedOver, VerifiedBackup, verify_best};
+use admin::auditor::backup::{PassedOver, verify_best};
 use admin::recovery::CopySummary;
 use clap::Args;
 use cluster_client::shell;
 use files::whole::Access;
 use serde::Serialize;
 
-use super::{BackupSummary, describe, verify};
+use super::{BackupSummary, verify};
 use crate::cli::administrator::recover::{EvidenceFlags, open_copy};
-use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliResult, Output, file_io, trust, warn};
+use crate::cli::shared::{BundleFlags, CliResult, Output, file_io, trust, warn};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
@@ -69,8 +68,11 @@ impl RestoreBackup {
         if self.out.exists() {
             file_io::make_private_folder(&self.out)?;
         }
-        let restore = |hidden: &Path| self.restore(output, &backup, hidden);
-        let summary = file_io::write_folder(&self.out, Access::Owner, restore)?;
+        let summary = file_io::write_folder(&self.out, Access::Owner, |hidden| {
+            backup.unpack(hidden)?;
+            let copy = open_copy(&self.trust, Some(hidden))?;
+            self.evidence.summarize(&copy, output)
+        })?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: BackupSummary::new(&backup.file, &backup.inventory),
@@ -80,23 +82,12 @@ impl RestoreBackup {
         output.result("tally.backup-restored/v1", &restored, || {
             format!(
                 "{}\nunpacked `{}` into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
-                describe(&backup.inventory),
+                restored.backup,
                 restored.backup.file,
                 restored.folder,
                 restored.summary.text(),
                 shell::path(&restored.folder),
             )
         })
-    }
-
-    fn restore(
-        &self,
-        output: Output,
-        backup: &VerifiedBackup,
-        folder: &Path,
-    ) -> CliResult<CopySummary> {
-        backup.unpack(folder)?;
-        let copy = open_copy(&self.trust, Some(folder))?;
-        self.evidence.summarize(&copy, output)
     }
 }

@@ -9,10 +9,9 @@ use clap::Args;
 use receipt::Election;
 use serde::Serialize;
 
-use super::{BackupSummary, describe};
+use super::BackupSummary;
 use crate::cli::auditor::log::source;
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliResult, Output, ReadKeyFlag, file_io, warn};
+use crate::cli::shared::{CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, file_io, warn};
 
 /// Save the log of a running cluster in one file.
 #[derive(Debug, Args)]
@@ -47,10 +46,8 @@ struct SavedBackup {
 
 impl SaveBackup {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        file_io::expect_absent(
-            &self.out,
-            "backups are never overwritten: give another name",
-        )?;
+        let advice = "backups are never overwritten: give another name";
+        file_io::expect_absent(&self.out, advice)?;
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = backup::recorded_leaves(&self.remote.network.connect()?).await;
         let (sources, election) = connect(output, &self.remote, &self.reader).await?;
@@ -76,7 +73,7 @@ impl SaveBackup {
         output.result("tally.backup-saved/v1", &saved, || {
             format!(
                 "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster",
-                describe(&inventory),
+                saved.backup,
                 self.out.display()
             )
         })
@@ -91,10 +88,8 @@ pub(super) async fn connect(
 ) -> CliResult<(Vec<LogLocation>, Election)> {
     let fingerprint = source::expected_fingerprint(&remote.trust, None)?;
     // A backup matters most when the majority is lost.
-    let connections = reader
-        .connect(output, &remote.network)?
-        .allowing_stale_reads();
-    let sources = LogLocation::nodes(&connections);
+    let connections = reader.connect(output, &remote.network)?;
+    let sources = LogLocation::nodes(&connections.allowing_stale_reads());
     let (_, election) = fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
     Ok((sources, election))
 }

@@ -7,11 +7,10 @@ use admin::auditor::log::folder::{Folder, RESULTS};
 use clap::Args;
 use serde::Serialize;
 
-use super::results_page::PageError;
-use super::{results_page, source, time_zone};
+use super::results_page::{self, PageError};
+use super::{source, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::output::warn;
-use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, warn};
 
 /// How many replaced files the warning names.
 const MAX_NAMED_FILES: usize = 10;

@@ -15,8 +15,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use serde::Serialize;
 
 use super::source;
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliResult, Exit, Output, ReadKeyFlag, file_io};
+use crate::cli::shared::{CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, file_io};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -95,9 +94,8 @@ impl Monitor {
             }
             for event in events.iter().filter(|it| is_new(it, &mut last_events)) {
                 let text = event.to_string();
-                output.result("tally.log-event/v1", &EventLine { event, text }, || {
-                    event.to_string()
-                })?;
+                let line = EventLine { event, text };
+                output.result("tally.log-event/v1", &line, || line.text.clone())?;
             }
             let exit = Event::exit_after(&events);
             if exit == Exit::Invalid || self.once {

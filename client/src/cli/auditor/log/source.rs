@@ -64,10 +64,6 @@ pub(in crate::cli) fn expected_fingerprint(
 /// Shows that a `step` with the whole log, such as `verifying`, is still running.
 pub(in crate::cli) fn progress(output: Output, step: &str, election: &Election) -> Progress {
     let precincts = election.latest().roster().unit_count();
-    Progress::start(
-        output,
-        &format!("{step} the log of"),
-        precincts,
-        "precincts",
-    )
+    let label = format!("{step} the log of");
+    Progress::start(output, &label, precincts, "precincts")
 }

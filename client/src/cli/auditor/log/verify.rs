@@ -15,7 +15,7 @@ use spreadsheet::past_results::Equivalents;
 use tlog::TreeSize;
 
 use super::source;
-use crate::cli::auditor::results::{contest_totals, row_json};
+use crate::cli::auditor::results::{RowJson, contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::{Advise, CliResult, Exit, OrFail, Output, ReadKeyFlag, trust, warn};
 
@@ -68,16 +68,15 @@ impl VerifyLog {
         let has_later_leaves = self.source.has_later_leaves(log.size);
         let remark = has_later_leaves.then(|| format!("\u{2013} {LATER_LEAVES}"));
         verdict.sentences.extend(remark);
-        output.result("tally.log-verified/v1", &verdict.json(), || verdict.text())?;
+        output.result("tally.log-verified/v1", &verdict, || verdict.text())?;
         if let Some(archive) = self.source.local_folder() {
             say_what_else_is_there(output, archive);
         }
         let exit = trust.exit_after_check();
-        Ok(if has_later_leaves {
-            Exit::CannotVerify
-        } else {
-            exit
-        })
+        if has_later_leaves {
+            return Ok(Exit::CannotVerify);
+        }
+        Ok(exit)
     }
 }
 
@@ -150,151 +149,119 @@ impl LogSource {
 }
 
 /// What a command says of a valid log.
-pub(in crate::cli) struct Verdict<'l> {
-    verified: &'l ValidLog,
-    election: &'l Election,
-    is_pinned: bool,
-    sentences: Vec<String>,
-}
-
 #[derive(Serialize)]
-struct VerdictJson<'v, R> {
+pub(in crate::cli) struct Verdict {
     holds: bool,
     leaves: u64,
     root: String,
     checkpoint_size: u64,
     level: &'static str,
-    signers: Vec<&'v str>,
+    signers: Vec<String>,
     manifest: u64,
     pinned: bool,
     units_reported: u64,
     units_held: u64,
-    statewide: Vec<R>,
-    sentences: &'v [String],
+    statewide: Vec<RowJson>,
+    sentences: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    contests: Vec<ContestJson<R>>,
+    contests: Vec<ContestJson>,
+    #[serde(skip)]
+    has_canary: bool,
+    /// One table, or one for each contest below its name.
+    #[serde(skip)]
+    tables: Vec<String>,
 }
 
 #[derive(Serialize)]
-struct ContestJson<R> {
+struct ContestJson {
     contest: String,
     contest_name: String,
-    statewide: Vec<R>,
+    statewide: Vec<RowJson>,
 }
 
-impl<'l> Verdict<'l> {
-    pub(in crate::cli) fn new(
-        verified: &'l ValidLog,
-        election: &'l Election,
-        trust: &BundleFlags,
-    ) -> Self {
-        let leaves = verified.size;
-        let manifest = verified.manifest_version;
-        let cosigners = match verified.level {
-            ReceiptLevel::Receipt => "a majority of the nodes",
-            ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
-        };
-        let mut sentences = vec![
-            format!(
-                "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
-            ),
-            format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
-        ];
-        let edits = verified.edits.iter();
-        let edits = edits.map(|edit| edit.in_words(election.latest().rules()));
-        sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
-        if trust.fingerprint.is_none() {
-            let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
-            sentences.push(remark.to_owned());
+impl Verdict {
+    pub(in crate::cli) fn new(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Self {
+        let version = election.latest();
+        let rules = version.rules();
+        let mut contests = Vec::new();
+        let mut tables = Vec::new();
+        for part in rules.parts() {
+            let rows = rows_of(log, part);
+            let mut table = contest_totals(part, &rows, Equivalents::Present, ToString::to_string);
+            if let Some(contest) = part.contest() {
+                table = format!("\n{} ({})\n{table}", contest.name, contest.id);
+                contests.push(ContestJson {
+                    contest: contest.id.to_string(),
+                    contest_name: contest.name.clone(),
+                    statewide: rows.iter().map(|row| row_json(part, row)).collect(),
+                });
+            }
+            tables.push(table);
         }
         Self {
-            verified,
-            election,
-            is_pinned: trust.fingerprint.is_some(),
-            sentences,
-        }
-    }
-
-    pub(in crate::cli) fn json(&self) -> impl Serialize {
-        let verified = self.verified;
-        let rules = self.election.latest().rules();
-        let row = |row: &ResultRow| row_json(rules, row);
-        let contests = rules.parts().filter_map(|contest_rules| {
-            let contest = contest_rules.contest()?;
-            let rows = self.rows_of(contest_rules);
-            Some(ContestJson {
-                contest: contest.id.to_string(),
-                contest_name: contest.name.clone(),
-                statewide: rows.map(|row| row_json(contest_rules, &row)).collect(),
-            })
-        });
-        VerdictJson {
             holds: true,
-            leaves: verified.size.get(),
-            root: verified.root.to_hex(),
-            checkpoint_size: verified.size.get(),
-            level: verified.level.as_str(),
-            signers: self.signers(),
-            manifest: verified.manifest_version,
-            pinned: self.is_pinned,
-            units_reported: verified.reported_units,
-            units_held: verified.held_units,
-            statewide: verified.statewide.iter().map(row).collect(),
-            sentences: &self.sentences,
-            contests: contests.collect(),
+            leaves: log.size.get(),
+            root: log.root.to_hex(),
+            checkpoint_size: log.size.get(),
+            level: log.level.as_str(),
+            signers: log.signers.iter().map(|(name, _)| name.clone()).collect(),
+            manifest: log.manifest_version,
+            pinned: trust.fingerprint.is_some(),
+            units_reported: log.reported_units,
+            units_held: log.held_units,
+            statewide: log.statewide.iter().map(|it| row_json(rules, it)).collect(),
+            sentences: sentences(log, election, trust),
+            contests,
+            has_canary: version.roster().units().any(|unit| unit.id.is_canary()),
+            tables,
         }
     }
 
     pub(in crate::cli) fn text(&self) -> String {
-        let verified = self.verified;
-        let mut units = self.election.latest().roster().units();
-        let canary = if units.any(|unit| unit.id.is_canary()) {
-            "; here the canary counts as a precinct"
-        } else {
-            ""
-        };
+        let canary = "; here the canary counts as a precinct";
         format!(
-            "{}\nroot {}\ncosigned by {}\n{} precincts reported, {} under review{canary}\n{}",
+            "{}\nroot {}\ncosigned by {}\n{} precincts reported, {} under review{}\n{}",
             self.sentences.join("\n"),
-            verified.root.to_hex(),
-            self.signers().join(", "),
-            verified.reported_units,
-            verified.held_units,
-            self.totals(),
+            self.root,
+            self.signers.join(", "),
+            self.units_reported,
+            self.units_held,
+            if self.has_canary { canary } else { "" },
+            self.tables.join("\n"),
         )
     }
+}
 
-    /// One table, or one for each contest below its name.
-    fn totals(&self) -> String {
-        let tables = self.election.latest().rules().parts().map(|contest_rules| {
-            let rows: Vec<ResultRow> = self.rows_of(contest_rules).collect();
-            let table = contest_totals(
-                contest_rules,
-                &rows,
-                Equivalents::Present,
-                ToString::to_string,
-            );
-            match contest_rules.contest() {
-                Some(contest) => format!("\n{} ({})\n{table}", contest.name, contest.id),
-                None => table,
-            }
-        });
-        tables.collect::<Vec<_>>().join("\n")
+fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<String> {
+    let leaves = log.size;
+    let manifest = log.manifest_version;
+    let cosigners = match log.level {
+        ReceiptLevel::Receipt => "a majority of the nodes",
+        ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
+    };
+    let mut sentences = vec![
+        format!(
+            "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
+        ),
+        format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
+    ];
+    let rules = election.latest().rules();
+    let edits = log.edits.iter().map(|edit| edit.in_words(rules));
+    sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
+    if trust.fingerprint.is_none() {
+        let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
+        sentences.push(remark.to_owned());
     }
+    sentences
+}
 
-    /// The totals of one part's candidates, with the ids that they have there.
-    fn rows_of(&self, contest_rules: &ContestRules) -> impl Iterator<Item = ResultRow> {
-        self.verified.statewide.iter().filter_map(|row| {
-            let id_in_contest = Some(contest_rules.part_group(row.group.as_ref()?)?);
-            Some(ResultRow {
-                group: id_in_contest,
-                ..row.clone()
-            })
+/// The totals of one part's candidates, with the ids that they have there.
+fn rows_of(log: &ValidLog, part: &ContestRules) -> Vec<ResultRow> {
+    let rows = log.statewide.iter().filter_map(|row| {
+        Some(ResultRow {
+            group: Some(part.part_group(row.group.as_ref()?)?),
+            ..row.clone()
         })
-    }
-
-    fn signers(&self) -> Vec<&str> {
-        let signers = self.verified.signers.iter();
-        signers.map(|(name, _)| name.as_str()).collect()
-    }
+    });
+    rows.collect()
 }

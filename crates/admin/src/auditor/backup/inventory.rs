@@ -108,9 +108,8 @@ impl Inventory {
     }
 
     pub fn total_bytes(&self) -> u64 {
-        self.files
-            .iter()
-            .fold(0, |sum: u64, item| sum.saturating_add(item.bytes))
+        let sizes = self.files.iter().map(|item| item.bytes);
+        sizes.fold(0, u64::saturating_add)
     }
 }
 

@@ -65,10 +65,10 @@ fn backup_name(now: UnixSeconds) -> String {
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
 pub fn unused_name(folder: &Path, now: UnixSeconds) -> String {
-    let names =
-        (0..3_600).map(|seconds| backup_name(UnixSeconds::new(now.get().saturating_add(seconds))));
-    let mut unused = names.filter(|name| !folder.join(name).exists());
-    unused.next().unwrap_or_else(|| backup_name(now))
+    let times = (0..3_600).map(|seconds| UnixSeconds::new(now.get().saturating_add(seconds)));
+    let mut names = times.map(backup_name);
+    let unused = names.find(|name| !folder.join(name).exists());
+    unused.unwrap_or_else(|| backup_name(now))
 }
 
 /// Removes the oldest backups that the newest one covers, and keeps `copies`. Any other backup may have the last copy of

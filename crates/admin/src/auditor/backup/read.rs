@@ -3,6 +3,7 @@
 //! damaged part. Gzip-compressed backups can be read directly.
 
 use std::fs::File;
+use std::io::ErrorKind::{InvalidData, InvalidInput, UnexpectedEof};
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
@@ -67,7 +68,7 @@ pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, Read
     if trailer != tar::TRAILER {
         return Err(damaged(TRAILER_NAME, Damage::Contents));
     }
-    if reader.input.take(1).read_to_end(&mut Vec::new())? > 0 {
+    if reader.0.take(1).read_to_end(&mut Vec::new())? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::TrailingBytes));
     }
     Ok(inventory)
@@ -85,23 +86,16 @@ const TRAILER_NAME: &str = "end";
 const GZIP_MAGIC: &[u8] = &[0x1f, 0x8b];
 
 /// The bytes that were saved, decompressed if necessary.
-fn decompress(file: File) -> io::Result<Box<dyn Read>> {
-    let mut input = BufReader::with_capacity(1 << 20, file);
-    if input.fill_buf()?.starts_with(GZIP_MAGIC) {
-        let decoder = MultiGzDecoder::new(input);
-        return Ok(Box::new(BufReader::with_capacity(1 << 20, decoder)));
-    }
-    Ok(Box::new(input))
-}
-
-struct Reader {
-    input: Box<dyn Read>,
-}
+struct Reader(Box<dyn Read>);
 
 impl Reader {
     fn open(file: &Path) -> io::Result<Self> {
-        let input = decompress(File::open(file)?)?;
-        Ok(Self { input })
+        let mut input = BufReader::with_capacity(1 << 20, File::open(file)?);
+        if input.fill_buf()?.starts_with(GZIP_MAGIC) {
+            let decoder = MultiGzDecoder::new(input);
+            return Ok(Self(Box::new(BufReader::with_capacity(1 << 20, decoder))));
+        }
+        Ok(Self(Box::new(input)))
     }
 
     fn inventory(&mut self) -> Result<Inventory, ReadError> {
@@ -109,11 +103,9 @@ impl Reader {
         if size > MAX_INVENTORY_BYTES {
             return Err(damaged(INVENTORY, Damage::Inventory));
         }
-        let text = self.contents(INVENTORY, size)?;
-        String::from_utf8(text)
-            .ok()
-            .and_then(|text| Inventory::parse(&text))
-            .ok_or_else(|| damaged(INVENTORY, Damage::Inventory))
+        let text = String::from_utf8(self.contents(INVENTORY, size)?).ok();
+        let inventory = text.as_deref().and_then(Inventory::parse);
+        inventory.ok_or_else(|| damaged(INVENTORY, Damage::Inventory))
     }
 
     fn item(&mut self, item: &ListedFile) -> Result<Vec<u8>, ReadError> {
@@ -148,25 +140,19 @@ impl Reader {
     fn read_bytes(&mut self, name: &str, length: usize) -> Result<Vec<u8>, ReadError> {
         let mut bytes = Vec::new();
         let limit = u64::try_from(length).unwrap_or(u64::MAX);
-        let length_read = (&mut self.input).take(limit).read_to_end(&mut bytes);
-        // In a compressed backup, the decoder reports damage and an early end.
-        match length_read.as_ref().map_err(io::Error::kind) {
-            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(name, Damage::Truncated)),
-            Err(io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData) => {
-                return Err(damaged(name, Damage::Contents));
-            }
-            Ok(_) | Err(_) => {}
-        }
-        if length_read? < length {
-            return Err(damaged(name, Damage::Truncated));
-        }
-        Ok(bytes)
+        let damage = match (&mut self.0).take(limit).read_to_end(&mut bytes) {
+            Ok(length_read) if length_read == length => return Ok(bytes),
+            Ok(_) => Damage::Truncated,
+            // In a compressed backup, the decoder reports damage and an early end.
+            Err(error) if error.kind() == UnexpectedEof => Damage::Truncated,
+            Err(error) if matches!(error.kind(), InvalidInput | InvalidData) => Damage::Contents,
+            Err(error) => return Err(error.into()),
+        };
+        Err(damaged(name, damage))
     }
 }
 
 fn damaged(name: &str, damage: Damage) -> ReadError {
-    ReadError::Damaged {
-        part: format!("`{name}`"),
-        damage,
-    }
+    let part = format!("`{name}`");
+    ReadError::Damaged { part, damage }
 }

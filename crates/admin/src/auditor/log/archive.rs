@@ -21,6 +21,7 @@ use tlog::{
 use super::folder::{BUNDLE, CHECKPOINT, Change, FileError, Folder, RESULTS, TILES};
 use super::folder_bundle::RECEIPT;
 use super::hashes::HashTree;
+use super::readme;
 use super::source::LogLocation;
 use super::verify::{VerifyError, verify_checkpoint};
 
@@ -40,15 +41,9 @@ pub struct Archive {
 #[derive(Debug)]
 pub enum ArchiveUpdate {
     /// Leaves were added: those from `from` to the tree's new size.
-    Grown {
-        /// How many there were before.
-        from: TreeSize,
-    },
-    /// The source has the same leaves as the folder, or fewer.
-    Same {
-        /// How many leaves the source's checkpoint covers.
-        size: TreeSize,
-    },
+    Grown { from: TreeSize },
+    /// The source's checkpoint covers `size` leaves: the same as the folder's, or fewer.
+    Same { size: TreeSize },
     /// The source has published no checkpoint yet.
     NoCheckpoint,
 }
@@ -134,10 +129,8 @@ impl Archive {
 
     /// How many leaves were added since it was opened.
     pub const fn new_leaves(&self) -> u64 {
-        self.tree
-            .size()
-            .get()
-            .saturating_sub(self.size_at_open.get())
+        let size = self.tree.size().get();
+        size.saturating_sub(self.size_at_open.get())
     }
 
     /// The files that were found missing or changed since it was opened, and were written again. New leaves change the
@@ -165,21 +158,27 @@ impl Archive {
         let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
             return Ok(ArchiveUpdate::NoCheckpoint);
         };
-        let checkpoint = signed.checkpoint().clone();
-        self.check_origin(&checkpoint.origin)?;
+        let checkpoint = signed.checkpoint();
+        // A recovery ends one log and begins another; each needs its own folder.
+        if let Some(ours) = &self.checkpoint
+            && ours.checkpoint().origin != checkpoint.origin
+        {
+            let ours = ours.checkpoint().origin.clone();
+            let theirs = checkpoint.origin.clone();
+            return Err(ArchiveError::Recovered { ours, theirs });
+        }
         let from = self.tree.size();
-        if checkpoint.size <= from {
+        let size = checkpoint.size;
+        if size <= from {
             self.compare(&signed)?;
-            return Ok(ArchiveUpdate::Same {
-                size: checkpoint.size,
-            });
+            return Ok(ArchiveUpdate::Same { size });
         }
         for leftovers in [LeftoverLeaves::Reuse, LeftoverLeaves::Refetch] {
-            let tree = self.fetch(source, checkpoint.size, leftovers).await?;
-            if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
-                self.write_tiles(&tree, from)?;
+            let tree = self.fetch(source, size, leftovers).await?;
+            if tree.root_at(size) == Some(checkpoint.root) {
+                self.folder.write_tiles(&tree, from)?;
                 self.folder.write(CHECKPOINT, &bytes)?;
-                self.remove_partial_files(from, checkpoint.size);
+                self.remove_partial_files(from, size);
                 self.tree = tree;
                 self.checkpoint = Some(signed);
                 return Ok(ArchiveUpdate::Grown { from });
@@ -197,18 +196,6 @@ impl Archive {
         }
     }
 
-    /// Checks that the source has the folder's log. A recovery ends one log and begins another; each
-    /// needs its own folder.
-    fn check_origin(&self, theirs: &Origin) -> Result<(), ArchiveError> {
-        match &self.checkpoint {
-            Some(ours) if ours.checkpoint().origin != *theirs => Err(ArchiveError::Recovered {
-                ours: ours.checkpoint().origin.clone(),
-                theirs: theirs.clone(),
-            }),
-            Some(_) | None => Ok(()),
-        }
-    }
-
     fn mismatch_error(&self, theirs: SignedCheckpoint) -> ArchiveError {
         match &self.checkpoint {
             Some(ours) => ArchiveError::Forked(Box::new(Fork {
@@ -216,9 +203,7 @@ impl Archive {
                 ours: ours.clone(),
                 theirs,
             })),
-            None => ArchiveError::Source(NodeFailure::Misbehaved(
-                "its leaves do not lead to the root of its checkpoint".to_owned(),
-            )),
+            None => misbehaved("its leaves do not lead to the root of its checkpoint"),
         }
     }
 
@@ -232,10 +217,8 @@ impl Archive {
         let mut tree = self.tree.clone();
         let known_leaves = tree.size().get();
         let full_entry_bundles = known_leaves / u64::from(TILE_WIDTH);
-        for entry_bundle in EntryBundle::all_of(size) {
-            if entry_bundle.index < full_entry_bundles {
-                continue;
-            }
+        let files = EntryBundle::all_of(size).into_iter();
+        for entry_bundle in files.filter(|it| it.index >= full_entry_bundles) {
             let entries = self.entries(source, &entry_bundle, leftovers).await?;
             for (index, entry) in entry_bundle.leaves().zip(entries) {
                 let hash = leaf_hash(&entry);
@@ -265,43 +248,26 @@ impl Archive {
         {
             return Ok(entries);
         }
-        let entries = source
-            .entries(entry_bundle)
-            .await
-            .map_err(ArchiveError::Source)?;
-        let bytes = EntryBundle::encode(entries.iter().map(Vec::as_slice)).ok_or_else(|| {
-            ArchiveError::Source(NodeFailure::Misbehaved(
-                "a leaf that is too long".to_owned(),
-            ))
-        })?;
+        let fetched = source.entries(entry_bundle).await;
+        let entries = fetched.map_err(ArchiveError::Source)?;
+        let bytes = EntryBundle::encode(entries.iter().map(Vec::as_slice))
+            .ok_or_else(|| misbehaved("a leaf that is too long"))?;
         self.folder.write(&entry_bundle.path(), &bytes)?;
         Ok(entries)
-    }
-
-    fn write_tiles(&self, tree: &HashTree, old_size: TreeSize) -> io::Result<()> {
-        for tile in Tile::all_of(tree.size()) {
-            if tile.fits(old_size) && self.folder.has(&tile.path()) {
-                continue;
-            }
-            let hashes = tree.tile(&tile).unwrap_or_default();
-            self.folder.write(&tile.path(), &Tile::encode(hashes))?;
-        }
-        Ok(())
     }
 
     /// Removes partial files that were replaced by full ones since the tree had `old_size` leaves. Until then,
     /// readers with an earlier checkpoint fetch them.
     fn remove_partial_files(&self, old_size: TreeSize, new_size: TreeSize) {
-        let tiles = Tile::all_of(new_size)
-            .into_iter()
-            .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old_size))
-            .map(|tile| tile.path());
-        let entry_bundles = EntryBundle::all_of(new_size)
-            .into_iter()
-            .filter(|entry_bundle| entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size))
-            .map(|entry_bundle| entry_bundle.path());
-        for full_path in tiles.chain(entry_bundles) {
-            self.folder.remove_partial_files(&full_path);
+        for tile in Tile::all_of(new_size) {
+            if tile.width == TILE_WIDTH && !tile.fits(old_size) {
+                self.folder.remove_partial_files(&tile.path());
+            }
+        }
+        for entry_bundle in EntryBundle::all_of(new_size) {
+            if entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size) {
+                self.folder.remove_partial_files(&entry_bundle.path());
+            }
         }
     }
 
@@ -338,13 +304,7 @@ impl Archive {
             .retain(|_, file| Bundle::amendment_in(file).is_none());
         self.folder.write_bundle(&copy)?;
         self.write_amendments(signed)?;
-        let readme = super::readme::Readme::new(election, signed.checkpoint());
-        self.folder.write("README.txt", readme.text().as_bytes())?;
-        // With documents, this file is the results page, and a web server may be serving it.
-        if !self.folder.has_folder(RESULTS) {
-            self.folder.write("index.html", readme.page().as_bytes())?;
-        }
-        Ok(())
+        Ok(readme::write(&self.folder, election, signed.checkpoint())?)
     }
 
     /// Writes the receipts of amendments from the leaves. A source's bundle may have fewer or more than this tree.
@@ -387,11 +347,14 @@ pub(super) async fn valid_checkpoint(
     let Some(bytes) = source.checkpoint().await.map_err(ArchiveError::Source)? else {
         return Ok(None);
     };
-    let signed = SignedCheckpoint::parse(&bytes).map_err(|error| {
-        ArchiveError::Source(NodeFailure::Misbehaved(format!("a checkpoint: {error}")))
-    })?;
+    let signed = SignedCheckpoint::parse(&bytes)
+        .map_err(|error| misbehaved(&format!("a checkpoint: {error}")))?;
     verify_checkpoint(&signed, election).map_err(ArchiveError::Checkpoint)?;
     Ok(Some((bytes, signed)))
+}
+
+fn misbehaved(what: &str) -> ArchiveError {
+    ArchiveError::Source(NodeFailure::Misbehaved(what.to_owned()))
 }
 
 /// What to do with leaves that were written without a checkpoint.
@@ -404,11 +367,9 @@ enum LeftoverLeaves {
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.
 pub(super) fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
-    let ours = fork.ours.checkpoint();
-    let theirs = fork.theirs.checkpoint();
-    let our_size = ours.size;
-    let their_size = theirs.size;
-    let their_root = theirs.root.to_hex();
+    let our_size = fork.ours.checkpoint().size;
+    let their_size = fork.theirs.checkpoint().size;
+    let their_root = fork.theirs.checkpoint().root.to_hex();
     let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
     let conclusion = match fork.own_root.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use cluster_client::answer::NodeFailure;
+use cluster_client::bundle::with_manifest_receipts;
 use cluster_client::{CliError, CliResult, Exit, Narrator, embargo_failure};
 use futures::future::join_all;
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
@@ -38,16 +39,19 @@ pub async fn fetch_bundle(
         };
         match Election::open(&bundle, fingerprint) {
             Ok(election) => {
-                let (proven_bundle, election) = source.add_version_receipts(bundle, election).await;
+                // Only nodes send the receipts of later versions apart from the bundle.
+                let (bundle, election) = match source {
+                    LogLocation::Node { connections, .. } => {
+                        with_manifest_receipts(connections, bundle, election).await
+                    }
+                    LogLocation::Web(_) => (bundle, election),
+                };
                 // The first version needs no proof.
-                let election =
-                    if proof == ActivationProof::ByReplay && election.versions().len() > 1 {
-                        Election::open(&without_receipts(&proven_bundle), fingerprint)
-                            .unwrap_or(election)
-                    } else {
-                        election
-                    };
-                return Ok((proven_bundle, election));
+                if proof == ActivationProof::ByReplay && election.versions().len() > 1 {
+                    let unproven = Election::open(&without_receipts(&bundle), fingerprint);
+                    return Ok((bundle, unproven.unwrap_or(election)));
+                }
+                return Ok((bundle, election));
             }
             Err(error) => {
                 let source = source.name();

@@ -61,13 +61,11 @@ pub(super) async fn compare(
         let [ours, theirs] = origins;
         return Err(ArchiveError::Recovered { ours, theirs });
     }
-    let fork = |root| {
-        let ours = ours.clone();
-        let theirs = theirs.clone();
+    let fork = |own_root| {
         ArchiveError::Forked(Box::new(Fork {
-            ours,
-            theirs,
-            own_root: root,
+            ours: ours.clone(),
+            theirs: theirs.clone(),
+            own_root,
         }))
     };
     if old.size == new.size {

@@ -9,7 +9,8 @@ use proto::v1;
 use receipt::Bundle;
 use tlog::{Hash, TreeSize};
 
-const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long one file or one page of leaves may take.
+pub(super) const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Entries that are requested at once; a node sends no more.
 const PAGE_SIZE: u64 = 256;
 
@@ -24,20 +25,17 @@ pub async fn fetch_log(
         let from = u64::try_from(entries.len()).unwrap_or(u64::MAX);
         let page = fetch_entries(connections, node, from, PAGE_SIZE).await?;
         if page.from != from {
-            return Err(NodeFailure::Misbehaved(
-                "entries from another place than requested".to_owned(),
-            ));
+            let what = "entries from another place than requested";
+            return Err(NodeFailure::Misbehaved(what.to_owned()));
         }
-        let old_count = entries.len();
         entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
         let count = u64::try_from(entries.len()).unwrap_or(u64::MAX);
         if count >= page.tree_size {
             return Ok(entries);
         }
-        if entries.len() == old_count {
-            return Err(NodeFailure::Misbehaved(
-                "it stops before the end of its log".to_owned(),
-            ));
+        if page.entries.is_empty() {
+            let what = "it stops before the end of its log";
+            return Err(NodeFailure::Misbehaved(what.to_owned()));
         }
     }
 }
@@ -58,9 +56,8 @@ pub async fn fetch_checkpoint(
     connections: &Connections,
     node: usize,
 ) -> Result<(Vec<u8>, TreeSize, Option<Hash>), NodeFailure> {
-    let answer = connections
-        .ask_one(node, PAGE_TIMEOUT, &v1::GetCheckpointRequest {})
-        .await?;
+    let request = v1::GetCheckpointRequest {};
+    let answer = connections.ask_one(node, PAGE_TIMEOUT, &request).await?;
     let root = Hash::from_slice(&answer.root);
     let size = TreeSize::new(answer.tree_size);
     Ok((answer.checkpoint.to_vec(), size, root))

@@ -44,30 +44,21 @@ pub(super) enum Change {
     Replaced,
 }
 
+/// `file` is the path in the folder.
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
     /// It does not exist, or reading it failed.
     #[error("`{file}` cannot be read")]
-    Unreadable {
-        /// The file, by its path in the folder.
-        file: String,
-        #[source]
-        source: io::Error,
-    },
+    Unreadable { file: String, source: io::Error },
     /// It, or a file that it depends on, lacks its end. That does not show that signed content is wrong.
     #[error("`{file}` {what}")]
     Incomplete { file: String, what: &'static str },
     /// It is not the file that its path requires.
     #[error("`{file}`: {what}")]
-    Wrong {
-        /// The file, by its path in the folder.
-        file: String,
-        what: String,
-    },
+    Wrong { file: String, what: String },
 }
 
 impl FileError {
-    /// A file that was read, but is not the one that its path requires.
     pub(crate) fn invalid(file: impl Into<String>, what: impl Into<String>) -> Self {
         Self::Wrong {
             file: file.into(),
@@ -119,10 +110,6 @@ impl Folder {
 
     pub fn path(&self) -> &Path {
         &self.path
-    }
-
-    pub fn bundle_path(&self) -> PathBuf {
-        self.path.join(BUNDLE)
     }
 
     pub fn has(&self, file: &str) -> bool {
@@ -210,7 +197,8 @@ impl Folder {
     /// The files of the bundle, by their names in it.
     pub(super) fn bundle_files(&self) -> Result<Files, FileError> {
         if self.memory.is_none() {
-            return bundle::read_files(&self.bundle_path()).map_err(|it| unreadable(BUNDLE, it));
+            return bundle::read_files(&self.path.join(BUNDLE))
+                .map_err(|it| unreadable(BUNDLE, it));
         }
         let prefix = format!("{BUNDLE}/");
         let mut files = Files::new();
@@ -230,7 +218,7 @@ impl Folder {
         for (file, bytes) in files {
             self.record_change(&file, bytes);
         }
-        bundle::write_folder(bundle, &self.bundle_path())
+        bundle::write_folder(bundle, &self.path.join(BUNDLE))
     }
 
     /// Looks again at a text file that was found wrong: it may be missing or cut short instead.
@@ -265,10 +253,9 @@ impl Folder {
             return Ok(None);
         }
         let bytes = self.read(file)?;
-        let parsed = SignedCheckpoint::parse(&repair_text(&bytes));
-        parsed
-            .map(Some)
-            .map_err(|error| self.or_incomplete(FileError::invalid(file, error.to_string())))
+        let signed = SignedCheckpoint::parse(&repair_text(&bytes))
+            .map_err(|error| self.or_incomplete(FileError::invalid(file, error.to_string())))?;
+        Ok(Some(signed))
     }
 
     pub fn tile(&self, tile: &Tile) -> Result<Vec<Hash>, FileError> {
@@ -286,22 +273,26 @@ impl Folder {
         let mut tree = HashTree::new();
         // The size is not verified either, so the list of all its tiles may not fit into memory.
         while tree.size() < size {
-            let EntryBundle { index, width } = entry_bundle_of(tree.size().get(), size);
-            let tile = Tile {
-                level: 0,
-                index,
-                width,
-            };
-            for hash in self.tile(&tile)? {
+            for hash in self.tile(&tile_of(tree.size().get(), size))? {
                 tree.push(LeafHash::from_hash(hash));
             }
         }
         Ok(tree)
     }
 
+    /// Writes the tiles of a tree, except those that the folder has of its first `old_size` leaves.
+    pub(crate) fn write_tiles(&self, tree: &HashTree, old_size: TreeSize) -> io::Result<()> {
+        for tile in Tile::all_of(tree.size()) {
+            if !tile.fits(old_size) || !self.has(&tile.path()) {
+                let hashes = tree.tile(&tile).unwrap_or_default();
+                self.write(&tile.path(), &Tile::encode(hashes))?;
+            }
+        }
+        Ok(())
+    }
+
     pub fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, FileError> {
-        let bytes = self.read(&entry_bundle.path())?;
-        decode(entry_bundle, &bytes)
+        decode(entry_bundle, &self.read(&entry_bundle.path())?)
     }
 
     /// All leaves that the folder's checkpoint covers, in order. They are not verified, and all of them
@@ -314,6 +305,16 @@ impl Folder {
             leaves.extend(self.entries(&entry_bundle)?);
         }
         Ok(leaves)
+    }
+}
+
+/// The tile with the hash of a leaf, in a tree of this size.
+pub(super) fn tile_of(leaf: u64, size: TreeSize) -> Tile {
+    let EntryBundle { index, width } = entry_bundle_of(leaf, size);
+    Tile {
+        level: 0,
+        index,
+        width,
     }
 }
 
@@ -336,10 +337,10 @@ pub(crate) fn decode(entry_bundle: &EntryBundle, bytes: &[u8]) -> Result<Vec<Vec
 /// another length does not look like this.
 fn lacks_entries(mut bytes: &[u8], width: u16) -> bool {
     for _ in 0..width {
-        let next = bytes.split_first_chunk::<2>();
-        match next
-            .and_then(|(length, rest)| rest.split_at_checked(u16::from_be_bytes(*length).into()))
-        {
+        let Some((length, rest)) = bytes.split_first_chunk::<2>() else {
+            return true;
+        };
+        match rest.split_at_checked(u16::from_be_bytes(*length).into()) {
             None => return true,
             Some((entry, rest)) if entry.ends_with(b"\n") => bytes = rest,
             Some(_) => return false,
@@ -372,8 +373,6 @@ fn not_found() -> io::Error {
 }
 
 fn unreadable(file: &str, source: io::Error) -> FileError {
-    FileError::Unreadable {
-        file: file.to_owned(),
-        source,
-    }
+    let file = file.to_owned();
+    FileError::Unreadable { file, source }
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use cluster_client::bundle;
 use receipt::leaf::{Amend, UnknownKind};
-use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
-use tlog::{Hash, LeafIndex, SignedCheckpoint, SignedNote};
+use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
+use tlog::{LeafIndex, SignedCheckpoint, SignedNote};
 
 use super::folder::{BUNDLE, FileError, Folder};
 use super::hashes::HashTree;
@@ -70,12 +70,11 @@ fn read_signed_tree(
     bundle: &Bundle,
     fingerprint: Fingerprint,
 ) -> Result<HashTree, VerifyError> {
-    let checkpoint = signed.checkpoint();
-    read_tree(folder, checkpoint.size, &checkpoint.root).map_err(|error| {
+    read_tree(folder, signed.checkpoint()).map_err(|error| {
         let election = Election::open(bundle, fingerprint).ok();
         let forgery = election.and_then(|election| verify_checkpoint(signed, &election).err());
         let forgery = forgery.filter(|it| matches!(it, VerifyError::File(_)));
-        forgery.unwrap_or(error)
+        forgery.unwrap_or_else(|| error.into())
     })
 }
 
@@ -84,11 +83,10 @@ fn read_signed_tree(
 /// shows whether the version was activated.
 fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
     let mut copy = bundle.clone();
-    let mut by_leaf_hash: BTreeMap<Hash, &mut BundledManifest> = copy
-        .manifests
-        .iter_mut()
-        .map(|bundled| (*bundled.note.leaf_hash().as_hash(), bundled))
-        .collect();
+    let mut by_leaf_hash = BTreeMap::new();
+    for bundled in &mut copy.manifests {
+        by_leaf_hash.insert(*bundled.note.leaf_hash().as_hash(), bundled);
+    }
     for index in 0..tree.size().get() {
         if by_leaf_hash.is_empty() {
             break;
@@ -142,10 +140,9 @@ fn receipts(
         let checkpoint = receipt.checkpoint().checkpoint();
         let index = receipt.index();
         let hash = receipt.leaf_hash();
-        let proof = receipt.proof();
         let size = checkpoint.size;
         let root = checkpoint.root;
-        let is_proven = proof.verify(index, size, hash, &root).is_ok();
+        let is_proven = receipt.proof().verify(index, size, hash, &root).is_ok();
         if is_proven && size > tree.size() {
             let file = format!("{BUNDLE}/{name}");
             let what = "is newer than the checkpoint; an earlier archive may have been copied over a later one";
@@ -158,7 +155,6 @@ fn receipts(
             let what = "it is not a receipt of a leaf of this log";
             return Err(bundle_file_error(name, what));
         }
-        let note_name = name.replace(RECEIPT, NOTE);
         let is_of_later_kind = manifests.iter().any(|(manifest_note, manifest)| {
             let election = &manifest.header.election;
             UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
@@ -166,18 +162,15 @@ fn receipts(
         let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
         if is_of_manifest && !files.values().any(|file| file == receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
-            return Err(bundle_file_error(&note_name, what));
+            return Err(bundle_file_error(&name.replace(RECEIPT, NOTE), what));
         }
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
-    let first_leaf_hash =
-        first_manifest(manifests).map(|note_name| *note_name.leaf_hash().as_hash());
+    let first_leaf_hash = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
     if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf(0) {
-        return Err(bundle_file_error(
-            "manifest-1.note",
-            "it is not leaf 0 of the log",
-        ));
+        let what = "it is not leaf 0 of the log";
+        return Err(bundle_file_error("manifest-1.note", what));
     }
     Ok(parsed)
 }

@@ -18,7 +18,6 @@ pub struct HashTree {
 #[error("the tree has no node {index} on level {level}")]
 pub struct NoNode {
     pub level: u8,
-    /// The place on it.
     pub index: u64,
 }
 

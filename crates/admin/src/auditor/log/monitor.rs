@@ -33,7 +33,6 @@ pub struct MonitorTarget {
     pub sources: Vec<LogLocation>,
     /// Witnesses, by the address before `/<hex of the origin's hash>/checkpoint`.
     pub witnesses: Vec<WebSource>,
-    /// The units whose new leaves are shown.
     pub unit_filter: UnitFilter,
 }
 
@@ -121,16 +120,9 @@ pub struct Monitor {
     bundle: Bundle,
     election: Election,
     watched: MonitorTarget,
-    phase: NightPhase,
-    /// Whether a source has refused its leaves in the last round.
+    /// Whether the log has the leaf that closes the night.
+    is_closed: bool,
     is_embargoed: bool,
-}
-
-/// Whether the log has the leaf that closes the night.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum NightPhase {
-    Running,
-    Closed,
 }
 
 impl Monitor {
@@ -145,7 +137,7 @@ impl Monitor {
             bundle,
             election,
             watched,
-            phase: NightPhase::Running,
+            is_closed: false,
             is_embargoed: false,
         };
         monitor.read_new_leaves(TreeSize::new(0))?;
@@ -185,11 +177,6 @@ impl Monitor {
         }
         let error = self.archive.compare(&saved).err();
         error.map(|it| self.error_event(source, it)).transpose()
-    }
-
-    /// The archive, which grows with every poll.
-    pub const fn archive(&self) -> &Archive {
-        &self.archive
     }
 
     /// Returns the event about the source, and adds those about its new leaves.
@@ -235,7 +222,9 @@ impl Monitor {
         let newest =
             cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
         let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
-        if self.is_open(now) && age_seconds > FRESH_SECONDS {
+        let manifest = self.election.latest().manifest();
+        let is_open = (manifest.opens..manifest.closes).contains(&now) && !self.is_closed;
+        if is_open && age_seconds > FRESH_SECONDS {
             Event::Stale {
                 source: name,
                 size,
@@ -246,17 +235,11 @@ impl Monitor {
         }
     }
 
-    fn is_open(&self, now: UnixSeconds) -> bool {
-        let manifest = self.election.latest().manifest();
-        let open_hours = manifest.opens..manifest.closes;
-        open_hours.contains(&now) && self.phase == NightPhase::Running
-    }
-
     async fn poll_witness(&self, witness: &WebSource) -> CliResult<Option<Event>> {
         let Some(ours) = embargo::newest(&self.archive)? else {
             return Ok(None);
         };
-        let source = witness.address().to_owned();
+        let source = witness.base.clone();
         let origin_hash = sha256(ours.checkpoint().origin.as_str().as_bytes());
         let file = format!("{}/{CHECKPOINT}", origin_hash.to_hex());
         let answer = match witness.get(&file).await {
@@ -290,13 +273,10 @@ impl Monitor {
     /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
     fn is_signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
         let checkpoint = signed.checkpoint();
-        let version = self
-            .election
-            .version_in_force(&checkpoint.origin, checkpoint.size);
-        version.is_some_and(|version| {
-            let evaluation = version.receipt_policy().evaluate(signed);
-            !evaluation.verified_log_keys.is_empty()
-        })
+        let election = &self.election;
+        let version = election.version_in_force(&checkpoint.origin, checkpoint.size);
+        let evaluation = version.map(|it| it.receipt_policy().evaluate(signed));
+        evaluation.is_some_and(|it| !it.verified_log_keys.is_empty())
     }
 
     /// Turns an archive's error into an event, or returns it if the monitor cannot continue.
@@ -342,9 +322,7 @@ impl Monitor {
 
     fn read_leaf(&mut self, index: u64, entry: &[u8]) -> Option<Event> {
         let (leaf, _) = Leaf::parse_entry(entry).ok()?;
-        if leaf.kind() == LeafKind::Close {
-            self.phase = NightPhase::Closed;
-        }
+        self.is_closed |= leaf.kind() == LeafKind::Close;
         self.is_of_interest(leaf.unit()).then(|| Event::Entry {
             index,
             kind: leaf.kind(),
@@ -357,15 +335,9 @@ impl Monitor {
         if units.is_empty() && counties.is_empty() {
             return true;
         }
-        let Some(id) = unit else {
-            return false;
-        };
         let roster = self.election.latest().roster();
-        let is_in = |county| {
-            roster
-                .unit(id)
-                .is_some_and(|it| roster.is_in_county(it, county))
-        };
-        units.contains(id) || counties.iter().any(is_in)
+        let listed = unit.and_then(|id| roster.unit(id));
+        let is_in = |county| listed.is_some_and(|it| roster.is_in_county(it, county));
+        unit.is_some_and(|id| units.contains(id)) || counties.iter().any(is_in)
     }
 }

@@ -11,16 +11,13 @@ use cluster_client::connection::Connections;
 use cluster_client::text_repair::repair_text;
 use proto::embargo::EmbargoNotice;
 use proto::v1;
-use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};
+use receipt::{Bundle, BundledManifest, Leaf, UnverifiedReceipt};
 use serde::Deserialize;
 use tlog::witness::AddCheckpoint;
 use tlog::{ConsistencyProof, EntryBundle, Hash, SignedNote, TreeSize, sha256};
 
-use super::fetch;
+use super::fetch::{self, PAGE_TIMEOUT};
 use super::folder::{BUNDLE, CHECKPOINT, FileError, decode, ends_within_line};
-
-/// How long one file or one page of leaves may take.
-const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -28,7 +25,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const MAX_VERSIONS: u64 = 1_000;
 
 /// How a web page begins, in lower case. No file of a log begins so.
-const PAGE_STARTS: [&str; 3] = ["<!doctype", "<html", "<!--"];
+const PAGE_STARTS: [&[u8]; 3] = [b"<!doctype", b"<html", b"<!--"];
 
 #[derive(Debug, Clone)]
 pub enum LogLocation {
@@ -43,7 +40,7 @@ pub enum LogLocation {
 /// A web server that has the files of a log below one address.
 #[derive(Debug, Clone)]
 pub struct WebSource {
-    base: String,
+    pub(super) base: String,
     client: reqwest::Client,
 }
 
@@ -55,7 +52,6 @@ pub enum WebSourceError {
     #[error("set up the connection to `{address}`")]
     SetUp {
         address: String,
-        #[source]
         source: reqwest::Error,
     },
 }
@@ -79,7 +75,7 @@ impl LogLocation {
         match self {
             Self::Node { connections, node } => connections
                 .address(*node)
-                .map_or_else(String::new, ToString::to_string),
+                .map_or_default(ToString::to_string),
             Self::Web(web) => web.base.clone(),
         }
     }
@@ -135,9 +131,8 @@ impl LogLocation {
     pub async fn bundle(&self) -> Result<Bundle, NodeFailure> {
         match self {
             Self::Node { connections, node } => {
-                let wire = connections
-                    .ask_one(*node, PAGE_TIMEOUT, &v1::GetBundleRequest {})
-                    .await?;
+                let request = v1::GetBundleRequest {};
+                let wire = connections.ask_one(*node, PAGE_TIMEOUT, &request).await?;
                 bundle::from_wire(wire).ok_or_else(|| {
                     NodeFailure::Misbehaved("a manifest that is not a signed note".to_owned())
                 })
@@ -146,21 +141,6 @@ impl LogLocation {
                 Some(list) => web.fetch_node_bundle(&list).await,
                 None => web.fetch_folder_bundle().await,
             },
-        }
-    }
-
-    /// Adds the receipts that show that the bundle's versions are in force, as far as this source has
-    /// them.
-    pub async fn add_version_receipts(
-        &self,
-        bundle: Bundle,
-        election: Election,
-    ) -> (Bundle, Election) {
-        match self {
-            Self::Node { connections, .. } => {
-                bundle::with_manifest_receipts(connections, bundle, election).await
-            }
-            Self::Web(_) => (bundle, election),
         }
     }
 }
@@ -216,15 +196,15 @@ impl WebSource {
         Ok(WebSource { base, client })
     }
 
-    /// The address below which its files are.
-    pub fn address(&self) -> &str {
-        &self.base
-    }
-
     /// A file; none if the server does not have it. Many hosts then send their start page.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
         let url = format!("{}/{file}", self.base);
-        let trouble = |error: reqwest::Error| classify_error(&error);
+        let trouble = |error: reqwest::Error| {
+            if error.is_timeout() {
+                return NodeFailure::TimedOut;
+            }
+            NodeFailure::Unreachable(cause::root_cause(&error))
+        };
         let mut answer = self.client.get(url).send().await.map_err(trouble)?;
         if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
             return Err(NodeFailure::Unavailable(notice.to_string()));
@@ -241,11 +221,9 @@ impl WebSource {
                 return Err(NodeFailure::Misbehaved(format!("`{file}` is too large")));
             }
         }
-        let start = bytes.trim_ascii_start().iter().take(16).copied();
-        let start = start.collect::<Vec<u8>>().to_ascii_lowercase();
-        let is_page = PAGE_STARTS
-            .iter()
-            .any(|it| start.starts_with(it.as_bytes()));
+        let text = bytes.trim_ascii_start();
+        let start = text.get(..16).unwrap_or(text).to_ascii_lowercase();
+        let is_page = PAGE_STARTS.iter().any(|it| start.starts_with(it));
         Ok((!is_page).then_some(bytes))
     }
 
@@ -284,17 +262,14 @@ impl WebSource {
                 }
             }
             // A later version's place in the log comes from its receipt, which proves it.
-            let receipt = if version > 1 {
-                let leaf_hash = note.leaf_hash().as_hash().to_hex();
-                let receipt = self.get(&format!("v1/receipts/{leaf_hash}")).await;
-                receipt.ok().flatten()
-            } else {
-                None
-            };
-            let proof = receipt.and_then(|bytes| {
-                let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
-                Some((index, bytes))
-            });
+            let leaf_hash = note.leaf_hash().as_hash().to_hex();
+            let mut proof = None;
+            if version > 1
+                && let Ok(Some(bytes)) = self.get(&format!("v1/receipts/{leaf_hash}")).await
+                && let Ok(receipt) = UnverifiedReceipt::parse(&bytes)
+            {
+                proof = Some((receipt.index(), bytes));
+            }
             let (leaf, receipt) = proof.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
@@ -354,11 +329,4 @@ fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
         Ok(Leaf::Manifest(manifest)) => bundle::files_by_kind(&manifest).to_vec(),
         Ok(_) | Err(_) => Vec::new(),
     }
-}
-
-fn classify_error(error: &reqwest::Error) -> NodeFailure {
-    if error.is_timeout() {
-        return NodeFailure::TimedOut;
-    }
-    NodeFailure::Unreachable(cause::root_cause(error))
 }

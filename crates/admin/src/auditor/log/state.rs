@@ -108,10 +108,8 @@ impl<'f> State<'f> {
         };
         let entry_bundle = entry_bundle_of(index, self.tree.size());
         let file = entry_bundle.path();
-        let bytes = self
-            .folder
-            .read_within(&file, *offset, *length)
-            .map_err(|error| storage_fault(format!("`{file}`: {error}")))?;
+        let read = self.folder.read_within(&file, *offset, *length);
+        let bytes = read.map_err(|error| storage_fault(format!("`{file}`: {error}")))?;
         let is_leaf = |bytes: &Vec<u8>| Some(*leaf_hash(bytes).as_hash()) == self.tree.leaf(index);
         // In a file whose line ends were changed, the leaf has another position.
         let leaf = Some(bytes).filter(is_leaf).or_else(|| {
@@ -123,40 +121,34 @@ impl<'f> State<'f> {
         Ok(Some(leaf.into()))
     }
 
-    fn put(&mut self, row: Row) {
+    fn put(&mut self, Row { table, key, value }: Row) {
         let index = |key: &[u8]| key.try_into().map(u64::from_be_bytes).ok();
-        match (row.table, row.value) {
+        match (table, value) {
             (Table::Leaf, Some(bytes)) => {
-                if let Some(index) = index(&row.key) {
+                if let Some(index) = index(&key) {
                     self.pending.insert(index, bytes);
                 }
             }
             (Table::LeafHash, Some(value)) => {
-                if let (Ok(hash), Some(index)) = (row.key.as_slice().try_into(), index(&value)) {
+                if let (Ok(hash), Some(index)) = (key.as_slice().try_into(), index(&value)) {
                     self.by_hash.insert(hash, index);
                 }
             }
             (Table::Text, Some(value)) => {
-                if let (Ok(hash), Some(index)) = (row.key.as_slice().try_into(), index(&value)) {
+                if let (Ok(hash), Some(index)) = (key.as_slice().try_into(), index(&value)) {
                     self.by_text.insert(hash, index);
                 }
             }
             (Table::SignerId, value) => {
-                let table = row.table;
-                let key = row.key;
                 if let Some(other) = self.ids.put(Row { table, key, value }) {
                     self.memory.write(other);
                 }
             }
-            (Table::LeafDigest, Some(value)) => self.digest = Some((row.key, value)),
+            (Table::LeafDigest, Some(value)) => self.digest = Some((key, value)),
             // The tiles provide the tree.
             (Table::TreeNode, _) => {}
             (Table::Trail | Table::UnitChange, _) if self.history == History::Dropped => {}
-            (table, value) => self.memory.write(Row {
-                table,
-                key: row.key,
-                value,
-            }),
+            (_, value) => self.memory.write(Row { table, key, value }),
         }
     }
 }

@@ -14,11 +14,12 @@ use ledger::{Absorb, ExaminedNote, Fault, Memory, Replay, ReplayError, View};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Leaf, LeafKind, ReceiptLevel};
 use tlog::{
-    EntryBundle, Hash, LeafIndex, SignedCheckpoint, Tile, TreeSize, UnixSeconds, leaf_hash,
+    Checkpoint, EntryBundle, Hash, LeafIndex, SignedCheckpoint, Tile, TreeSize, UnixSeconds,
+    leaf_hash,
 };
 
 use super::examine;
-use super::folder::{CHECKPOINT, FileError, Folder};
+use super::folder::{CHECKPOINT, FileError, Folder, tile_of};
 use super::hashes::HashTree;
 pub use super::state::State;
 use super::state::{History, entry_bundle_of};
@@ -55,23 +56,14 @@ pub enum VerifyError {
     /// known keys cosigned the checkpoint and unknown keys did as well.
     #[error("the log uses a manifest version that this bundle lacks; a newer bundle is needed")]
     NeedsNewerBundle,
-    /// A leaf is of a kind that a later release has added. All leaves before it are valid.
+    /// The first leaf of a kind that a later release has added. All leaves before it are valid.
     #[error(
         "leaf {index} is of the kind `{kind}`, which this program does not know; the leaves before it are valid"
     )]
-    NewerProgram {
-        /// The first such leaf.
-        index: u64,
-        kind: UnknownKind,
-    },
+    NewerProgram { index: u64, kind: UnknownKind },
     /// The leaves are those that were cosigned, but they break the rules.
     #[error("`{file}` breaks the rules")]
-    RulesBroken {
-        file: String,
-        /// Which leaf, and which rule.
-        #[source]
-        source: ReplayError,
-    },
+    RulesBroken { file: String, source: ReplayError },
     #[error("the bundle is not valid")]
     Bundle(#[from] receipt::BundleError),
     #[error("the recomputed state cannot be read")]
@@ -207,20 +199,15 @@ fn cosigned_tree(
     let checkpoint = signed.checkpoint();
     let cosignatures = verify_checkpoint(&signed, election).map_err(|error| {
         // Under a version that the bundle lacks, other nodes may count.
-        let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
-        let is_outdated = files.any(|file| {
-            let entries = folder.entries(&file).unwrap_or_default();
-            entries
-                .iter()
-                .any(|entry| is_unknown_version(election, entry))
-        });
-        if is_outdated {
+        let files = EntryBundle::all_of(checkpoint.size).into_iter();
+        let mut entries = files.flat_map(|file| folder.entries(&file).unwrap_or_default());
+        if entries.any(|entry| is_unknown_version(election, &entry)) {
             VerifyError::NeedsNewerBundle
         } else {
             error.or_incomplete(folder)
         }
     })?;
-    let tree = read_tree(folder, checkpoint.size, &checkpoint.root)?;
+    let tree = read_tree(folder, checkpoint)?;
     check_manifest_positions(bundle, election, &tree)?;
     Ok((tree, cosignatures))
 }
@@ -277,19 +264,16 @@ pub fn verify_checkpoint(
 }
 
 /// Reads the tree from the folder's tiles and checks that its root is the one that was cosigned.
-pub(super) fn read_tree(
-    folder: &Folder,
-    size: TreeSize,
-    root: &Hash,
-) -> Result<HashTree, VerifyError> {
+pub(super) fn read_tree(folder: &Folder, checkpoint: &Checkpoint) -> Result<HashTree, FileError> {
+    let size = checkpoint.size;
     let tree = folder.tree(size)?;
-    if tree.root_at(size) != Some(*root) {
-        return Err(find_damaged_file(folder, size, root, &tree)?);
+    if tree.root_at(size) != Some(checkpoint.root) {
+        return Err(find_damaged_file(folder, checkpoint, &tree)?);
     }
     for tile in Tile::all_of(size).into_iter().filter(|it| it.level > 0) {
         if tree.tile(&tile) != Some(folder.tile(&tile)?.as_slice()) {
             let what = "its hashes do not match the tiles below it";
-            return Err(FileError::invalid(tile.path(), what).into());
+            return Err(FileError::invalid(tile.path(), what));
         }
     }
     Ok(tree)
@@ -298,41 +282,29 @@ pub(super) fn read_tree(
 /// Finds the wrong file if the tiles do not lead to the root, by comparing them with the leaves.
 fn find_damaged_file(
     folder: &Folder,
-    size: TreeSize,
-    root: &Hash,
+    checkpoint: &Checkpoint,
     tile_tree: &HashTree,
-) -> Result<VerifyError, VerifyError> {
+) -> Result<FileError, FileError> {
+    let size = checkpoint.size;
     let mut entry_tree = HashTree::new();
-    let mut bad_entry_bundle = None;
     for entry_bundle in EntryBundle::all_of(size) {
-        for (index, entry) in entry_bundle.leaves().zip(folder.entries(&entry_bundle)?) {
-            let hash = leaf_hash(&entry);
-            entry_tree.push(hash);
-            if bad_entry_bundle.is_none() && tile_tree.leaf(index) != Some(*hash.as_hash()) {
-                bad_entry_bundle = Some(entry_bundle);
-            }
+        for entry in folder.entries(&entry_bundle)? {
+            entry_tree.push(leaf_hash(&entry));
         }
     }
-    let file = match bad_entry_bundle {
-        Some(entry_bundle) => Tile {
-            level: 0,
-            index: entry_bundle.index,
-            width: entry_bundle.width,
-        }
-        .path(),
-        None => CHECKPOINT.to_owned(),
-    };
-    let what = match (entry_tree.root_at(size) == Some(*root), bad_entry_bundle) {
+    let bad_leaf = (0..size.get()).find(|index| tile_tree.leaf(*index) != entry_tree.leaf(*index));
+    let file = bad_leaf.map_or_else(|| CHECKPOINT.to_owned(), |it| tile_of(it, size).path());
+    let what = match (entry_tree.root_at(size) == Some(checkpoint.root), bad_leaf) {
         (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
-        (false, Some(entry_bundle)) => format!(
+        (false, Some(leaf)) => format!(
             "its hashes match neither `{}` nor the checkpoint",
-            entry_bundle.path()
+            entry_bundle_of(leaf, size).path()
         ),
         (false, None) => "leaves and tiles agree, but it covers another tree: \
                           the log was rewritten, or this is another log's checkpoint"
             .into(),
     };
-    Ok(FileError::invalid(file, what).into())
+    Ok(FileError::invalid(file, what))
 }
 
 /// Checks that every manifest is the leaf at the position that the bundle gives for it.
@@ -414,9 +386,8 @@ fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
     let Ok((Leaf::Manifest(manifest), Some(note))) = Leaf::parse_entry(entry) else {
         return false;
     };
-    let previous = manifest
-        .previous_hash
-        .and_then(|it| election.version_of(&it));
+    let previous_hash = manifest.previous_hash;
+    let previous = previous_hash.and_then(|it| election.version_of(&it));
     election.version_of(&note.text_hash()).is_none()
         && previous.is_some_and(|previous| previous.manifest().check_endorsement(&note).is_ok())
 }
