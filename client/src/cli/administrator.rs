@@ -1,7 +1,6 @@
 //! Commands of administrators: clusters, nodes, backups and certificates.
 
 pub(crate) mod activate;
-pub(crate) mod admin_key;
 pub(crate) mod backup;
 pub(crate) mod canary;
 pub(crate) mod cert;

@@ -14,6 +14,7 @@ mod server_chain;
 
 use caucus::ElectionId;
 use cluster_client::{CliError, Exit};
+use files::dates::timestamp;
 use jiff::ToSpan as _;
 use jiff::tz::TimeZone;
 use rcgen::{
@@ -76,10 +77,8 @@ impl CertificateAuthority {
             certificate,
             key: key.serialize_pem(),
         };
-        Ok(CertificateAuthority {
-            issuer: Issuer::new(params, key),
-            pair,
-        })
+        let issuer = Issuer::new(params, key);
+        Ok(CertificateAuthority { issuer, pair })
     }
 
     pub fn open(pair: CertificateAndKey) -> Result<CertificateAuthority, Error> {
@@ -134,10 +133,8 @@ impl CertificateAuthority {
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         let certificate = params.signed_by(&key, &self.issuer)?.pem();
-        Ok(CertificateAndKey {
-            certificate,
-            key: key.serialize_pem(),
-        })
+        let key = key.serialize_pem();
+        Ok(CertificateAndKey { certificate, key })
     }
 }
 
@@ -157,20 +154,16 @@ fn params(common_name: &str, now: UnixSeconds, days: i64) -> CertificateParams {
     params
         .distinguished_name
         .push(DnType::CommonName, common_name);
-    // Valid from yesterday, for machines whose clock is a little behind.
-    let (year, month, day) = date_after(now, -1);
-    params.not_before = rcgen::date_time_ymd(year, month, day);
-    let (year, month, day) = date_after(now, days - 1);
-    params.not_after = rcgen::date_time_ymd(year, month, day);
-    params
-}
-
-/// Year, month and day of the date that is this many days after `now`, in UTC.
-fn date_after(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
     let today = timestamp(now).to_zoned_datetime(TimeZone::UTC).date();
-    let date = today.saturating_add(days.days());
-    let byte = |value: i8| u8::try_from(value).unwrap_or(1);
-    (i32::from(date.year()), byte(date.month()), byte(date.day()))
+    let date_after = |days: i64| {
+        let date = today.saturating_add(days.days());
+        let byte = |value: i8| u8::try_from(value).unwrap_or(1);
+        rcgen::date_time_ymd(date.year().into(), byte(date.month()), byte(date.day()))
+    };
+    // Valid from yesterday, for machines whose clock is a little behind.
+    params.not_before = date_after(-1);
+    params.not_after = date_after(days - 1);
+    params
 }
 
 /// The last second for which all certificates of a PEM file are valid.
@@ -246,12 +239,6 @@ fn general_name(name: &GeneralName<'_>) -> String {
         | GeneralName::RegisteredID(_)
         | GeneralName::Invalid(..) => "another kind of name".to_owned(),
     }
-}
-
-/// A moment after the calendar's last year becomes its last moment.
-fn timestamp(time: UnixSeconds) -> jiff::Timestamp {
-    let seconds = i64::try_from(time.get()).unwrap_or(i64::MAX);
-    jiff::Timestamp::from_second(seconds).unwrap_or(jiff::Timestamp::MAX)
 }
 
 impl From<Error> for CliError {

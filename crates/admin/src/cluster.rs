@@ -15,8 +15,7 @@ use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
 use tlog::{LeafHash, SignerKey};
 
 use crate::members::view::STATUS_TIMEOUT;
-use crate::members::{View, poll_until, wait_for};
-use crate::order;
+use crate::members::{View, orders, poll_until, wait_for};
 
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the nodes may take to elect a leader and apply leaf 0.
@@ -54,7 +53,7 @@ impl ClusterStart<'_> {
             admit_founders(connections, &request).await?;
             check_init_answer(connections, send_start(connections, &request, clock).await)?;
         }
-        wait_until_started(connections, 1, clock).await
+        self.wait_until_started(1, clock).await
     }
 
     /// Starts the nodes of a recovering version with the recovered leaves. It admits every node, sends
@@ -67,21 +66,25 @@ impl ClusterStart<'_> {
         clock: &impl Clock,
     ) -> Result<(), Error> {
         let connections = self.connections;
-        let size = u64::try_from(leaves.len())
-            .unwrap_or(u64::MAX)
-            .saturating_add(1);
+        let size = u64::try_from(leaves.len()).map_or(u64::MAX, |it| it.saturating_add(1));
         let members = fetch_members(connections, &manifest.nodes, clock).await?;
         if !has_started(connections, size).await {
             let start = self.request(members, clock)?;
             admit_all(connections, &start).await?;
             let requests = recovery_requests(start, leaves);
-            let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
-                TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
-            );
+            let replay = TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX));
+            let timeout = FIRST_LEAF_TIMEOUT.saturating_add(replay);
             let answer = connections.ask_one(0, timeout, &requests);
             check_init_answer(connections, answer.await)?;
         }
-        wait_until_started(connections, size, clock).await
+        self.wait_until_started(size, clock).await
+    }
+
+    /// Waits until every node has applied that many leaves.
+    async fn wait_until_started(&self, size: u64, clock: &impl Clock) -> Result<(), Error> {
+        let poll = async || has_started(self.connections, size).await.then_some(());
+        let what = "every node to have the manifest";
+        wait_for(clock, what, FIRST_LEAF_TIMEOUT, poll).await
     }
 
     /// Tells the nodes of a recovering version to take only these notes. An empty list lets them take all again.
@@ -115,7 +118,7 @@ impl ClusterStart<'_> {
             api_address: &member.api_address,
         }));
         let verb = OrderVerb::FoundCluster(founders);
-        let order = order::sign(self.election, self.key, clock.unix(), 0, verb)?;
+        let order = orders::sign(self.election, self.key, clock.unix(), 0, verb)?;
         Ok(v1::InitRequest {
             bundle: Some(bundle::to_wire(self.bundle)),
             members,
@@ -160,10 +163,8 @@ fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::Reco
         entries.push(leaf.clone().into());
     }
     parts.push(Part::Leaves(v1::Leaves { entries }));
-    parts
-        .into_iter()
-        .map(|part| v1::RecoverRequest { part: Some(part) })
-        .collect()
+    let request = |part| v1::RecoverRequest { part: Some(part) };
+    parts.into_iter().map(request).collect()
 }
 
 /// Shows the nodes of the old log that a recovered cluster continues it. Every node that answers stops
@@ -171,17 +172,11 @@ fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::Reco
 pub async fn retire_old_nodes(
     connections: &Connections,
     bundle: &Bundle,
-) -> Vec<(NodeAddress, Result<(), NodeFailure>)> {
+) -> Vec<(NodeAddress, Result<v1::RetireResponse, NodeFailure>)> {
     let request = v1::RetireRequest {
         bundle: Some(bundle::to_wire(bundle)),
     };
-    let answers = connections
-        .ask_all(STATUS_TIMEOUT, &request)
-        .await
-        .into_iter();
-    answers
-        .map(|(address, it)| (address, it.map(drop)))
-        .collect()
+    connections.ask_all(STATUS_TIMEOUT, &request).await
 }
 
 /// The nodes' descriptions of themselves, if they are exactly the nodes that the manifest names.
@@ -193,10 +188,7 @@ async fn fetch_members(
     let answers = async || {
         let answers = View::fetch(connections).await.nodes.into_iter();
         let answers = answers.map(|(address, status)| {
-            status.map_err(|trouble| Error::NoAnswer {
-                address,
-                failure: trouble,
-            })
+            status.map_err(|failure| Error::NoAnswer { address, failure })
         });
         answers.collect::<Result<Vec<_>, _>>()
     };
@@ -228,17 +220,6 @@ async fn fetch_members(
     )))
 }
 
-/// Waits until every node has applied that many leaves.
-async fn wait_until_started(
-    connections: &Connections,
-    size: u64,
-    clock: &impl Clock,
-) -> Result<(), Error> {
-    let poll = async || has_started(connections, size).await.then_some(());
-    let what = "every node to have the manifest";
-    wait_for(clock, what, FIRST_LEAF_TIMEOUT, poll).await
-}
-
 /// Admits every node before any of them starts. It refuses if some nodes have leaves and another has
 /// none, because a node that lost its directory must not be readmitted in this way.
 async fn admit_founders(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
@@ -254,14 +235,9 @@ async fn admit_founders(connections: &Connections, request: &v1::InitRequest) ->
 }
 
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
-    for (address, answer) in connections
-        .ask_all(FIRST_LEAF_TIMEOUT, &Admit(request))
-        .await
-    {
-        check_refusal(answer.map_err(|trouble| Error::NoAnswer {
-            address,
-            failure: trouble,
-        })?)?;
+    let request = Admit(request);
+    for (address, answer) in connections.ask_all(FIRST_LEAF_TIMEOUT, &request).await {
+        check_refusal(answer.map_err(|failure| Error::NoAnswer { address, failure })?)?;
     }
     Ok(())
 }
@@ -285,13 +261,10 @@ fn check_init_answer(
     connections: &Connections,
     answer: Result<v1::InitResponse, NodeFailure>,
 ) -> Result<(), Error> {
-    match (answer, connections.address(0)) {
+    match (answer, connections.address(0).cloned()) {
         (Ok(response), _) => check_refusal(response),
         (Err(NodeFailure::TimedOut), _) | (Err(_), None) => Ok(()),
-        (Err(trouble), Some(address)) => Err(Error::NoAnswer {
-            address: address.clone(),
-            failure: trouble,
-        }),
+        (Err(failure), Some(address)) => Err(Error::NoAnswer { address, failure }),
     }
 }
 

@@ -1,21 +1,8 @@
 //! Headquarters from outside: its desks, its cards, and the requests of chairs.
-//!
-//! ```text
-//! lib              the desks of any node over HTTPS
-//! staff            the people who work there: their cards, and the registrars' lists that make cards valid
-//! session          a person or a program that is signed in
-//! offers           the signing keys that wait for registrars, as a majority of the nodes names them
-//! requests         the requests of chairs, signed with their keys
-//! chairs           the chairs' phone list, signed by a registrar
-//! readiness        the checklist before the night
-//! reported_images  the photographs whose sheets are in the log
-//! ```
 
 mod chairs;
 pub mod offers;
-mod readiness;
 mod reported_images;
-mod requests;
 mod session;
 mod staff;
 
@@ -26,6 +13,7 @@ use std::time::{Duration, Instant};
 use cluster_client::connection::{NodeAddress, OTHER_ELECTION, is_of_other_election};
 use cluster_client::{CliError, Exit};
 use futures::stream::{FuturesUnordered, StreamExt as _};
+use headquarters::readiness::{Findings, Readiness};
 use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use receipt::Fingerprint;
 use reqwest::{Method, RequestBuilder, StatusCode};
@@ -33,9 +21,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use tlog::{Hash, NoteError, SignedNote, SignerKey, sha256};
 
-pub use chairs::chair_lists;
+pub use chairs::{chair_lists, chair_request};
 pub use reported_images::{images_of, reported_images};
-pub use requests::chair_request;
 pub use session::Session;
 pub use staff::{Card, enrolment_leaf, lists_with_codes, lists_with_keys};
 
@@ -192,6 +179,24 @@ impl DeskClient {
         let body = serde_json::to_vec(request).unwrap_or_default();
         let configure = |builder| with_session(builder, session).body(body.clone());
         parse_answer(&self.ask_any(Method::POST, ACTS_PATH, configure).await?)
+    }
+
+    /// Each node's own checks, in the order of the nodes.
+    pub async fn readiness(&self) -> Vec<Result<Readiness, DeskError>> {
+        let path = "/v1/headquarters/readiness";
+        self.ask_all(Method::GET, path, |it| it).await
+    }
+
+    /// Sends an administrator's findings to every node. Each answers with the list that supervisors now see.
+    pub async fn share_checks(
+        &self,
+        findings: &Findings,
+        key: &SignerKey,
+    ) -> Result<Vec<Result<Readiness, DeskError>>, NoteError> {
+        let note = sign_note(findings, key)?;
+        let path = "/v1/headquarters/findings";
+        let answers = self.ask_all(Method::POST, path, |it| it.body(note.clone()));
+        Ok(answers.await)
     }
 
     /// Sends an image that was announced, until a majority of the nodes has it.

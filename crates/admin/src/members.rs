@@ -1,44 +1,21 @@
 //! Manages the nodes of a running cluster: which take part, which leads, which may be stopped.
 //!
-//! ```text
-//! view             the status of every node, and which of them leads
-//! contact          each node once, and the members that were not asked
-//! lookup           finds a node by its id in the manifest
-//! faults           the checks that a node has not passed, as data
-//! health           which of these faults are causes, and what they mean for the cluster
-//! receipt_wait     whether a majority waits for receipts
-//! outage           the verdict while no receipts come, with the node to stop
-//! slow_leader      a leader that gives receipts, but holds up its followers
-//! links            which node or link is to blame for failing probes
-//! signing          which of these faults keep a node from signing
-//! checkup          which nodes may be restarted now
-//! majority         whether the healthy voters stay a majority without one of them
-//! phones           whether browsers accept the certificates of the pages
-//! orders           one order: based on the status, signed, sent to the node that it is for
-//! replace          a spare joins, a version that counts it is activated, and the leader gives it the vote
-//! builds           which builds of the node may take part
-//! restart          drains and restarts one node after the other, and waits for each
-//! ```
 //! Every step looks at the cluster first and does only what is not done yet. After an interruption, run
 //! the command again: it continues. Nothing is stored between two runs.
 
 pub mod builds;
 pub mod checkup;
 pub mod contact;
-mod failure;
 pub mod faults;
 pub mod health;
 pub mod links;
-mod lookup;
 pub mod majority;
 pub mod orders;
 pub mod outage;
 pub mod phones;
-mod receipt_wait;
 pub mod replace;
 pub mod restart;
 pub mod signing;
-pub mod slow_leader;
 pub mod view;
 
 use std::time::Duration;
@@ -46,6 +23,7 @@ use std::time::Duration;
 use cluster_client::answer::{NodeFailure, NodeRefusal};
 use cluster_client::clock::Clock;
 use cluster_client::connection::{self, NodeAddress};
+use cluster_client::{CliError, Exit};
 use tlog::NoteError;
 
 pub use orders::Controls;
@@ -148,8 +126,68 @@ fn no_leader_message(errors: &[(NodeAddress, NodeFailure)]) -> String {
     if errors.is_empty() {
         return "no node leads: an election may be under way".to_owned();
     }
-    format!(
-        "no leader answers: {}",
-        connection::describe_failures(errors)
-    )
+    let failures = connection::describe_failures(errors);
+    format!("no leader answers: {failures}")
+}
+
+impl From<Error> for CliError {
+    fn from(error: Error) -> Self {
+        let (exit, remedy) = exit_and_advice(&error);
+        let failure = CliError::new(exit, "the cluster did not do this").caused_by(&error);
+        if remedy.is_empty() {
+            return failure;
+        }
+        failure.advise(remedy)
+    }
+}
+
+/// What a user does after each error.
+fn exit_and_advice(error: &Error) -> (Exit, &str) {
+    match error {
+        Error::Refused(refused) => (Exit::Refused, &refused.advice),
+        Error::NoLeader(_) | Error::NoAnswer { .. } | Error::NoNodeAnswers(_) => (
+            Exit::NoAnswer,
+            "start every node or open its port, as `tally status` says; you can run this command again",
+        ),
+        Error::NoSuchNode(_) => (
+            Exit::Usage,
+            "start the node if it is down, or open its port; its address must be in --at or TALLY_NODES",
+        ),
+        Error::NotInManifest(_) => (
+            Exit::Usage,
+            "give an id of the manifest, such as `n1`; `tally cluster status` shows them",
+        ),
+        Error::NodesDiffer(_) => (
+            Exit::Usage,
+            "give the addresses of exactly the nodes of the manifest",
+        ),
+        Error::EmptyDataDirectory(_) => (Exit::Refused, EMPTY_MEMBER_ADVICE),
+        Error::WrongNode(_) => (
+            Exit::Unhealthy,
+            "give each node's address once; then check its machine before you send any order",
+        ),
+        Error::TimedOut { .. } | Error::NotActivated { .. } => (
+            Exit::Unhealthy,
+            "check `tally cluster status`, fix the problems, and run this command again",
+        ),
+        Error::NoSuccessor { .. } => (
+            Exit::Usage,
+            "give the folder with the signed versions; without one the authority must sign \
+             (`tally election successors`, `sign`)",
+        ),
+        Error::EmptyAnswer => (Exit::Failed, "run the same version of `tally` as the nodes"),
+        Error::Sign(_) => (Exit::Usage, "give another --key, or shorten the addresses"),
+        Error::SeveralBuilds(_) => (
+            Exit::Unhealthy,
+            "restart the others on the new build first; see `tally cluster status`",
+        ),
+        Error::InvalidBuildName(_) => (
+            Exit::Failed,
+            "build the nodes with a TALLY_BUILD of letters, digits and . _ - + ~",
+        ),
+        Error::Command { .. } => (
+            Exit::Failed,
+            "fix the command and run this again; no other node was changed, and this one takes part again",
+        ),
+    }
 }

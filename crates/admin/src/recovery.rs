@@ -1,15 +1,5 @@
 //! Continues an election from a copy of its log, after a majority of the nodes was lost for good.
-//!
-//! ```text
-//! list           what a copy lacks
-//! rebuild        makes a copy from receipts, if no other is left
-//! start          gives new, empty nodes the copy and the lost notes; `setup` writes the version that names them
-//! refill         sends lost notes again
-//! lost_notes     finds them in what people hand in
-//! blocking_acts  what a lost act would have stopped
-//! ```
 
-mod blocking_acts;
 mod list;
 mod lost_notes;
 mod rebuild;
@@ -28,7 +18,7 @@ use crate::auditor::log::folder::{BUNDLE, Folder};
 pub use list::CopySummary;
 pub use lost_notes::{HandedIn, ParsedNote, certifies, describe};
 pub use rebuild::{RebuiltLog, rebuild};
-pub use refill::{Concern, Refill, Refilled};
+pub use refill::{Refill, Refilled};
 pub use start::{Publication, Recovered, start};
 
 /// The leaves to continue from, and their election.
@@ -75,11 +65,10 @@ impl LogCopy {
                 bundled.receipt = None;
             }
         }
+        let advice = "check the copy with `tally log verify --from DIR`, and use the bundle in it";
         let election = Election::open(&indexed_bundle, Fingerprint::of(*self.election.genesis()))
             .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
-            .advise(
-                "check the copy with `tally log verify --from DIR`, and use the bundle in it",
-            )?;
+            .advise(advice)?;
         self.election = Arc::new(election);
         Ok(())
     }
@@ -94,15 +83,12 @@ impl LogCopy {
         };
         let signed_size = other.size;
         let size = self.leaves.len();
-        Err(
-            CliError::invalid("this is not the copy that the authority has signed")
-                .why(format!(
-                    "that copy has {signed_size} entries; this one has {size}, and differs from it"
-                ))
-                .advise(
-                    "nothing was sent; give --from the folder that `tally recover manifest` got",
-                ),
-        )
+        let failure = CliError::invalid("this is not the copy that the authority has signed");
+        let why = format!(
+            "that copy has {signed_size} entries; this one has {size}, and differs from it"
+        );
+        let advice = "nothing was sent; give --from the folder that `tally recover manifest` got";
+        Err(failure.why(why).advise(advice))
     }
 }
 

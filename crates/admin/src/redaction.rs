@@ -1,23 +1,14 @@
 //! Removes secrets from text before it is given to other people. Addresses of people become numbers. The
 //! same address always gets the same number, so that related lines can still be recognized.
-//!
-//! ```text
-//! secret_values  values of settings whose name marks them as secret; whole files with such a name
-//! keys           private keys, wherever they are
-//! links          everything after the host of a link: cards, webhooks and sessions have their secret there
-//! codes          vouchers, cards of headquarters, and keys as they are typed
-//! ```
 
 mod codes;
 mod keys;
-mod links;
 mod secret_values;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 
 use self::secret_values::SecretBlock;
-
 pub use self::secret_values::is_secret as is_secret_name;
 
 const PLACEHOLDER: &str = "[a secret was here]";
@@ -48,7 +39,7 @@ impl Redaction {
             }
             let line = secret_values::redact(line, &mut block);
             let line = keys::redact(&line);
-            let line = links::redact(&line);
+            let line = redact_links(&line);
             let line = codes::redact(&line);
             self.redact_addresses(&line, &mut output);
         }
@@ -89,6 +80,35 @@ impl Redaction {
 /// The characters that can be next to an address in logs, JSON and settings.
 fn ends_word(c: char) -> bool {
     c.is_whitespace() || "\"'`()[]{}<>,;=|/\\".contains(c)
+}
+
+/// The scheme that our certificates use to name a node. Such a name is not a link.
+const NODE_SCHEME: &str = "tally";
+
+/// The line with only the schemes, hosts and ports of its links. After the host there may be a card's key, a session,
+/// or the secret part of a webhook's address. Before it there may be a name and a password.
+fn redact_links(line: &str) -> String {
+    let Some((before, link)) = line.split_once("://") else {
+        return line.to_owned();
+    };
+    let ends_link = |c: char| c.is_whitespace() || "\"'`<>\\,;)}".contains(c);
+    let end = link.find(ends_link).unwrap_or(link.len());
+    let (link, after) = link.split_at_checked(end).unwrap_or_default();
+    let after = redact_links(after);
+    if before.ends_with(NODE_SCHEME) {
+        return [before, "://", link, &after].concat();
+    }
+    let host_end = link.find(['/', '?', '#']).unwrap_or(link.len());
+    let (user_and_host, path) = link.split_at_checked(host_end).unwrap_or_default();
+    let (user, host) = match user_and_host.rsplit_once('@') {
+        Some((_, host)) => ([PLACEHOLDER, "@"].concat(), host),
+        None => (String::new(), user_and_host),
+    };
+    let path = match path {
+        "" | "/" => path.to_owned(),
+        _ => ["/", PLACEHOLDER].concat(),
+    };
+    [before, "://", &user, host, &path, &after].concat()
 }
 
 #[cfg(test)]

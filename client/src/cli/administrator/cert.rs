@@ -2,8 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::certificate;
-use admin::certificate::{CertificateAndKey, CertificateAuthority, Description, NodeName};
+use admin::certificate::{self, CertificateAndKey, CertificateAuthority, Description, NodeName};
 use caucus::ElectionId;
 use clap::{Args, Subcommand};
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -105,9 +104,8 @@ impl InitCa {
 impl IssueCertificates {
     fn run(self, output: Output) -> CliResult {
         let certificate = file_io::read_text(&self.ca.join("ca.crt"))?;
-        let key = self
-            .passphrases
-            .open_pem_file(output, &self.ca.join("ca.key"))?;
+        let key_file = self.ca.join("ca.key");
+        let key = self.passphrases.open_pem_file(output, &key_file)?;
         let ca = CertificateAuthority::open(CertificateAndKey { certificate, key })?;
         let node = NodeName {
             election: &self.election,
@@ -119,9 +117,8 @@ impl IssueCertificates {
         let peer_pair = ca.issue_peer(&node, now)?;
         let files = Vec::from_iter(self.passphrases.files.last().cloned());
         let hint = "type the passphrase of this node's other keys, which the new ones get too";
-        let passphrase = self
-            .encryption
-            .passphrase(output, &Passphrases { files }, hint)?;
+        let last_file = Passphrases { files };
+        let passphrase = self.encryption.passphrase(output, &last_file, hint)?;
         let pairs = [("api", &api_pair), ("peer", &peer_pair)];
         let written = write_pairs(&self.folder, &pairs, passphrase.as_ref())?;
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
@@ -188,11 +185,8 @@ fn write_pairs(
             || Ok(pair.key.clone()),
             |it| secrets::seal_pem(&pair.key, it),
         )?;
-        files.push((
-            format!("{name}.crt"),
-            pair.certificate.clone(),
-            Access::Everyone,
-        ));
+        let certificate = pair.certificate.clone();
+        files.push((format!("{name}.crt"), certificate, Access::Everyone));
         files.push((key_file, key, Access::Owner));
     }
     let paths = files.iter().map(|(name, ..)| folder.join(name));

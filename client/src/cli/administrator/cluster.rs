@@ -7,17 +7,20 @@ mod members;
 mod restart;
 mod status;
 
+use std::path::PathBuf;
+
 use admin::cluster::ClusterStart;
 use clap::{Args, Subcommand};
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::Fingerprint;
 use serde::Serialize;
+use tlog::SignerKey;
 
 use self::members::{NodeOrder, Order, OrderOptions};
-use super::admin_key::AdminKeyFlag;
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliError, CliResult, Output, Progress, trust};
+use crate::cli::shared::{
+    CliError, CliResult, NetworkAndBundleFlags, Output, Passphrases, Progress, trust,
+};
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]
@@ -93,6 +96,22 @@ pub(crate) struct InitCluster {
     remote: NetworkAndBundleFlags,
 }
 
+/// An administrator's key.
+#[derive(Debug, Args)]
+pub(crate) struct AdminKeyFlag {
+    /// An administrator's secret key, which signs the cluster's first members.
+    #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
+    key: PathBuf,
+    #[command(flatten)]
+    passphrases: Passphrases,
+}
+
+impl AdminKeyFlag {
+    pub(crate) fn open(&self, output: Output) -> CliResult<SignerKey> {
+        self.passphrases.signer(output, &self.key)
+    }
+}
+
 impl ClusterCommand {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         match self {
@@ -100,11 +119,11 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(node) => node.run(output, Order::Remove).await,
+            ClusterCommand::Remove(it) => it.order.run(output, Order::Remove(it.guard)).await,
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
             ClusterCommand::Transfer(node) => node.run(output, Order::Transfer).await,
-            ClusterCommand::Drain(node) => node.run(output, Order::Drain).await,
+            ClusterCommand::Drain(it) => it.order.run(output, Order::Drain(it.guard)).await,
             ClusterCommand::Resume(node) => node.run(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
             ClusterCommand::ResumeCosigning(node) => node.run(output, Order::ResumeCosigning).await,

@@ -17,8 +17,7 @@ use serde::Serialize;
 
 use super::doctor;
 use super::status::StatusReport;
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, NetworkFlags, OrFail, Output, file_io};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
@@ -58,9 +57,9 @@ pub(crate) struct DebugBundle {
 }
 
 #[derive(Serialize)]
-struct WrittenBundle<'b> {
-    file: &'b str,
-    holds: &'b [String],
+struct WrittenBundle {
+    file: String,
+    holds: Vec<String>,
 }
 
 impl DebugBundle {
@@ -106,14 +105,13 @@ impl DebugBundle {
         let bytes = tar_of_texts(&texts)
             .ok_or_else(|| CliError::new(Exit::Failed, "a name is too long for the archive"))?;
         file_io::write_private(&self.out, &bytes)?;
-        let file = self.out.display().to_string();
-        let names: Vec<String> = texts.into_iter().map(|(name, _)| name).collect();
         let json = WrittenBundle {
-            file: &file,
-            holds: &names,
+            file: self.out.display().to_string(),
+            holds: texts.into_iter().map(|(name, _)| name).collect(),
         };
         output.result("tally.debug/v1", &json, || {
-            let names = names.join(", ");
+            let file = &json.file;
+            let names = json.holds.join(", ");
             format!("`{file}` contains {names}.\nCheck it before you pass it on.")
         })
     }

@@ -14,8 +14,7 @@ use tlog::UnixSeconds;
 
 use super::status::{restartable_line, untested_line};
 use super::verdict::{self, health_exit, with_local_paths};
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Output, Wording, file_io};
+use crate::cli::shared::{CliResult, NetworkFlags, Output, Wording, file_io};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -74,7 +73,7 @@ pub(crate) async fn checkup(
     network: &NetworkFlags,
     view: &View,
     verdict: Verdict,
-    page_hosts: &[NodeAddress],
+    pages: &[NodeAddress],
     is_json: bool,
 ) -> CliResult<Checkup> {
     let connections = network.connect()?;
@@ -85,14 +84,7 @@ pub(crate) async fn checkup(
         }
         report_names(reports, &Wording::default().with_zone_of(network).await)
     };
-    let checking = Checkup::run(
-        &connections,
-        &ca_pem,
-        view,
-        verdict,
-        page_hosts,
-        name_reports,
-    );
+    let checking = Checkup::run(&connections, &ca_pem, view, verdict, pages, name_reports);
     let mut checkup = Box::pin(checking).await;
     for line in &mut checkup.checks {
         line.remedy = line.remedy.as_deref().map(with_local_paths);

@@ -1,7 +1,6 @@
 //! `tally node`: makes a node's keys and sets up its folder, on its own machine.
 
 pub(crate) mod install;
-mod renew;
 mod service;
 
 use std::path::PathBuf;
@@ -13,6 +12,7 @@ use files::whole::Access;
 use receipt::NodeId;
 use serde::Serialize;
 use setup::make_log_key;
+use setup::node::{EtcFolder, renew_certificates};
 use tlog::{CosignerKey, Origin, SignerKey};
 
 use crate::cli::shared::secrets::{self, Passphrases};
@@ -23,7 +23,7 @@ use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, container, f
 pub(crate) enum NodeCommand {
     Keygen(Keygen),
     Install(Box<install::InstallNode>),
-    Renew(renew::RenewCertificates),
+    Renew(RenewCertificates),
     Service(Box<service::InstallService>),
 }
 
@@ -70,6 +70,31 @@ pub(crate) struct Keygen {
     passphrases: Passphrases,
 }
 
+/// Install renewed certificates in a node's folder, while the node runs.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+It takes fullchain.pem and privkey.pem from certbot, or api.crt, api.key, peer.crt and peer.key
+from `tally cert issue`: all pairs that it finds. If clients or other nodes would refuse a pair,
+nothing is changed. The node reads new files within six seconds, and open connections stay.
+Encrypted keys are opened with the node's own passphrase.
+
+Examples:
+  tally node renew n1 --from /etc/letsencrypt/live/report.example
+  certbot certonly -d report.example -d n1.example --deploy-hook /usr/share/tally/certbot-hook")]
+pub(crate) struct RenewCertificates {
+    /// The node's id.
+    #[arg(value_name = "ID", value_parser = parse_node_id)]
+    id: NodeId,
+    /// The folder with the new certificates.
+    #[arg(long, value_name = "DIR")]
+    from: PathBuf,
+    /// Another root folder, such as that of a disk image.
+    #[arg(long, value_name = "DIR", default_value = "/")]
+    root: PathBuf,
+    #[command(flatten)]
+    passphrases: Passphrases,
+}
+
 #[derive(Serialize)]
 struct WrittenKeys {
     cosigner_key: String,
@@ -90,10 +115,8 @@ impl NodeCommand {
 
 impl Keygen {
     fn run(self, output: Output) -> CliResult {
-        let id_number = self
-            .id
-            .as_str()
-            .trim_start_matches(|c: char| !c.is_ascii_digit());
+        let id = self.id.as_str();
+        let id_number = id.trim_start_matches(|c: char| !c.is_ascii_digit());
         let ordinal = self
             .ordinal
             .or_else(|| id_number.parse().ok())
@@ -104,7 +127,7 @@ impl Keygen {
             })?;
         let name = self
             .origin
-            .cosigner_name(self.id.as_str())
+            .cosigner_name(id)
             .or_fail(Exit::Usage, "the node's key cannot be named")?;
         let log = SecretKey::Signer(self.log_key(output)?);
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
@@ -158,6 +181,17 @@ impl Keygen {
             passphrases.files.truncate(1);
         }
         passphrases.new_passphrase(output)
+    }
+}
+
+impl RenewCertificates {
+    fn run(self, output: Output) -> CliResult {
+        let etc = EtcFolder::open(&self.root)?;
+        let renewed = renew_certificates(output, &etc, &self.id, &self.from, |installed| {
+            self.passphrases
+                .passphrase_text(output, installed.into_iter())
+        })?;
+        output.print_files(&renewed)
     }
 }
 

@@ -9,14 +9,13 @@ use std::path::{Path, PathBuf};
 
 use admin::auditor::log::folder::BUNDLE;
 use admin::cluster;
-use admin::desks::images_of;
-use admin::recovery::{self, HandedIn, LogCopy, Publication};
+use admin::recovery::{self, HandedIn, LogCopy, ParsedNote, Recovered};
 use clap::{Args, Subcommand};
 use cluster_client::connection::LONG_PATIENCE;
 use serde::Serialize;
 
-use self::refill::{NoteSources, RefillSummary};
-use super::admin_key::AdminKeyFlag;
+use self::refill::NoteSources;
+use super::cluster::AdminKeyFlag;
 use crate::cli::block_on;
 use crate::cli::headquarters::restore;
 use crate::cli::shared::{
@@ -114,67 +113,34 @@ impl StartRecovery {
             setup::run_recovery_nodes(folder, manifest, &connections, output).await?;
         }
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
-        let recovered =
-            recovery::start(&copy, &connections, &key, &handed_in, &out, output).await?;
-        if let Some(hashes) = &recovered.photographs {
+        let name =
+            |note: &ParsedNote| refill::note_name(note, copy.election.latest().roster(), output);
+        let mut recovered =
+            recovery::start(&copy, &connections, &key, &handed_in, &out, output, name).await?;
+        if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
         }
-        let roster = copy.election.latest().roster();
-        let mut json = RecoveredJson {
-            origin: manifest.origin.to_string(),
-            leaves: copy.leaves.len(),
-            nodes: manifest.nodes.len(),
-            photographs: images_of(&copy.leaves).len(),
-            amendments: recovered.amendments,
-            refill: RefillSummary::new(&recovered.refilled, roster, output),
-        };
-        output.result("tally.recovered/v1", &json, || {
-            json.text(recovered.publication)
-        })?;
+        output.result("tally.recovered/v1", &recovered, || text(&recovered))?;
         if has_only_outbox {
             // Every recovery leaves some acts that their signers must sign again.
-            json.refill.sign_again.clear();
+            recovered.refill.sign_again.clear();
         }
-        Ok(json.refill.exit())
+        Ok(refill::exit(&recovered.refill))
     }
 }
 
-#[derive(Serialize)]
-struct RecoveredJson {
-    origin: String,
-    leaves: usize,
-    nodes: usize,
-    /// The photographs that are named by reports in the copy.
-    photographs: usize,
-    amendments: usize,
-    refill: RefillSummary,
-}
-
-impl RecoveredJson {
-    fn text(&self, publication: Publication) -> String {
-        let refill = self.refill.text();
-        let count = self.amendments;
-        let amendments =
-            (count > 0).then(|| format!("lost amendments that are in force again: {count}\n"));
-        let amendments = amendments.unwrap_or_default();
-        let publication = match publication {
-            Publication::Nothing => {
-                "nothing is published; publishers check the results, then run `tally publish`"
-            }
-            Publication::AsInCopy => {
-                "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
-            }
-            Publication::NotChecked => {
-                "not checked which figures are published; look at the results page now"
-            }
-        };
-        let headquarters =
-            HEADQUARTERS_ADVICE.replace("{photographs}", &self.photographs.to_string());
-        format!(
-            "{} continues from {} entries on {} nodes; {refill}\n{amendments}{publication}\n{headquarters}",
-            self.origin, self.leaves, self.nodes
-        )
-    }
+fn text(recovered: &Recovered) -> String {
+    let refill = refill::text(&recovered.refill);
+    let amendments = match recovered.amendments {
+        0 => String::new(),
+        count => format!("lost amendments that are in force again: {count}\n"),
+    };
+    let headquarters =
+        HEADQUARTERS_ADVICE.replace("{photographs}", &recovered.photographs.to_string());
+    format!(
+        "{} continues from {} entries on {} nodes; {refill}\n{amendments}{}\n{headquarters}",
+        recovered.origin, recovered.leaves, recovered.nodes, recovered.publication
+    )
 }
 
 /// The data that a recovered log does not have. Headquarters' data about people is not in the public log, so no backup
@@ -204,7 +170,7 @@ impl RetireNodes {
         let mut json = RetiredJson::default();
         for (address, answer) in cluster::retire_old_nodes(&connections, &opened.bundle).await {
             match answer {
-                Ok(()) => json.retired.push(address.to_string()),
+                Ok(_) => json.retired.push(address.to_string()),
                 Err(error) => json.not_reached.push(format!("{address}: {error}")),
             }
         }

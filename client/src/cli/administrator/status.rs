@@ -10,8 +10,7 @@ use proto::v1::NodeStatus;
 use serde::Serialize;
 
 use super::verdict::{self, health_exit, with_local_paths};
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Output, table};
+use crate::cli::shared::{CliResult, NetworkFlags, Output, table};
 
 /// Show whether chairs get receipts, and the state of every node.
 #[derive(Debug, Args)]
@@ -37,19 +36,12 @@ pub(super) struct StatusReport<H> {
     healthy: bool,
     health: H,
     #[serde(skip_serializing_if = "Option::is_none")]
-    outage: Option<OutageSummary>,
+    outage: Option<Outage>,
     not_checked: Vec<String>,
     problems: Vec<String>,
     restartable: Vec<String>,
     /// One for each address.
     nodes: Vec<NodeAnswer>,
-}
-
-#[derive(Serialize)]
-struct OutageSummary {
-    seconds: u64,
-    stop: Option<String>,
-    verdict: String,
 }
 
 #[derive(Serialize)]
@@ -81,11 +73,7 @@ impl<H> StatusReport<H> {
         Self {
             healthy: problems.is_empty(),
             health,
-            outage: Outage::detect(view).map(|outage| OutageSummary {
-                seconds: outage.seconds(),
-                stop: outage.node_to_stop().map(str::to_owned),
-                verdict: outage.to_string(),
-            }),
+            outage: Outage::detect(view),
             not_checked: health::unchecked_nodes(view),
             problems,
             restartable: checkup::restartable(view),

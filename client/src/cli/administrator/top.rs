@@ -10,8 +10,7 @@ use clap::Args;
 use super::status::StatusReport;
 use super::verdict::with_local_paths;
 use super::watch_flags::WatchFlags;
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Exit, Output};
+use crate::cli::shared::{CliResult, Exit, NetworkFlags, Output};
 
 /// Watch the night: whether chairs get receipts, the nodes, and each problem with its runbook.
 #[derive(Debug, Args)]
@@ -49,11 +48,9 @@ impl Top {
     }
 
     async fn watch(self, output: Output) -> CliResult {
-        let connections = self.network.connect()?;
-        let mut monitor = self
-            .watch_flags
-            .start_monitor(output, &self.network)
-            .await?;
+        let network = &self.network;
+        let connections = network.connect()?;
+        let mut monitor = self.watch_flags.start_monitor(output, network).await?;
         let page_address = self.watch_flags.listen;
         let max_seconds = page_address.map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
         for update in 0..self.max_updates.unwrap_or(u64::MAX) {

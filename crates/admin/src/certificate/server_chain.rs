@@ -106,9 +106,7 @@ impl Chain {
             ServerName::try_from(name).map_err(|_| ChainError::OtherName(name.to_owned()))?;
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now.get()));
         let verified = verifier.verify_server_cert(leaf, intermediates, &server, &[], now);
-        verified
-            .map(|_| ())
-            .map_err(|error| ChainError::of(error, name))
+        verified.map(drop).map_err(|it| ChainError::of(it, name))
     }
 }
 

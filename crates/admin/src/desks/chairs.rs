@@ -1,12 +1,14 @@
-//! The chairs' phone list in the form that nodes accept: in parts that each fit into a note.
+//! The requests of chairs to headquarters, and their phone list.
 
-use headquarters::{ChairList, DeskRequest, ListedChair};
+use caucus::UnitId;
+use headquarters::{ChairList, ChairRequest, ChairRequestKind, DeskRequest, ListedChair};
 use receipt::Election;
-use tlog::{NoteError, SignerKey, b64};
+use tlog::{NoteError, SignerKey, UnixSeconds, b64};
 
-use super::sign_as_lists;
+use super::{sign_as_lists, sign_note};
 
-/// The list in signed parts. `time` is the nodes' time in Unix milliseconds ([`Desk::time`](headquarters::Desk::time)).
+/// The phone list in signed parts that each fit into a note. `time` is
+/// the nodes' time in Unix milliseconds ([`Desk::time`](headquarters::Desk::time)).
 pub fn chair_lists(
     election: &Election,
     chairs: Vec<ListedChair>,
@@ -21,4 +23,23 @@ pub fn chair_lists(
     };
     let notes = sign_as_lists(chairs, make_list, registrar)?.into_iter();
     Ok(notes.map(|note| DeskRequest::Chairs { note }).collect())
+}
+
+/// A request, signed with the chair's key.
+pub fn chair_request(
+    election: &Election,
+    unit: &UnitId,
+    wish: ChairRequestKind,
+    now: UnixSeconds,
+    key: &SignerKey,
+) -> Result<DeskRequest, NoteError> {
+    let request = ChairRequest {
+        election: election.id().to_string(),
+        genesis: b64::encode_hash(election.genesis()),
+        unit: unit.to_string(),
+        time: now.get(),
+        wish,
+    };
+    let note = sign_note(&request, key)?;
+    Ok(DeskRequest::Chair { note })
 }

@@ -95,7 +95,17 @@ impl Session {
     /// Does an act. If an answer is lost, the request is sent again, but a proven act is still done only once.
     pub async fn act(&self, act: DeskAction) -> Result<Desk, DeskError> {
         let request = match &self.signer {
-            Some(signer) => signer.sign(act)?,
+            Some(signer) => {
+                let act = SessionAct {
+                    election: signer.election.clone(),
+                    genesis: signer.genesis.clone(),
+                    session: signer.session.clone(),
+                    number: signer.last_number.fetch_add(1, Ordering::Relaxed),
+                    act,
+                };
+                let note = sign(&act, &signer.key)?;
+                DeskRequest::ProvenAct { note }
+            }
             None => DeskRequest::Act(act),
         };
         self.client.ask(Some(&self.token), &request).await
@@ -103,20 +113,6 @@ impl Session {
 
     pub async fn fetch_desk(&self) -> Result<Desk, DeskError> {
         self.client.desk(Some(&self.token)).await
-    }
-}
-
-impl SessionSigner {
-    fn sign(&self, act: DeskAction) -> Result<DeskRequest, DeskError> {
-        let act = SessionAct {
-            election: self.election.clone(),
-            genesis: self.genesis.clone(),
-            session: self.session.clone(),
-            number: self.last_number.fetch_add(1, Ordering::Relaxed),
-            act,
-        };
-        let note = sign(&act, &self.key)?;
-        Ok(DeskRequest::ProvenAct { note })
     }
 }
 

@@ -1,31 +1,61 @@
-//! Loads the chairs' page from every machine behind an address, and reads the age of the readers' results.
+//! Does what a browser does, on every machine behind an address: loads the chairs' page, reads the age of the readers'
+//! results, and downloads files so that they can be compared with a release.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::str::FromStr;
+use std::sync::Arc;
 use std::time::Duration;
 
-use crate::members::View;
-use crate::members::phones::{CertificateReader, machines_behind};
 use cluster_client::cause;
 use cluster_client::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 use parking_lot::Mutex;
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
-use reqwest::{Certificate, Client, ClientBuilder, Response};
+use reqwest::{Certificate, Client, ClientBuilder, Response, StatusCode, Url};
 use tokio::time::timeout;
 
+use crate::certificate::platform_config_with;
 use crate::health::observation::{MachineProbe, SiteProbe};
-use crate::health::site::WebSite;
 use crate::health::wording;
+use crate::members::View;
+use crate::members::phones::{certificate_expiry, machines_behind};
 
 const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The address of a web site, such as `https://report.example`.
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{}", _0.as_str().trim_end_matches('/'))]
+pub struct WebSite(Url);
+
+impl FromStr for WebSite {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let site = parse_address(text, "https://").map(Self);
+        site.ok_or("give an address such as `https://report.example`")
+    }
+}
+
+/// Parses a web address, which may lack its scheme.
+pub(super) fn parse_address(text: &str, default_scheme: &str) -> Option<Url> {
+    let scheme = if text.contains("://") {
+        ""
+    } else {
+        default_scheme
+    };
+    let address = Url::parse(&format!("{scheme}{text}")).ok();
+    address.filter(|it| matches!(it.scheme(), "http" | "https"))
+}
 
 /// A browser without a cache, which opens a new connection each time.
 #[derive(Debug)]
 pub(crate) struct Browser {
     /// Trusted beside this machine's authorities.
     ca_certificates: Vec<Certificate>,
-    certificate_reader: CertificateReader,
+    /// For reading certificates; `None` if this machine has no list of authorities.
+    tls_config: Option<Arc<rustls::ClientConfig>>,
     /// By the name and the machine that they call. Making one reads all authorities from the disk.
     clients: Mutex<BTreeMap<(String, SocketAddr), Client>>,
     /// The node that last answered on each machine.
@@ -38,7 +68,7 @@ impl Browser {
     pub(crate) fn new(ca_pem: &[u8]) -> Self {
         Self {
             ca_certificates: Certificate::from_pem_bundle(ca_pem).unwrap_or_default(),
-            certificate_reader: CertificateReader::new(ca_pem),
+            tls_config: platform_config_with(ca_pem).ok().map(Arc::new),
             clients: Mutex::default(),
             nodes: Mutex::default(),
             genesis: None,
@@ -74,7 +104,8 @@ impl Browser {
 
     async fn expiry_at(&self, site: &WebSite, address: SocketAddr) -> Option<u64> {
         let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
-        Some(self.certificate_reader.expiry(host, address).await?.get())
+        let expiry = certificate_expiry(host, address, self.tls_config.clone()?).await?;
+        Some(expiry.get())
     }
 
     async fn probe_machine(&self, site: &WebSite, address: SocketAddr) -> MachineProbe {
@@ -102,12 +133,14 @@ impl Browser {
         let html = page.text().await.map_err(describe_error)?;
         let script = between(&html, "<script type=\"module\" src=\"", '"');
         let script = script.ok_or("it serves another page than the chairs'")?;
-        self.text(site, machine, script).await.map(drop)
+        let answer = self.get(site, machine, script).await?;
+        answer.text().await.map(drop).map_err(describe_error)
     }
 
     /// A web server with exported pages has no status.
     async fn node_at(&self, site: &WebSite, machine: SocketAddr) -> Result<String, String> {
-        let status = self.text(site, machine, "/v1/status").await?;
+        let answer = self.get(site, machine, "/v1/status").await?;
+        let status = answer.text().await.map_err(describe_error)?;
         let node = between(&status, "\"node\":\"", '"').ok_or("no node")?;
         Ok(node.to_owned())
     }
@@ -130,16 +163,6 @@ impl Browser {
         let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
         let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
         Ok(SystemClock::start().unix().get().saturating_sub(as_of))
-    }
-
-    async fn text(
-        &self,
-        site: &WebSite,
-        machine: SocketAddr,
-        path: &str,
-    ) -> Result<String, String> {
-        let answer = self.get(site, machine, path).await?;
-        answer.text().await.map_err(describe_error)
     }
 
     async fn get(
@@ -169,7 +192,7 @@ impl Browser {
     }
 
     /// The settings for one machine behind a site.
-    pub(crate) fn builder(&self, site: &WebSite, machine: SocketAddr) -> ClientBuilder {
+    fn builder(&self, site: &WebSite, machine: SocketAddr) -> ClientBuilder {
         let host = site.0.host_str().unwrap_or_default();
         // A node that is empty or behind redirects only a visitor, so it cannot pass for the node that it names.
         let mode = HeaderValue::from_static("no-cors");
@@ -181,6 +204,68 @@ impl Browser {
             _ => builder.tls_certs_merge(self.ca_certificates.clone()),
         }
     }
+}
+
+const PARALLEL_REQUESTS: usize = 8;
+
+/// Reading stops here. The largest script of the pages has a sixth of it.
+const MAX_FILE_BYTES: usize = 2 << 20;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum FileResponse {
+    File(Vec<u8>),
+    Missing,
+    /// This caller may not have it.
+    Forbidden,
+}
+
+/// One machine's answers by path, or why it did not answer every request.
+pub type Download = Result<BTreeMap<String, FileResponse>, String>;
+
+/// Requests these paths from each machine. It trusts `ca_pem` beside this machine's authorities.
+pub async fn download(
+    site: &WebSite,
+    ca_pem: &[u8],
+    paths: &[String],
+) -> Result<Vec<(SocketAddr, Download)>, String> {
+    let browser = Browser::new(ca_pem);
+    let mut downloads = Vec::new();
+    for machine in resolve(site).await? {
+        let client = browser.builder(site, machine).build();
+        let client = client.map_err(describe_error)?;
+        let requests = paths.iter().map(|path| named_file(&client, site, path));
+        let requests: Vec<_> = requests.collect();
+        let files = stream::iter(requests).buffered(PARALLEL_REQUESTS);
+        downloads.push((machine, files.try_collect().await));
+    }
+    Ok(downloads)
+}
+
+async fn named_file(
+    client: &Client,
+    site: &WebSite,
+    path: &str,
+) -> Result<(String, FileResponse), String> {
+    let url = format!("{site}{path}");
+    let response = with_retry(|| fetch_file(client, &url)).await?;
+    Ok((path.to_owned(), response))
+}
+
+async fn fetch_file(client: &Client, url: &str) -> Result<FileResponse, String> {
+    let mut answer = client.get(url).send().await.map_err(describe_error)?;
+    match answer.status() {
+        StatusCode::NOT_FOUND => return Ok(FileResponse::Missing),
+        StatusCode::FORBIDDEN => return Ok(FileResponse::Forbidden),
+        status if !status.is_success() => return Err(format!("it answers {status}")),
+        _ => {}
+    }
+    let mut bytes = Vec::new();
+    while bytes.len() < MAX_FILE_BYTES
+        && let Some(chunk) = answer.chunk().await.map_err(describe_error)?
+    {
+        bytes.extend_from_slice(&chunk);
+    }
+    Ok(FileResponse::File(bytes))
 }
 
 async fn probe_each<F>(site: &WebSite, probe: impl Fn(SocketAddr) -> F) -> SiteProbe
@@ -195,7 +280,7 @@ where
     SiteProbe { site, machines }
 }
 
-pub(crate) async fn resolve(site: &WebSite) -> Result<Vec<SocketAddr>, String> {
+async fn resolve(site: &WebSite) -> Result<Vec<SocketAddr>, String> {
     let host = site.0.host_str().unwrap_or_default();
     let port = site.0.port_or_known_default().unwrap_or_default();
     let machines = machines_behind(&format!("{host}:{port}")).await;
@@ -206,7 +291,7 @@ pub(crate) async fn resolve(site: &WebSite) -> Result<Vec<SocketAddr>, String> {
 }
 
 /// Repeats a failed request once, as browsers do. A proxy ends its connections when it turns to another node.
-pub(crate) async fn with_retry<T, F>(request: impl Fn() -> F) -> Result<T, String>
+async fn with_retry<T, F>(request: impl Fn() -> F) -> Result<T, String>
 where
     F: Future<Output = Result<T, String>>,
 {
@@ -220,7 +305,7 @@ where
     answer.map_err(|_| "it does not answer in time")?
 }
 
-pub(crate) fn describe_error(error: reqwest::Error) -> String {
+fn describe_error(error: reqwest::Error) -> String {
     wording::plain_cause(&cause::root_cause(&error.without_url()))
 }
 

@@ -70,7 +70,7 @@ pub enum Severity {
     Fault,
 }
 
-/// What chairs meet, from the best to the worst.
+/// What chairs meet, from the best to the worst. Those before `Unknown` are warnings, and those after it failures.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Impact {
     #[default]

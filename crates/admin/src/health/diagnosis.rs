@@ -10,13 +10,15 @@ mod services;
 #[cfg(test)]
 mod tests;
 
+use std::cmp::Ordering;
+
 use assets::runbooks;
 
 use crate::health::checks::{self, Check, CheckName, Impact, Severity};
 use crate::health::history::{CHART_MINUTES, History};
 use crate::health::observation::Observation;
-use crate::health::summary::{ChartData, Health, Progress};
-use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE, Verdict};
+use crate::health::summary::{ChartData, Health, Progress, State};
+use crate::health::verdict::{Problem, UNKNOWN_HEADLINE, Verdict};
 use crate::health::wording;
 use crate::members::View;
 use crate::members::health::awaits_init;
@@ -87,44 +89,38 @@ impl Diagnosis {
         self.impact = self.impact.max(impact);
     }
 
-    fn headline(&self, observation: &Observation) -> (State, &'static str) {
-        let warning = State::Warning;
-        let failed = State::Failed;
+    fn state(&self) -> State {
+        match self.impact.cmp(&Impact::Unknown) {
+            _ if self.impact == Impact::Unaffected && self.problems().is_empty() => State::Good,
+            Ordering::Less => State::Warning,
+            Ordering::Equal => State::NotChecked,
+            Ordering::Greater => State::Failed,
+        }
+    }
+
+    fn headline(&self, observation: &Observation) -> &'static str {
         match self.impact {
-            Impact::Unaffected if self.problems().is_empty() => {
-                (State::Good, "Chairs get receipts")
+            Impact::Unaffected if self.problems().is_empty() => "Chairs get receipts",
+            Impact::Unaffected => "Chairs get receipts, but something needs attention",
+            Impact::Stalled => "Chairs can get receipts, but reports have stopped",
+            Impact::SomeCannotOpen => {
+                "Chairs get receipts, but some need their card's other address"
             }
-            Impact::Unaffected => (
-                warning,
-                "Chairs get receipts, but something needs attention",
-            ),
-            Impact::Stalled => (warning, "Chairs can get receipts, but reports have stopped"),
-            Impact::SomeCannotOpen => (
-                warning,
-                "Chairs get receipts, but some need their card's other address",
-            ),
-            Impact::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
-            Impact::Slow => (warning, "Chairs get receipts, but slowly"),
-            Impact::Unknown => (State::NotChecked, UNKNOWN_HEADLINE),
-            Impact::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
-            Impact::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
-            Impact::Refused => (failed, "Most reports are refused and get no receipt"),
-            Impact::NoPage => (
-                failed,
-                "Chairs get no receipts unless they have opened the page before",
-            ),
-            Impact::NoReceipts if awaits_init(&observation.view) => (
-                failed,
-                "Chairs get no receipts: the cluster has not been started",
-            ),
-            Impact::NoReceipts => (failed, "Chairs get no receipts"),
-            Impact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
-            Impact::FalseTotals => (failed, "One node publishes other totals than the rest"),
-            Impact::ChangedScripts => (
-                failed,
-                "Phones get a changed page, which could steal their keys",
-            ),
-            Impact::LogLost => (failed, "The log has lost entries that had receipts"),
+            Impact::NoMargin => "Chairs get receipts, but no further node may fail",
+            Impact::Slow => "Chairs get receipts, but slowly",
+            Impact::Unknown => UNKNOWN_HEADLINE,
+            Impact::SomeUnanswered => "Some chairs wait for their receipts",
+            Impact::TestsFail => "Chairs may get no receipts: the test reports fail",
+            Impact::Refused => "Most reports are refused and get no receipt",
+            Impact::NoPage => "Chairs get no receipts unless they have opened the page before",
+            Impact::NoReceipts if awaits_init(&observation.view) => {
+                "Chairs get no receipts: the cluster has not been started"
+            }
+            Impact::NoReceipts => "Chairs get no receipts",
+            Impact::NoAnswer => "Chairs probably get no receipts: no node answers",
+            Impact::FalseTotals => "One node publishes other totals than the rest",
+            Impact::ChangedScripts => "Phones get a changed page, which could steal their keys",
+            Impact::LogLost => "The log has lost entries that had receipts",
         }
     }
 }
@@ -159,14 +155,13 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
     activity::check_waits(observation, diagnosis);
     activity::check_stall(observation, diagnosis);
     let headquarters = activity::queue_rows(observation, diagnosis);
-    let (state, headline) = diagnosis.headline(observation);
     let zone = history.zone();
     let time = |unix_seconds, format| wording::format_time(unix_seconds, &zone, format);
     let time_ago = |minutes: u64| time(observation.now.saturating_sub(minutes * 60), "%-I:%M");
     Health {
         verdict: Verdict {
-            state,
-            headline,
+            state: all_findings.state(),
+            headline: all_findings.headline(observation),
             problems: all_findings.problems(),
             diagnosis: all_findings,
         },

@@ -54,7 +54,12 @@ impl Checkup {
         let diagnosis = &mut verdict.diagnosis;
         // Without a leader, other checks fail.
         if view.leader().is_ok() {
-            check_closing_time(connections, view, diagnosis).await;
+            if let Some(closes) = bundle::closing_time(connections).await {
+                check_certificates_last(view, closes.get(), diagnosis);
+            } else {
+                let message = "not checked whether the certificates last until the election closes";
+                diagnosis.add(checks::CLOSING_UNKNOWN, message);
+            }
             match connections.effect_of("").await {
                 Ok(night) if night.early.is_empty() => {}
                 Ok(night) => {
@@ -114,15 +119,6 @@ impl CheckLine {
             message: messages.join("; "),
             remedy: remedy.or_else(|| check.runbook.map(runbook_advice)),
         })
-    }
-}
-
-async fn check_closing_time(connections: &Connections, view: &View, diagnosis: &mut Diagnosis) {
-    if let Some(closes) = bundle::closing_time(connections).await {
-        check_certificates_last(view, closes.get(), diagnosis);
-    } else {
-        let message = "not checked whether the certificates last until the election closes";
-        diagnosis.add(checks::CLOSING_UNKNOWN, message);
     }
 }
 

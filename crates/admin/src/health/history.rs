@@ -47,7 +47,7 @@ impl History {
         let answers = observation.answer_counts();
         let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
         let outage_ms =
-            Outage::detect(&observation.view).map(|it| it.seconds().saturating_mul(1_000));
+            Outage::detect(&observation.view).map(|it| it.seconds.saturating_mul(1_000));
         self.minutes.push_back(ChartMinute {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),

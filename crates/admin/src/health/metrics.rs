@@ -2,7 +2,8 @@
 
 use crate::exposition::gauges;
 use crate::health::observation::{Comparison, Observation, SiteProbe};
-use crate::health::verdict::{State, Verdict};
+use crate::health::summary::State;
+use crate::health::verdict::Verdict;
 
 /// An address of the cards or for readers, and one machine behind it.
 const MACHINE_LABELS: [&str; 2] = ["address", "machine"];

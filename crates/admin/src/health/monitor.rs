@@ -12,7 +12,7 @@ use cluster_client::connection::{Connections, Error, NodeAddress};
 use futures::future::OptionFuture;
 use tokio::sync::watch;
 
-use crate::health::browser::Browser;
+use crate::health::browser::{Browser, WebSite};
 use crate::health::history::History;
 use crate::health::members::Members;
 use crate::health::observation::{
@@ -20,7 +20,6 @@ use crate::health::observation::{
 };
 use crate::health::scripts::compare_once;
 use crate::health::server::LatestHealth;
-use crate::health::site::WebSite;
 use crate::health::summary::Health;
 use crate::health::verdict::Verdict;
 use crate::health::{diagnosis, metrics};

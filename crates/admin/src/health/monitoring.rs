@@ -10,6 +10,7 @@ use reqwest::{Client, RequestBuilder, Url};
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
+use crate::health::browser::parse_address;
 use crate::health::observation::Comparison;
 
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -53,21 +54,7 @@ struct Alertmanager {
 
 /// Parses `http://monitor:9090`, or the same without `http://`.
 pub fn parse_url(text: &str) -> Result<Url, &'static str> {
-    let scheme = if text.contains("://") { "" } else { "http://" };
-    let address = Url::parse(&format!("{scheme}{text}")).ok();
-    let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
-    address.ok_or("an address is written like http://127.0.0.1:9090")
-}
-
-/// How many nodes of this election Prometheus reads.
-pub(super) async fn watched_node_count(
-    prometheus: &ApiClient,
-    node: &NodeStatus,
-) -> Result<u64, String> {
-    let kind = if node.rehearsal { "rehearsal" } else { "live" };
-    let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
-    let query = format!("count(tally_election_info{{{labels}}})");
-    Ok(prometheus.query_number(&query).await?.unwrap_or(0))
+    parse_address(text, "http://").ok_or("an address is written like http://127.0.0.1:9090")
 }
 
 impl ApiClient {
@@ -93,6 +80,14 @@ impl ApiClient {
             address: address_override.cloned().unwrap_or(active),
             client: self.client.clone(),
         }))
+    }
+
+    /// How many nodes of this election this Prometheus reads.
+    pub(super) async fn watched_node_count(&self, node: &NodeStatus) -> Result<u64, String> {
+        let kind = if node.rehearsal { "rehearsal" } else { "live" };
+        let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
+        let query = format!("count(tally_election_info{{{labels}}})");
+        Ok(self.query_number(&query).await?.unwrap_or(0))
     }
 
     /// Whether this Prometheus sees every watcher work.

@@ -8,7 +8,7 @@ use crate::members::contact::{self, Contact};
 use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::{NodeActivity, NodeStatus};
 
-use crate::health::site::WebSite;
+use crate::health::WebSite;
 
 /// All answers at one time.
 #[derive(Debug)]
@@ -69,10 +69,8 @@ pub(crate) struct ExternalChecks {
 impl ExternalChecks {
     /// The addresses whose certificates are watched.
     pub(crate) fn card_and_results_sites(&self) -> impl Iterator<Item = &SiteProbe> {
-        self.card_sites
-            .iter()
-            .chain([&self.results_probe])
-            .flatten()
+        let sites = self.card_sites.iter().chain([&self.results_probe]);
+        sites.flatten()
     }
 }
 
@@ -172,10 +170,4 @@ pub(crate) struct AnswerCounts {
     pub(crate) unanswered: u64,
     /// By the code of the refusal.
     pub(crate) refusals: BTreeMap<String, u64>,
-}
-
-impl SiteProbe {
-    pub(crate) fn serves_page(&self) -> bool {
-        self.machines.iter().flatten().any(|it| it.fault.is_none())
-    }
 }

@@ -8,11 +8,11 @@ use assets::runbooks;
 use caucus::with_commas;
 use maud::{DOCTYPE, Html, html};
 
-use crate::health::summary::{Badge, Health, NodePanel, Progress, Row};
-use crate::health::text::{
-    NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
+use crate::health::summary::{
+    Badge, Health, NO_FIGURE, NodePanel, PROGRESS_TITLE, Progress, QUEUES_TITLE, RECEIPTS_TITLE,
+    Row, SERVICES_TITLE, State, WAIT_TITLE,
 };
-use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE};
+use crate::health::verdict::{Problem, UNKNOWN_HEADLINE};
 
 /// An older poll is not shown. A poll takes up to ten seconds if names and machines do not answer.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
@@ -88,8 +88,8 @@ fn health_view(health: &Health) -> Html {
         div.columns {
             div {
                 (progress(health.progress))
-                (chart::bars(RECEIPTS_TITLE, &health.charts, |it| it.receipts))
-                (chart::line(WAIT_TITLE, &health.charts, |it| it.longest_wait_ms))
+                (chart::render(RECEIPTS_TITLE, &health.charts, |it| it.receipts, chart::bars))
+                (chart::render(WAIT_TITLE, &health.charts, |it| it.longest_wait_ms, chart::line))
             }
             div {
                 (rows(SERVICES_TITLE, &health.services))

@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 
 use cluster_client::connection::{Connections, NodeAddress};
 
+use crate::health::browser::{Download, FileResponse, WebSite, download};
 use crate::health::checks::{self, Check, CheckName};
 use crate::health::diagnosis::Diagnosis;
-use crate::health::download::{Download, FileResponse, download};
 use crate::health::observation::Comparison;
-use crate::health::site::WebSite;
 use crate::members::{View, contact};
 use crate::page_files::{exported_file, exported_nodes, uncompressed_files};
 

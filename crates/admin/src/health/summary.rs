@@ -1,8 +1,11 @@
-//! The judged state of the night. The page and the terminal only print it.
+//! The judged state of the night, and its lines for a terminal. The health page has the same lines.
 
+use std::fmt;
+
+use caucus::with_commas;
 use serde::Serialize;
 
-use crate::health::verdict::{State, Verdict};
+use crate::health::verdict::Verdict;
 
 /// The verdict, with the details behind it.
 #[derive(Debug, Serialize)]
@@ -70,7 +73,25 @@ pub(crate) struct ChartMinute {
     pub(crate) stopped_nodes: Vec<String>,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum State {
+    Good,
+    NotChecked,
+    Warning,
+    Failed,
+}
+
 impl State {
+    pub(crate) const fn symbol(self) -> &'static str {
+        match self {
+            Self::Good => "✓",
+            Self::NotChecked => "?",
+            Self::Warning => "!",
+            Self::Failed => "✕",
+        }
+    }
+
     pub(crate) const fn badge(self, label: &'static str) -> Badge {
         Badge { state: self, label }
     }
@@ -95,4 +116,57 @@ impl Badge {
             badge: self,
         }
     }
+}
+
+impl fmt::Display for Health {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}", self.verdict)?;
+        let rehearsal = if self.is_rehearsal {
+            " (rehearsal)"
+        } else {
+            ""
+        };
+        writeln!(f, "\n{}{rehearsal} · {}", self.title, self.time)?;
+        writeln!(f, "{}", self.leader)?;
+        for node in &self.nodes {
+            write_row(f, &node.name, node.badge, &node.lines.join(" · "))?;
+        }
+        let newest = self.charts.minutes.last();
+        let progress = self.progress.map(|it| {
+            let reported = with_commas(&it.reported);
+            format!("{reported} of {}", with_commas(&it.precincts))
+        });
+        let figure = |figure: Option<u64>| figure.map(|it| with_commas(&it));
+        writeln!(f)?;
+        for (name, figure) in [
+            (PROGRESS_TITLE, progress),
+            (RECEIPTS_TITLE, figure(newest.and_then(|it| it.receipts))),
+            (WAIT_TITLE, figure(newest.and_then(|it| it.longest_wait_ms))),
+        ] {
+            writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(NO_FIGURE))?;
+        }
+        for (title, rows) in [
+            (SERVICES_TITLE, &self.services),
+            (QUEUES_TITLE, &self.headquarters),
+        ] {
+            writeln!(f, "\n{title}")?;
+            for row in rows {
+                write_row(f, &row.name, row.badge, &row.message)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+pub(crate) const PROGRESS_TITLE: &str = "Precincts that have reported";
+pub(crate) const RECEIPTS_TITLE: &str = "Receipts a minute";
+pub(crate) const WAIT_TITLE: &str = "Longest wait for a receipt, in ms";
+pub(crate) const SERVICES_TITLE: &str = "Around the nodes";
+pub(crate) const QUEUES_TITLE: &str = "Waiting at headquarters";
+pub(crate) const NO_FIGURE: &str = "–";
+
+fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
+    let mark = badge.state.symbol();
+    let label = badge.label;
+    writeln!(f, "  {name:<21} {mark} {label:<16} {message}")
 }

@@ -5,7 +5,8 @@ use std::fmt;
 use serde::Serialize;
 
 use crate::health::checks::{CheckName, Severity};
-use crate::health::diagnosis::Diagnosis;
+use crate::health::diagnosis::{Diagnosis, Finding};
+use crate::health::summary::State;
 
 pub(crate) const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
 
@@ -32,34 +33,13 @@ pub(crate) struct Problem {
     pub(crate) node: Option<String>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum State {
-    Good,
-    NotChecked,
-    Warning,
-    Failed,
-}
-
-impl State {
-    pub(crate) const fn symbol(self) -> &'static str {
-        match self {
-            Self::Good => "✓",
-            Self::NotChecked => "?",
-            Self::Warning => "!",
-            Self::Failed => "✕",
-        }
-    }
-}
-
 impl Verdict {
     /// The faults that make the cluster unhealthy. Early warnings and problems around the nodes are not among them.
     pub fn faults(&self) -> Vec<String> {
         let findings = self.diagnosis.findings.iter();
         let faults = findings.filter(|it| it.check.severity == Severity::Fault);
-        faults
-            .filter_map(|it| Some(it.problem()?.message))
-            .collect()
+        let problems = faults.filter_map(Finding::problem);
+        problems.map(|it| it.message).collect()
     }
 
     /// What the checks with this name have found.
@@ -74,12 +54,8 @@ impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.state.symbol(), self.headline)?;
         for problem in &self.problems {
-            let message = &problem.message;
-            let runbook = problem.runbook;
-            write!(
-                f,
-                "\n  {message}\n    What to do: ops/runbooks/{runbook}.md"
-            )?;
+            write!(f, "\n  {}", problem.message)?;
+            write!(f, "\n    What to do: ops/runbooks/{}.md", problem.runbook)?;
             if let Some(id) = &problem.node {
                 write!(f, ", with {id} as ID")?;
             }

@@ -5,13 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use cluster_client::answer::NodeRefusal;
+use cluster_client::chair;
 use cluster_client::clock::Clock as _;
+use cluster_client::random::SystemRandom;
 use futures::future::join_all;
-use receipt::{AllowedBuilds, BuildName};
+use receipt::{AllowedBuilds, BuildFreeze, BuildName};
+use tlog::SignedNote;
 
 use super::view::View;
 use super::{Controls, Error, poll_until};
-use crate::order;
 
 /// The builds that were sent to the nodes, and the nodes' answers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,26 +66,23 @@ impl Controls<'_> {
 
     /// Informs every node that answers. One is enough, because the nodes inform each other.
     async fn set_allowed(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
-        let send = async || match self.send_to_all(view, &builds).await {
+        let send = async || match self.send_to_all(view, builds.clone()).await {
             // A freeze must be later than the last one, by whole seconds. Wait and sign again.
             Err(Error::Refused(refused)) if refused.code == "overtaken" => Err(refused),
             result => Ok(result),
         };
-        poll_until(&self.clock, Duration::from_secs(2), send)
-            .await
-            .unwrap_or_else(|refused| Err(Error::Refused(refused)))
+        let sent = poll_until(&self.clock, Duration::from_secs(2), send).await;
+        sent.map_err(Error::Refused)?
     }
 
-    async fn send_to_all(
-        &self,
-        view: &View,
-        builds: &AllowedBuilds,
-    ) -> Result<FreezeResult, Error> {
-        let now = self.clock.unix();
-        let note = order::sign_freeze(self.election, self.key, now, builds.clone())?;
+    async fn send_to_all(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
+        let header = chair::header(self.election, &mut SystemRandom, self.clock.unix());
+        let freeze = BuildFreeze { header, builds };
+        let text = freeze.text();
+        let note = SignedNote::assemble(&text, vec![self.key.sign(&text)])?;
         let answers = join_all(view.responding().map(|node| self.send_note(node, &note))).await;
         let mut result = FreezeResult {
-            builds: builds.clone(),
+            builds: freeze.builds,
             nodes: Vec::new(),
             refused: Vec::new(),
         };

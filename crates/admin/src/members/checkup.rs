@@ -4,9 +4,8 @@ use proto::health::Cause;
 use proto::v1::node_status::Member;
 
 use super::majority::{Loss, Voters};
-use super::outage::Outage;
 use super::view::{self, RespondingNode, View};
-use super::{faults, health, slow_leader};
+use super::{faults, health, outage};
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
@@ -15,10 +14,8 @@ use super::{faults, health, slow_leader};
 /// sign nothing, so it is neither offered nor counted on.
 /// The answer rests on a self-test only if the view comes from [`View::fetch_with_self_test`].
 pub fn restartable(view: &View) -> Vec<String> {
-    let outage = Outage::detect(view);
-    let stuck_leader = outage.as_ref().and_then(Outage::node_to_stop);
-    if let Some(leader) = stuck_leader.or_else(|| slow_leader::detect(view)) {
-        return vec![leader.to_owned()];
+    if let Some(leader) = outage::blamed_leader(view) {
+        return vec![leader];
     }
     let Ok(leader) = view.leader() else {
         let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));

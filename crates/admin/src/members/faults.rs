@@ -13,7 +13,6 @@ pub struct Fault<'a> {
     pub cause: Cause,
     /// Whether the node is ready nevertheless.
     pub severity: Severity,
-    pub node: &'a str,
     /// The sentence for people. It begins with the name.
     pub sentence: &'a str,
 }
@@ -33,7 +32,6 @@ pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
         name: &check.name,
         cause: Cause::parse(&check.cause).unwrap_or(Cause::Unknown),
         severity: Severity::parse(&check.severity).unwrap_or(Severity::Warning),
-        node: &status.node,
         sentence: &check.sentence,
     });
     let mut faults: Vec<Fault<'_>> = faults.collect();
@@ -42,9 +40,8 @@ pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
 }
 
 pub fn find<'a>(status: &'a NodeStatus, causes: &[Cause]) -> Option<Fault<'a>> {
-    list(status)
-        .into_iter()
-        .find(|it| causes.contains(&it.cause))
+    let mut faults = list(status).into_iter();
+    faults.find(|it| causes.contains(&it.cause))
 }
 
 #[cfg(test)]

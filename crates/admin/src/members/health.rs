@@ -9,7 +9,6 @@ use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
 use super::outage::Outage;
-pub use super::receipt_wait::named_leader;
 use super::view::{self, View};
 use super::{contact, links};
 
@@ -52,6 +51,18 @@ pub fn members(view: &View) -> &[Member] {
 /// Whether a leader with a majority has answered this node recently.
 pub fn has_leader(status: &NodeStatus) -> bool {
     status.has_leader == Some(true)
+}
+
+/// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
+pub fn named_leader(view: &View) -> Option<&str> {
+    let statuses = || view.statuses();
+    let named_leaders = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    // A node still names a dead leader until another one is elected.
+    let named_leaders =
+        named_leaders.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
+    let follower_count = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
+    let (_, leader) = named_leaders.max_by_key(|(it, _)| (follower_count(it.leader), it.term))?;
+    Some(&leader.name)
 }
 
 /// Why nothing can be recorded. `None` if it can, and also if no node answers.

@@ -19,7 +19,7 @@ pub fn faults(view: &View) -> Vec<String> {
     for status in view.statuses() {
         let fault = faults::find(status, &[Cause::LinkBroken]);
         let fault = fault.filter(|_| may_be_link_fault(view, status));
-        faults.extend(fault.map(|fault| format!("{}: {}", fault.node, fault.sentence)));
+        faults.extend(fault.map(|fault| format!("{}: {}", status.node, fault.sentence)));
     }
     faults.extend(connection_faults(view));
     faults

@@ -4,7 +4,7 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::receipt_wait::ReceiptWait;
+use super::outage::Outage;
 use super::view::{self, View};
 use super::{faults, links};
 
@@ -35,28 +35,21 @@ pub enum Loss {
 impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
-        let wait = ReceiptWait::detect(view).filter(|wait| wait.leader.is_some());
-        if let Some(voters) = wait.map(|wait| Self::without_leader(view, &wait))
-            && voters.has_healthy_majority()
-        {
-            return Some(voters);
+        if let Some(outage) = Outage::detect(view).filter(|it| it.node_to_stop.is_some()) {
+            return Some(outage.voters);
         }
         let leader = view.leader().ok()?.status;
         Some(Self::classify(view, leader, |it| problem(view, leader, it)))
     }
 
-    /// The voters that could give receipts if the leader stopped.
-    pub(super) fn without_leader(view: &View, wait: &ReceiptWait<'_>) -> Self {
-        Self::classify(view, wait.status, |member| {
+    /// The voters that could give receipts if the leader stopped, by the member list of `status`.
+    pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
+        Self::classify(view, status, |member| {
             let Ok(node) = view.node(&member.name) else {
-                let may_be_silent = view.silent().next().is_some();
-                return Some(if may_be_silent {
-                    NOT_RESPONDING
-                } else {
-                    "was not asked"
-                });
+                let silent = view.silent().next();
+                return Some(silent.map_or("was not asked", |_| NOT_RESPONDING));
             };
-            let is_leader = wait.leader == Some(member.name.as_str());
+            let is_leader = leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
             let problem = cut_off.or_else(|| own_problem(node.status));
             problem.or_else(|| is_leader.then_some("leads without a receipt"))
@@ -111,9 +104,8 @@ impl Voters {
 
     pub fn problems(&self) -> Vec<String> {
         let others = self.unhealthy.iter();
-        others
-            .map(|(id, problem)| format!("{id} {problem}"))
-            .collect()
+        let sentences = others.map(|(id, problem)| format!("{id} {problem}"));
+        sentences.collect()
     }
 
     /// One line: who works, who does not, and how many more may fail. `noun` is the word for them.

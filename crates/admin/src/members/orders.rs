@@ -4,21 +4,23 @@
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
-use cluster_client::bundle;
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::Connections;
+use cluster_client::random::SystemRandom;
 use cluster_client::request::Request;
+use cluster_client::{bundle, chair};
 use proto::v1;
-use receipt::{Bundle, Election, OrderVerb};
-use tlog::{SignedNote, SignerKey};
+use receipt::{Bundle, Election, Order, OrderVerb};
+use tlog::{NoteError, SignedNote, SignerKey, UnixSeconds};
 
 use super::view::{self, RespondingNode, View};
 use super::{Error, poll_until, wait_for};
-use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(12);
 const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
+/// How long an order is valid, in seconds. Nodes refuse orders that are valid for more than 300.
+const VALID_SECONDS: u64 = 60;
 
 /// The controls of an administrator: the nodes, the election, and the key that signs.
 #[derive(Debug, Clone)]
@@ -31,6 +33,36 @@ pub struct Controls<'d> {
 }
 
 impl Controls<'_> {
+    /// The node that reports this id and the ordinal that the manifest gives it. The election's fingerprint pins the
+    /// manifests. So a node cannot attract an order with a false name, and no text from a node reaches a shell.
+    pub(super) async fn node<'v>(
+        &self,
+        view: &'v View,
+        id: &str,
+    ) -> Result<RespondingNode<'v>, Error> {
+        let ordinal = self.ordinal(id).await?;
+        let node = view.node(id)?;
+        if node.status.ordinal == ordinal {
+            return Ok(node);
+        }
+        Err(Error::WrongNode(format!(
+            "the node at {} says that it is `{id}` with ordinal {}; the manifest gives `{id}` ordinal {ordinal}",
+            node.address, node.status.ordinal
+        )))
+    }
+
+    /// The ordinal that a manifest gives this id: of a node, of a spare, or of one that has left.
+    async fn ordinal(&self, id: &str) -> Result<u64, Error> {
+        if let Some(ordinal) = ordinal_of(self.election, id) {
+            return Ok(ordinal);
+        }
+        // The nodes may have a newer version than the local bundle.
+        let fetched = bundle::fetch_newer(self.connections, self.election).await;
+        let fetched = fetched.ok().flatten();
+        let ordinal = fetched.and_then(|(_, election)| ordinal_of(&election, id));
+        ordinal.ok_or_else(|| Error::NotInManifest(id.to_owned()))
+    }
+
     /// Signs an order and sends it to one node. `expected_state` is a term, a membership index or a run, by the verb.
     pub async fn order(
         &self,
@@ -39,7 +71,7 @@ impl Controls<'_> {
         verb: OrderVerb,
     ) -> Result<v1::Obeyed, Error> {
         let now = self.clock.unix();
-        let note = order::sign(self.election, self.key, now, expected_state, verb)?;
+        let note = sign(self.election, self.key, now, expected_state, verb)?;
         self.send_note(node, &note).await
     }
 
@@ -63,11 +95,8 @@ impl Controls<'_> {
         node: RespondingNode<'_>,
         request: &R,
     ) -> Result<R::Answer, Error> {
-        let answer = self
-            .connections
-            .ask_one(node.index, ORDER_TIMEOUT, request)
-            .await;
-        answer.map_err(|failure| Error::NoAnswer {
+        let answer = self.connections.ask_one(node.index, ORDER_TIMEOUT, request);
+        answer.await.map_err(|failure| Error::NoAnswer {
             address: node.address.clone(),
             failure,
         })
@@ -231,7 +260,11 @@ impl Controls<'_> {
     }
 
     pub async fn wait_for_leader(&self) -> Result<View, Error> {
-        View::wait_for_leader(self.connections, LEADER_CHANGE_TIMEOUT, &self.clock).await
+        let poll = async || {
+            let view = View::fetch(self.connections).await;
+            view.leader().map(drop).map(|()| view)
+        };
+        poll_until(&self.clock, LEADER_CHANGE_TIMEOUT, poll).await
     }
 
     /// Looks at the cluster until `extract` returns a value.
@@ -246,6 +279,40 @@ impl Controls<'_> {
     }
 }
 
+/// An id is never given to another node, so any version will do.
+fn ordinal_of(election: &Election, id: &str) -> Option<u64> {
+    let manifests = election.versions().iter().map(receipt::Version::manifest);
+    let mut lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+    let line = lines.find(|line| line.id.as_str() == id)?;
+    Some(line.ordinal)
+}
+
+/// Signs an order to do this, based on the status that was seen (see [`Order::expected_value`]).
+pub(crate) fn sign(
+    election: &Election,
+    key: &SignerKey,
+    now: UnixSeconds,
+    expected_value: u64,
+    verb: OrderVerb,
+) -> Result<SignedNote, NoteError> {
+    let order = Order {
+        header: chair::header(election, &mut SystemRandom, now),
+        until: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
+        expected_value,
+        verb,
+    };
+    let text = order.text();
+    // The addresses come from a node. A space or a line feed in them would change the meaning of the
+    // order.
+    if Order::parse(&text).ok().as_ref() != Some(&order) {
+        return Err(NoteError::Malformed {
+            line: 1,
+            what: "an order with these addresses would have another meaning",
+        });
+    }
+    SignedNote::assemble(&text, vec![key.sign(&text)])
+}
+
 impl Error {
     /// Whether the order met another leader or other members than it was made for, or may have been
     /// carried out without an answer.
@@ -253,7 +320,7 @@ impl Error {
         if let Error::Refused(why) = self {
             return ["not_leader", "overtaken", "unknown"].contains(&why.code.as_str());
         }
-        matches!(self, Error::NoAnswer { failure: trouble, .. } if !matches!(trouble, NodeFailure::Misbehaved(_)))
+        matches!(self, Error::NoAnswer { failure, .. } if !matches!(failure, NodeFailure::Misbehaved(_)))
     }
 }
 

@@ -1,54 +1,98 @@
-//! The verdict while reports wait and no receipt comes. Every screen prints it before the symptoms.
+//! The verdicts if no receipt comes, or if the leader is slow. Every screen prints them before the symptoms.
 
-use std::fmt;
+use proto::health::Cause;
+use proto::v1::NodeStatus;
+use serde::Serialize;
 
-use super::View;
+use super::faults::{self, Fault};
 use super::majority::Voters;
-use super::receipt_wait::ReceiptWait;
+use super::{View, health, links, view};
+
+/// The nodes replace a leader after four seconds, so a longer wait needs a person.
+const LONG_WAIT_SECONDS: u64 = 5;
 
 /// A time without receipts.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Serialize)]
 pub struct Outage {
-    seconds: u64,
-    leader: Option<String>,
+    pub(crate) seconds: u64,
+    /// The leader, if the other nodes are a majority that can work without it.
+    #[serde(rename = "stop")]
+    pub(crate) node_to_stop: Option<String>,
+    pub verdict: String,
     /// The voters, of which the leader never counts as healthy.
-    voters: Voters,
+    #[serde(skip)]
+    pub(super) voters: Voters,
 }
 
 impl Outage {
     /// `None` if no reports wait, and if only a minority says that they do.
     pub fn detect(view: &View) -> Option<Self> {
-        ReceiptWait::detect(view).map(|wait| Self {
-            seconds: wait.seconds,
-            leader: wait.leader.map(str::to_owned),
-            voters: Voters::without_leader(view, &wait),
+        let statuses = || view.statuses();
+        let waited_seconds = |status: &NodeStatus| status.waited_ms.unwrap_or(0) / 1_000;
+        let is_waiting = |status: &&NodeStatus| waited_seconds(status) >= LONG_WAIT_SECONDS;
+        if statuses().any(|it| it.path_works == Some(true) && !is_waiting(&it)) {
+            return None;
+        }
+        let status = statuses().filter(is_waiting).max_by_key(|it| it.term)?;
+        let seconds = statuses().filter(is_waiting).map(waited_seconds).min()?;
+        let leader = health::named_leader(view);
+        let has_silent_node = view.silent().next().is_some();
+        let is_leader_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
+        let waiting = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
+        if waiting <= view::voters(status).len() / 2 {
+            return None;
+        }
+        let voters = Voters::without_leader(view, status, leader);
+        let node_to_stop = leader.filter(|_| voters.has_healthy_majority());
+        let problems = voters.problems().join(", ");
+        let cause = match node_to_stop {
+            Some(node) => format!("{node} leads and gets no work done. Stop {node}."),
+            None if voters.has_healthy_majority() => "The nodes elect no leader.".to_owned(),
+            None => format!("Too few nodes work: {problems}. Start or fix them."),
+        };
+        Some(Self {
+            seconds,
+            node_to_stop: node_to_stop.map(str::to_owned),
+            verdict: format!("No receipt for {seconds} s. {cause}"),
+            voters,
         })
-    }
-
-    /// For how long no receipt has come.
-    pub const fn seconds(&self) -> u64 {
-        self.seconds
-    }
-
-    /// The leader, if the other nodes are a majority that can work without it.
-    pub fn node_to_stop(&self) -> Option<&str> {
-        let leader = self.leader.as_deref();
-        leader.filter(|_| self.voters.has_healthy_majority())
     }
 }
 
-impl fmt::Display for Outage {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "No receipt for {} s. ", self.seconds)?;
-        if let Some(node) = self.node_to_stop() {
-            return write!(f, "{node} leads and gets no work done. Stop {node}.");
-        }
-        if self.voters.has_healthy_majority() {
-            return write!(f, "The nodes elect no leader.");
-        }
-        let problems = self.voters.problems().join(", ");
-        write!(f, "Too few nodes work: {problems}. Start or fix them.")
-    }
+/// The checks that fail on a sound node whose leader answers late.
+const LATE_ANSWER_CAUSES: [Cause; 8] = [
+    Cause::NoLeader,
+    Cause::Unconfirmed,
+    Cause::LinkBroken,
+    Cause::Behind,
+    Cause::SignsLate,
+    Cause::TestUnrecorded,
+    Cause::TestUnapplied,
+    Cause::TestUnsigned,
+];
+
+/// The id of the leader, if a majority of the voters fails only checks that need it, and they reach each other. It
+/// still gives receipts, so the nodes do not replace it, and their own faults would blame the followers.
+pub(crate) fn slow_leader(view: &View) -> Option<&str> {
+    let leader = view.leader().ok()?.status;
+    let voters = view::voters(leader);
+    let is_held_up = |it: &&NodeStatus| {
+        let is_follower = it.leader == leader.ordinal && it.ordinal != leader.ordinal;
+        let faults = faults::list(it);
+        let is_late_answer = |fault: &Fault<'_>| LATE_ANSWER_CAUSES.contains(&fault.cause);
+        let only_waits = !faults.is_empty() && faults.iter().all(is_late_answer);
+        is_follower && voters.contains(&it.ordinal) && !it.ready && only_waits
+    };
+    let followers = view.statuses().filter(is_held_up);
+    let followers: Vec<&str> = followers.map(|it| it.node.as_str()).collect();
+    let is_majority = links::largest_linked_set(view, &followers).len() > voters.len() / 2;
+    (is_majority && Outage::detect(view).is_none()).then_some(&leader.node)
+}
+
+/// The leader that gets no work done, or is slow.
+pub(crate) fn blamed_leader(view: &View) -> Option<String> {
+    let stuck_leader = Outage::detect(view).and_then(|it| it.node_to_stop);
+    stuck_leader.or_else(|| slow_leader(view).map(str::to_owned))
 }
 
 #[cfg(test)]
@@ -96,7 +140,7 @@ mod tests {
     }
 
     fn verdict(view: &View) -> Option<String> {
-        Outage::detect(view).map(|outage| outage.to_string())
+        Outage::detect(view).map(|outage| outage.verdict)
     }
 
     fn node_mut(nodes: &mut [Option<NodeStatus>; 3], ordinal: usize) -> &mut NodeStatus {

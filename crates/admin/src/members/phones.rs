@@ -7,8 +7,6 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::certificate;
-use crate::certificate::ChainError;
 use cluster_client::connection::NodeAddress;
 use futures::future::join_all;
 use rustls::ClientConfig;
@@ -18,11 +16,13 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
+use crate::certificate::{self, ChainError};
+
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
 /// which no phone opens, and servers that do not answer. With `are_page_servers` they were given as
-/// those of the pages, and it leaves out none. Returns the problems, or `None` if no server is left.
+/// those of the pages, and it leaves out none. Returns one sentence for each reason, or `None` if no server is left.
 pub(crate) async fn check_pages(
     servers: &[NodeAddress],
     are_page_servers: bool,
@@ -32,70 +32,38 @@ pub(crate) async fn check_pages(
     if servers.is_empty() {
         return None;
     }
-    let problems = match certificate::platform_config().map(Arc::new) {
-        Ok(config) => {
-            let checks = servers.iter().map(|it| check_machines(it, &config));
-            let results = join_all(checks).await;
-            let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
-                machines.iter().map(move |(address, result)| match address {
-                    Some(it) if machines.len() > 1 => {
-                        (format!("https://{server} on {}", it.ip()), result)
-                    }
-                    Some(_) | None => (format!("https://{server}"), result),
-                })
-            });
-            refusals(machines, are_page_servers)
-        }
-        Err(_) => vec![format!(
-            "cannot check what phones accept: {}",
-            ChainError::NoAuthorities
-        )],
+    let Ok(config) = certificate::platform_config().map(Arc::new) else {
+        let why = ChainError::NoAuthorities;
+        return Some(vec![format!("cannot check what phones accept: {why}")]);
     };
-    Some(problems)
-}
-
-/// Reads when the certificates of servers end.
-#[derive(Debug)]
-pub struct CertificateReader(Option<Arc<ClientConfig>>);
-
-impl CertificateReader {
-    /// It trusts `ca_pem`, in PEM, beside this machine's authorities.
-    pub fn new(ca_pem: &[u8]) -> Self {
-        Self(certificate::platform_config_with(ca_pem).ok().map(Arc::new))
-    }
-
-    /// The last second in which the chain that a machine shows for `host` is valid. `None` without a valid chain.
-    pub async fn expiry(&self, host: &str, machine: SocketAddr) -> Option<UnixSeconds> {
-        let host = host.trim_start_matches('[').trim_end_matches(']');
-        match check_certificate(host, machine, self.0.clone()?).await {
-            PhoneCheck::Accepted(expiry) => expiry,
-            PhoneCheck::Refused(_) | PhoneCheck::NoAnswer => None,
-        }
-    }
-}
-
-/// One sentence for each reason, with the servers that it applies to.
-fn refusals<'s>(
-    results: impl Iterator<Item = (String, &'s PhoneCheck)>,
-    are_page_servers: bool,
-) -> Vec<String> {
+    let results = join_all(servers.iter().map(|it| check_machines(it, &config))).await;
     let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (server, result) in results {
+    for (machine, result) in results.into_iter().flatten() {
         let why = match result {
             PhoneCheck::Refused(why) => why.to_string(),
             PhoneCheck::NoAnswer if are_page_servers => "it does not answer".to_owned(),
             PhoneCheck::Accepted(_) | PhoneCheck::NoAnswer => continue,
         };
-        by_reason.entry(why).or_default().push(server);
+        by_reason.entry(why).or_default().push(machine);
     }
     let reasons = by_reason.into_iter();
-    reasons
-        .map(|(why, servers)| format!("phones do not open {}: {why}", servers.join(", ")))
-        .collect()
+    let problems =
+        reasons.map(|(why, names)| format!("phones do not open {}: {why}", names.join(", ")));
+    Some(problems.collect())
 }
 
-/// The check of each machine behind a name. A name without a machine has one entry without an address.
-type MachineChecks = Vec<(Option<SocketAddr>, PhoneCheck)>;
+/// The last second in which the chain that a machine shows for `host` is valid. `None` without a valid chain.
+pub(crate) async fn certificate_expiry(
+    host: &str,
+    machine: SocketAddr,
+    tls_config: Arc<ClientConfig>,
+) -> Option<UnixSeconds> {
+    let host = host.trim_start_matches('[').trim_end_matches(']');
+    match check_certificate(host, machine, tls_config).await {
+        PhoneCheck::Accepted(expiry) => expiry,
+        PhoneCheck::Refused(_) | PhoneCheck::NoAnswer => None,
+    }
+}
 
 enum PhoneCheck {
     /// With the last second in which its chain is valid.
@@ -114,23 +82,28 @@ fn is_public(server: &NodeAddress) -> bool {
     host.contains('.') && host.parse::<IpAddr>().is_err()
 }
 
-/// A browser may try only one of the machines behind a name, so each must answer.
-async fn check_machines(server: &NodeAddress, tls_config: &Arc<ClientConfig>) -> MachineChecks {
-    let host = host_of(server);
+/// A browser may try only one of the machines behind a name, so each must answer. Each result has a name for people.
+async fn check_machines(
+    server: &NodeAddress,
+    tls: &Arc<ClientConfig>,
+) -> Vec<(String, PhoneCheck)> {
     let machines = machines_behind(server.as_str()).await;
-    let checks = machines.into_iter().map(|address| async move {
-        let check = check_certificate(host, address, Arc::clone(tls_config)).await;
-        (Some(address), check)
-    });
-    let checks = join_all(checks).await;
-    if checks.is_empty() {
-        return vec![(None, PhoneCheck::NoAnswer)];
+    let count = machines.len();
+    if count == 0 {
+        return vec![(format!("https://{server}"), PhoneCheck::NoAnswer)];
     }
-    checks
+    let checks = machines.into_iter().map(|address| async move {
+        let check = check_certificate(host_of(server), address, Arc::clone(tls)).await;
+        match count {
+            1 => (format!("https://{server}"), check),
+            _ => (format!("https://{server} on {}", address.ip()), check),
+        }
+    });
+    join_all(checks).await
 }
 
 /// The machines to which the DNS leads `host:port`. IPv6 addresses are left out if this machine has no route to them.
-pub async fn machines_behind(server: &str) -> Vec<SocketAddr> {
+pub(crate) async fn machines_behind(server: &str) -> Vec<SocketAddr> {
     let addresses = timeout(HANDSHAKE_TIMEOUT, lookup_host(server)).await;
     let addresses = addresses.ok().and_then(Result::ok).into_iter().flatten();
     // Connecting a UDP socket chooses a route and sends nothing.

@@ -25,10 +25,9 @@ use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest};
 use tlog::{SignedNote, SignerKey};
 
-use super::orders::Controls;
-use super::{Error, poll_until, view, wait_for};
+use super::{Controls, Error, poll_until, view, wait_for};
 
-const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
+pub const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long the spare may take to become ready after it has a vote.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 const LEAF_TIMEOUT: Duration = Duration::from_secs(12);

@@ -11,9 +11,8 @@ use cluster_client::clock::Clock;
 use cluster_client::shell;
 use tokio::process::Command;
 
-use super::orders::Controls;
 use super::view::{self, RespondingNode, View};
-use super::{Error, checkup, wait_for};
+use super::{Controls, Error, checkup, wait_for};
 
 #[derive(Debug, Clone)]
 pub struct Restart {
@@ -84,12 +83,11 @@ impl Controls<'_> {
         for id in &remaining {
             self.unique_node(&view, id).await?;
         }
-        while !remaining.is_empty() {
+        while let Some(first) = remaining.first() {
             let view = self.wait_for_leader().await?;
             let leader = view.leader()?.status.node.clone();
             let follower = remaining.iter().find(|id| **id != leader);
-            let next = follower.or_else(|| remaining.first());
-            let Some(next) = next.cloned() else { break };
+            let next = follower.unwrap_or(first).clone();
             self.restart_one(&view, &next, restart, &mut on_step)
                 .await?;
             remaining.remove(&next);

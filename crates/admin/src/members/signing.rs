@@ -56,13 +56,12 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
     }
     REASONS.iter().find_map(|&(cause, advice)| {
         let fault = faults::find(status, &[cause])?;
-        let is_own_check = fault.name == COSIGNING_CHECK;
+        let reason = match fault.name {
+            COSIGNING_CHECK => fault.reason(),
+            _ => fault.sentence,
+        };
         Some(NotSigning {
-            reason: if is_own_check {
-                fault.reason()
-            } else {
-                fault.sentence
-            },
+            reason,
             advice,
             has_stopped: false,
         })

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster_client::answer::NodeFailure;
-use cluster_client::clock::{Clock, SystemClock};
+use cluster_client::clock::SystemClock;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::request::GetStatus;
 use futures::future::join_all;
@@ -143,10 +143,8 @@ impl View {
     }
 
     pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {
-        let mut nodes = self.responding();
-        nodes
-            .find(|node| node.status.node == id)
-            .ok_or_else(|| Error::NoSuchNode(id.to_owned()))
+        let node = self.responding().find(|node| node.status.node == id);
+        node.ok_or_else(|| Error::NoSuchNode(id.to_owned()))
     }
 
     /// The node that claims to lead. If two do, it is the one that more nodes name as the leader, and
@@ -163,18 +161,6 @@ impl View {
             Error::NoLeader(silent.collect())
         })
     }
-
-    pub async fn wait_for_leader(
-        connections: &Connections,
-        timeout: Duration,
-        clock: &impl Clock,
-    ) -> Result<View, Error> {
-        let poll = async || {
-            let view = View::fetch(connections).await;
-            view.leader().map(drop).map(|()| view)
-        };
-        poll_until(clock, timeout, poll).await
-    }
 }
 
 /// Asks all nodes at the same time.
@@ -183,9 +169,8 @@ async fn fetch_view(connections: &Connections, self_test_age_seconds: Option<u64
     let request = GetStatus {
         self_test_age_seconds,
     };
-    View {
-        nodes: connections.ask_all(timeout, &request).await,
-    }
+    let nodes = connections.ask_all(timeout, &request).await;
+    View { nodes }
 }
 
 #[cfg(test)]

@@ -65,9 +65,8 @@ impl LogCopy {
         witnesses: &[PathBuf],
         narrator: impl Narrator,
     ) -> CliResult<CopySummary> {
-        let Self {
-            election, leaves, ..
-        } = self;
+        let election = &self.election;
+        let leaves = &self.leaves;
         let size = u64::try_from(leaves.len()).unwrap_or(u64::MAX);
         let receipts = read_receipts(&handed_in.receipts, election, narrator)?;
         check_receipts(leaves, &receipts)?;

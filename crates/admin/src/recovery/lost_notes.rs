@@ -28,7 +28,7 @@ pub struct HandedIn {
 }
 
 /// A note of the old or the new log, or from an outbox.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct ParsedNote {
     /// Where it comes from, in words.
     pub source_name: String,
@@ -50,14 +50,6 @@ struct OtherLog<'p> {
 }
 
 impl HandedIn {
-    /// The oldest first.
-    fn read_logs(&self, election: &Election) -> CliResult<Vec<OtherLog<'_>>> {
-        let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
-        let mut logs = logs.collect::<CliResult<Vec<_>>>()?;
-        logs.sort_by_key(|log| log.cosigned_at);
-        Ok(logs)
-    }
-
     /// The notes in order, each once. `current_leaves` are the leaves of the log, of which `recovered_len` come from the
     /// old one.
     pub(super) fn read_notes(
@@ -68,7 +60,9 @@ impl HandedIn {
         recovered_len: usize,
         narrator: impl Narrator,
     ) -> CliResult<Vec<ParsedNote>> {
-        let logs = self.read_logs(election)?;
+        let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
+        let mut logs = logs.collect::<CliResult<Vec<_>>>()?;
+        logs.sort_by_key(|log| log.cosigned_at);
         let mut receipts = read_receipts(&self.receipts, election, narrator)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(bundle.lost_amendments(election));

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail, file_io};
 use files::whole::Access;
 use receipt::Receipt;
-use tlog::{Checkpoint, EntryBundle, SignedCheckpoint, Tile, leaf_hash};
+use serde::Serialize;
+use tlog::{EntryBundle, SignedCheckpoint, TreeSize, leaf_hash};
 
 use super::LogCopy;
 use super::lost_notes::read_receipts;
@@ -18,10 +19,14 @@ use crate::auditor::log::hashes::HashTree;
 
 const MAX_GAPS: usize = 1_000;
 
-#[derive(Debug)]
+#[derive(Debug, Serialize)]
 pub struct RebuiltLog {
-    pub checkpoint: Checkpoint,
+    pub folder: String,
+    pub origin: String,
+    pub leaves: u64,
+    pub root: String,
     /// How many leaves after the copy's end the receipts have.
+    #[serde(rename = "behind")]
     pub later_leaves: usize,
     /// The first leaves that no receipt has.
     pub gaps: Vec<u64>,
@@ -36,13 +41,10 @@ pub fn rebuild(
 ) -> CliResult<RebuiltLog> {
     let mut receipts = read_receipts(receipt_paths, &beginning.election, narrator)?;
     let checkpoints = receipts.iter().map(|it| it.checkpoint().checkpoint());
-    let newest = checkpoints
-        .max_by_key(|it| it.size)
-        .cloned()
-        .ok_or_else(|| {
-            CliError::new(Exit::CannotVerify, "no receipt is valid")
-                .advise("check the bundle; it must belong to the same election as the receipts")
-        })?;
+    let Some(newest) = checkpoints.max_by_key(|it| it.size).cloned() else {
+        let advice = "check the bundle; it must belong to the same election as the receipts";
+        return Err(CliError::new(Exit::CannotVerify, "no receipt is valid").advise(advice));
+    };
     // If the election was recovered before, there are receipts of two logs.
     receipts.retain(|it| it.checkpoint().checkpoint().origin == newest.origin);
     let first_leaves = beginning.leaves.iter().map(Vec::as_slice);
@@ -61,7 +63,10 @@ pub fn rebuild(
     })?;
     let gaps = (0..newest.size.get()).filter(|it| !entries.contains_key(it));
     Ok(RebuiltLog {
-        checkpoint: signed.checkpoint().clone(),
+        folder: out.display().to_string(),
+        origin: signed.checkpoint().origin.to_string(),
+        leaves: signed.checkpoint().size.get(),
+        root: signed.checkpoint().root.to_hex(),
         later_leaves: entries.range(tree.size().get()..).count(),
         gaps: gaps.take(MAX_GAPS).collect(),
     })
@@ -105,10 +110,7 @@ fn write_log(
             .ok_or_else(|| io::Error::other("a leaf that is too long"))?;
         folder.write(&batch.path(), &bytes)?;
     }
-    for tile in Tile::all_of(tree.size()) {
-        let hashes = tree.tile(&tile).unwrap_or_default();
-        folder.write(&tile.path(), &Tile::encode(hashes))?;
-    }
+    folder.write_tiles(tree, TreeSize::new(0))?;
     folder.write(CHECKPOINT, &signed.to_bytes())
 }
 

@@ -9,10 +9,11 @@ use cluster_client::connection::{self, Connections};
 use cluster_client::retry::Delivery;
 use cluster_client::{CliResult, Client, Narrator, file_io};
 use proto::v1;
+use receipt::leaf::{KeyReference, Scope};
 use receipt::{Bundle, Election, Leaf};
+use serde::Serialize;
 use tlog::SignedNote;
 
-use super::blocking_acts::{can_block, would_block};
 use super::lost_notes::{HandedIn, ParsedNote, certifies, is_canary};
 use crate::auditor::log::fetch::fetch_log;
 
@@ -25,40 +26,31 @@ pub struct Refill {
     was_certified: bool,
 }
 
-/// What a refill has done, and what people must look at.
-#[derive(Debug, Default)]
+/// What a refill has done, and one line for each note that people must look at.
+#[derive(Debug, Default, Serialize)]
 pub struct Refilled {
     pub sent: usize,
     /// How many of them the log lacked until now.
     pub recorded: usize,
     /// The last recorded leaf of the old log before which some leaves were not handed in.
     pub gap_before: Option<u64>,
-    pub concerns: Vec<(ParsedNote, Concern)>,
+    /// The nodes have refused these, or sent no receipt in time.
+    pub not_sent: Vec<String>,
+    /// No node has answered about these.
+    pub not_checked: Vec<String>,
+    /// Only their signers can say whether these acts are still wanted.
+    pub sign_again: Vec<String>,
+    /// Before a new certification, one chair's late report would change the certified figures.
+    pub after_certification: Vec<String>,
+    /// With safeguards, corrections that have replaced figures, although a confirmation may be missing.
+    pub corrections: Vec<String>,
+    /// These reports do not count, because another history has other reports of their units.
+    pub rivals: Vec<String>,
+    /// New notes that a lost act would have stopped, or may have.
+    #[serde(rename = "unguarded")]
+    pub not_blocked: Vec<String>,
     /// Whether the results were certified before, and have changed.
     pub changes_certified: bool,
-    /// They were certified before, and no node has said whether they still are.
-    pub certification_not_checked: Option<connection::Error>,
-}
-
-/// Why people must look at a lost note.
-#[derive(Debug)]
-pub enum Concern {
-    /// No node has answered about it, so neither it nor any later note was sent.
-    NotChecked(connection::Error),
-    /// The nodes have refused it, or sent no receipt in time.
-    NotSent(String),
-    /// Only its signers can say whether the act is still wanted.
-    SignAgain,
-    /// Before a new certification, one chair's late report would change the certified figures.
-    AfterCertification,
-    /// With safeguards, a correction that has replaced figures, although a confirmation may be missing.
-    Correction,
-    /// The report does not count, because another history has another report of its unit.
-    Rival,
-    /// The act would have stopped this new note.
-    WouldHaveBlocked(Box<ParsedNote>),
-    /// The act may have stopped new notes, but the log cannot be read.
-    MayHaveBlocked,
 }
 
 impl Refill {
@@ -75,22 +67,28 @@ impl Refill {
         })
     }
 
-    /// Sends the lost notes in their order, and saves the new receipts in `out`.
+    /// Sends the lost notes in their order, and saves the new receipts in `out`. `name` names a note for the reader.
     pub async fn run(
         &self,
         bundle: &Bundle,
         handed_in: &HandedIn,
         out: &Path,
         narrator: impl Narrator,
+        name: impl Fn(&ParsedNote) -> String,
     ) -> CliResult<Refilled> {
         let election = self.client.election();
         let log = self.log.as_deref().unwrap_or_default();
         let notes =
             handed_in.read_notes(bundle, election, log, recovered_size(election), narrator)?;
-        self.send(notes, out).await
+        self.send(notes, out, name).await
     }
 
-    pub(super) async fn send(&self, notes: Vec<ParsedNote>, out: &Path) -> CliResult<Refilled> {
+    pub(super) async fn send(
+        &self,
+        notes: Vec<ParsedNote>,
+        out: &Path,
+        name: impl Fn(&ParsedNote) -> String,
+    ) -> CliResult<Refilled> {
         let connections = self.client.connections();
         let election = self.client.election();
         let log = self.log.as_deref();
@@ -106,14 +104,16 @@ impl Refill {
         for lost in notes {
             match triage.decide(&lost).await {
                 Ok(Decision::Done) => {}
-                Ok(Decision::Leave(concern)) => refilled.concerns.push((lost, concern)),
+                Ok(Decision::SignAgain) => refilled.sign_again.push(name(&lost)),
+                Ok(Decision::KeepBack) => refilled.after_certification.push(name(&lost)),
                 Ok(Decision::Send) => match resend(&self.client, &lost.note, &in_log, out).await? {
-                    Ok(effect) => refilled.add(&lost, effect, newer.as_deref(), election),
-                    Err(why) => refilled.concerns.push((lost, Concern::NotSent(why))),
+                    Ok(effect) => refilled.add(&lost, effect, newer.as_deref(), election, &name),
+                    Err(why) => refilled.not_sent.push(format!("{}: {why}", name(&lost))),
                 },
                 // What becomes of the later notes depends on this one.
                 Err(error) => {
-                    refilled.concerns.push((lost, Concern::NotChecked(error)));
+                    let line = format!("{}, and all after it: {error}", name(&lost));
+                    refilled.not_checked.push(line);
                     break;
                 }
             }
@@ -121,7 +121,10 @@ impl Refill {
         if self.was_certified {
             match fetch_certification(connections).await {
                 Ok(now) => refilled.changes_certified = now != Certification::Certified,
-                Err(error) => refilled.certification_not_checked = Some(error),
+                Err(error) => {
+                    let line = format!("whether the certified results have changed: {error}");
+                    refilled.not_checked.push(line);
+                }
             }
         }
         Ok(refilled)
@@ -136,6 +139,7 @@ impl Refilled {
         effect: Effect,
         newer: Option<&[ParsedNote]>,
         election: &Election,
+        name: impl Fn(&ParsedNote) -> String,
     ) {
         let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
         let adds_to_sent = is_new || lost.follows_recovered_copy || lost.old_index.is_none();
@@ -148,23 +152,28 @@ impl Refilled {
         if !is_new || is_canary(&lost.leaf, election) {
             return;
         }
-        let mut raise = |concern| self.concerns.push((lost.clone(), concern));
+        let lost_name = name(lost);
         let has_safeguards = election.latest().rules().has_safeguards();
         if effect == Effect::Corrected && lost.follows_gap && has_safeguards {
-            raise(Concern::Correction);
+            self.corrections.push(lost_name.clone());
         }
         let mut new_notes = newer.into_iter().flatten();
         let is_contested =
             !lost.follows_recovered_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
         if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
-            raise(Concern::Rival);
+            self.rivals.push(lost_name.clone());
         }
-        if newer.is_none() && can_block(&lost.leaf) {
-            raise(Concern::MayHaveBlocked);
+        let can_block =
+            matches!(lost.leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(&lost.leaf);
+        if newer.is_none() && can_block {
+            self.not_blocked.push(format!(
+                "not checked for {lost_name}: no node sends the log; under an embargo give --read-key"
+            ));
         }
         for new in newer.into_iter().flatten() {
             if would_block(&lost.leaf, new, election) {
-                raise(Concern::WouldHaveBlocked(Box::new(new.clone())));
+                let line = format!("{}; stopped by {lost_name}", name(new));
+                self.not_blocked.push(line);
             }
         }
     }
@@ -216,8 +225,9 @@ fn newer_notes(log: &[Vec<u8>], lost: &[ParsedNote], election: &Election) -> Vec
 
 enum Decision {
     Send,
-    /// People must decide about it.
-    Leave(Concern),
+    SignAgain,
+    /// It followed a lost certification.
+    KeepBack,
     /// The state is already what the act asked for.
     Done,
 }
@@ -235,9 +245,9 @@ struct Triage<'c> {
 impl Triage<'_> {
     async fn decide(&mut self, lost: &ParsedNote) -> Result<Decision, connection::Error> {
         let leaf = &lost.leaf;
-        let concern =
+        let decision =
             if lost.old_index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
-                Concern::SignAgain
+                Decision::SignAgain
             } else if certifies(leaf) {
                 let certification = fetch_certification(self.connections).await?;
                 if self.is_certified_again && certification == Certification::Certified {
@@ -246,15 +256,15 @@ impl Triage<'_> {
                 if self.has_safeguards && certification == Certification::Uncertified {
                     self.late_units.get_or_insert_default();
                 }
-                Concern::SignAgain
+                Decision::SignAgain
             } else if matches!(leaf, Leaf::Publish(_)) {
                 let night = self.connections.night_state().await?;
                 if night.published > 0 && night.published == night.reported {
                     return Ok(Decision::Done);
                 }
-                Concern::SignAgain
+                Decision::SignAgain
             } else if self.is_late(leaf) {
-                Concern::AfterCertification
+                Decision::KeepBack
             } else {
                 return Ok(Decision::Send);
             };
@@ -262,7 +272,7 @@ impl Triage<'_> {
         match self.connections.effect_of(lost.note.text()).await {
             Ok(effect) if effect.recorded => Ok(Decision::Done),
             Err(error) if error.embargo_notice().is_none() => Err(error),
-            Ok(_) | Err(_) => Ok(Decision::Leave(concern)),
+            Ok(_) | Err(_) => Ok(decision),
         }
     }
 
@@ -305,4 +315,40 @@ async fn resend(
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
     }
+}
+
+/// Whether the lost note `lost_act` would have stopped `new_note`, which was recorded while it was missing.
+fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Election) -> bool {
+    if let Leaf::Revoke(revoke) = lost_act {
+        let mut signers = new_note.note.signatures().iter();
+        return signers.any(|line| KeyReference::of_line(line) == revoke.key);
+    }
+    let Leaf::Submission(report) = &new_note.leaf else {
+        return false;
+    };
+    if let Leaf::Hold(hold) = lost_act {
+        let roster = election.latest().roster();
+        let is_covered = match &hold.scope {
+            Scope::All => true,
+            Scope::County(id) => roster
+                .unit(&report.unit)
+                .is_some_and(|it| roster.is_in_county(it, id)),
+            Scope::Unit(id) => report.unit == *id,
+        };
+        return is_covered && !is_canary(&new_note.leaf, election);
+    }
+    let is_correction = lost_act.unit() == Some(&report.unit) && report.supersedes.is_some();
+    confirms(lost_act) && is_correction && election.latest().rules().has_safeguards()
+}
+
+/// Whether an act can confirm a unit's figures.
+const fn confirms(leaf: &Leaf) -> bool {
+    matches!(
+        leaf,
+        Leaf::Attest(_)
+            | Leaf::Review(_)
+            | Leaf::Recanvass(_)
+            | Leaf::Recount(_)
+            | Leaf::CellCorrection(_)
+    )
 }

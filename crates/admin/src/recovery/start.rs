@@ -8,34 +8,47 @@ use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
 use cluster_client::{Advise, CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
 use receipt::Fingerprint;
+use serde::Serialize;
 use tlog::SignerKey;
 
-use super::{HandedIn, LogCopy, Refill, Refilled, describe};
+use super::{HandedIn, LogCopy, ParsedNote, Refill, Refilled, describe};
 use crate::cluster::{self, ClusterStart};
 use crate::desks::images_of;
 
 const RUN_AGAIN: &str = "fix the problem and run this command again; it continues where it stopped";
 
-#[derive(Debug)]
+#[derive(Debug, Serialize)]
 pub struct Recovered {
-    pub refilled: Refilled,
+    pub origin: String,
+    pub leaves: usize,
+    pub nodes: usize,
+    /// The photographs that are named by reports in the copy.
+    pub photographs: usize,
     /// The lost amendments that are in force again.
     pub amendments: usize,
+    pub refill: Refilled,
+    #[serde(skip)]
     pub publication: Publication,
     /// The photographs that the recovered log names; `None` if no node has sent it.
-    pub photographs: Option<BTreeSet<String>>,
+    #[serde(skip)]
+    pub reported_images: Option<BTreeSet<String>>,
 }
 
 /// What the public sees after a recovery.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, derive_more::Display)]
 pub enum Publication {
+    #[display("nothing is published; publishers check the results, then run `tally publish`")]
     Nothing,
+    #[display(
+        "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
+    )]
     AsInCopy,
+    #[display("not checked which figures are published; look at the results page now")]
     NotChecked,
 }
 
 /// Recovers the log, with an administrator's key. Until the end the nodes take only the lost notes, whose new receipts
-/// are saved in `out`.
+/// are saved in `out`. `name` names a note for the reader.
 pub async fn start(
     copy: &LogCopy,
     connections: &Connections,
@@ -43,6 +56,7 @@ pub async fn start(
     handed_in: &HandedIn,
     out: &Path,
     narrator: impl Narrator,
+    name: impl Fn(&ParsedNote) -> String,
 ) -> CliResult<Recovered> {
     let bundle = &copy.bundle;
     let election = &*copy.election;
@@ -69,18 +83,22 @@ pub async fn start(
     let refill = Refill::begin(Client::new(connections.clone(), Arc::new(newest))).await;
     let what = "cannot check whether the results are certified";
     let refill = refill.or_fail(Exit::NoAnswer, what).advise(RUN_AGAIN)?;
-    let refilled = refill.send(notes, out).await?;
+    let refilled = refill.send(notes, out, name).await?;
     // An empty list lifts the restriction.
     check(nodes.accept_only(manifest, &[], &clock).await)?;
     Ok(Recovered {
-        refilled,
+        origin: manifest.origin.to_string(),
+        leaves: leaves.len(),
+        nodes: manifest.nodes.len(),
+        photographs: images_of(leaves).len(),
+        refill: refilled,
         amendments: count_amendments(copy, connections, narrator).await,
         publication: match connections.night_state().await {
             Ok(state) if state.published == 0 && !state.shows_reports => Publication::Nothing,
             Ok(_) => Publication::AsInCopy,
             Err(_) => Publication::NotChecked,
         },
-        photographs: refill.log.as_deref().map(images_of),
+        reported_images: refill.log.as_deref().map(images_of),
     })
 }
 

@@ -41,13 +41,9 @@ pub(super) struct SecretBlock(Option<usize>);
 impl SecretBlock {
     /// Whether this line is one of them.
     pub(super) fn continues(&mut self, line: &str) -> bool {
-        let is_inside = self
-            .0
-            .is_some_and(|indent| line.trim().is_empty() || indentation(line) > indent);
-        if !is_inside {
-            self.0 = None;
-        }
-        is_inside
+        let is_inside = |indent: &usize| line.trim().is_empty() || indentation(line) > *indent;
+        self.0 = self.0.filter(is_inside);
+        self.0.is_some()
     }
 }
 
@@ -59,13 +55,10 @@ pub fn is_secret(name: &str) -> bool {
         if c.is_uppercase() && previous.is_lowercase() {
             words.push(' ');
         }
-        words.push(if c.is_alphanumeric() {
-            c.to_ascii_lowercase()
-        } else {
-            ' '
-        });
+        words.push(if c.is_alphanumeric() { c } else { ' ' });
         previous = c;
     }
+    words.make_ascii_lowercase();
     let parts: Vec<&str> = words.split_whitespace().collect();
     let is_key = |pair: &[&str]| matches!(pair, [kind, "key"] if KEY_KINDS.contains(kind));
     let names_location = matches!(parts.last(), Some(&("file" | "path" | "dir" | "name")));
@@ -165,8 +158,7 @@ fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, 
     };
     let value = value.trim_start_matches([' ', '\t']);
     let unescaped = value.trim_start_matches('\\');
-    let quote_char = unescaped.chars().next().filter(|c| matches!(c, '"' | '\''));
-    if let Some(quote_char) = quote_char {
+    if let Some(quote_char @ ('"' | '\'')) = unescaped.chars().next() {
         let text = unescaped.strip_prefix(quote_char).unwrap_or_default();
         let escapes = value.len().saturating_sub(unescaped.len());
         return split(text, Terminator::Quote(quote_char, escapes));
@@ -201,6 +193,5 @@ fn end_of_quoted(text: &str, mark: char, escapes: usize) -> Option<usize> {
 }
 
 fn indentation(line: &str) -> usize {
-    line.len()
-        .saturating_sub(line.trim_start_matches([' ', '\t']).len())
+    line.chars().take_while(|c| matches!(c, ' ' | '\t')).count()
 }

@@ -7,8 +7,7 @@ use clap::Args;
 use serde::Serialize;
 
 use crate::cli::administrator::verdict::health_exit;
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Output};
+use crate::cli::shared::{CliResult, NetworkFlags, Output};
 
 /// Show which nodes sign the log, why a node does not, and what to do.
 #[derive(Debug, Args)]
@@ -68,7 +67,7 @@ impl ShowCosigning {
 impl CosigningSummary {
     fn new(view: &View) -> Self {
         Self {
-            verdict: Outage::detect(view).map(|outage| outage.to_string()),
+            verdict: Outage::detect(view).map(|outage| outage.verdict),
             nodes: contact::list(view).iter().map(SigningNode::new).collect(),
         }
     }
@@ -100,12 +99,10 @@ impl SigningNode {
             (Reach::NotAsked, None) => ("was not asked: ", "its address was not given".to_owned()),
         };
         let has_failed = matches!(contact.reach, Reach::Fails(_));
+        let id = contact.id.filter(|_| !has_failed);
         Self {
             address: contact.address.to_owned(),
-            node: contact
-                .id
-                .filter(|_| !has_failed)
-                .map_or_default(str::to_owned),
+            node: id.map_or_default(str::to_owned),
             cosigns: status.map(|_| why.is_none()),
             sentence: format!("{} {state}{reason}", contact.name()),
             kind: status.map_or_default(|it| it.cosigning_stop_kind.clone()),

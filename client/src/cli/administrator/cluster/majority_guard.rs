@@ -6,8 +6,8 @@ use admin::members::majority::{Loss, Voters};
 use admin::members::{Controls, View, poll_until};
 use clap::Args;
 use cluster_client::clock::SystemClock;
-use cluster_client::connection::Connections;
 
+use super::members::OrderSession;
 use crate::cli::shared::{CliError, CliResult, Exit, Output, warn};
 
 /// How long a node that has just started, or a new leader, may take to count.
@@ -26,27 +26,26 @@ impl MajorityGuard {
     /// the order pass, which then fails by itself.
     pub(super) async fn check(
         self,
-        output: Output,
-        connections: &Connections,
+        session: &OrderSession,
         loss: Loss,
         ids: &[String],
     ) -> CliResult<()> {
+        let noun = voters_noun(session.output);
         let poll = async || {
-            let Some(voters) = Voters::of(&View::fetch_with_self_test(connections).await) else {
+            let view = View::fetch_with_self_test(&session.connections).await;
+            let Some(voters) = Voters::of(&view) else {
                 return Err(None);
             };
             let mut targets = if ids.is_empty() { &voters.healthy } else { ids }.iter();
             match targets.find(|id| voters.is_endangered_by(loss, id)) {
-                Some(id) => Err(Some((id.clone(), voters.describe_as(voters_noun(output))))),
+                Some(id) => Err(Some((id.clone(), voters.describe_as(noun)))),
                 None => Ok(()),
             }
         };
-        let Err(Some((id, voter_summary))) =
-            poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await
-        else {
+        let outcome = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
+        let Err(Some((id, voter_summary))) = outcome else {
             return Ok(());
         };
-        let noun = voters_noun(output);
         let what = format!("without {id} the healthy {noun} are no majority");
         if self.force {
             warn(&format!("{what} ({voter_summary})"));

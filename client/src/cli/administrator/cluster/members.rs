@@ -6,7 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::replace::{ReplaceStep, Replacement, Successor, send_successor};
+use admin::members::replace::{
+    REPLAY_TIMEOUT, ReplaceStep, Replacement, Successor, send_successor,
+};
 use admin::members::{Controls, Error, View, poll_until};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -16,10 +18,10 @@ use serde::Serialize;
 use tlog::{SignerKey, b64};
 
 use super::majority_guard::{MajorityGuard, undo_drain_if_unsafe, voters_noun};
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::secrets::Passphrases;
-use crate::cli::shared::signing_session::ReasonFlag;
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, trust, warn};
+use crate::cli::shared::{
+    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Passphrases,
+    ReasonFlag, trust, warn,
+};
 
 /// How long the voters may take to show the effect of an order.
 const SETTLE_TIMEOUT: Duration = Duration::from_millis(500);
@@ -49,6 +51,7 @@ pub(crate) struct OrderSession {
     pub(crate) connections: Connections,
     pub(crate) election: Arc<Election>,
     pub(crate) keys: Vec<SignerKey>,
+    pub(super) output: Output,
 }
 
 impl OrderOptions {
@@ -64,23 +67,48 @@ impl OrderOptions {
             connections: network.connect()?,
             election: trust::open_bundle(&self.remote.trust)?.election,
             keys,
+            output,
         })
     }
 }
 
 impl OrderSession {
     pub(crate) fn controls(&self) -> CliResult<Controls<'_>> {
-        let key = self
-            .keys
-            .first()
-            .ok_or_else(|| CliError::usage("no key to sign with").advise("give --key FILE"))?;
+        let no_key = || CliError::usage("no key to sign with").advise("give --key FILE");
         Ok(Controls {
             connections: &self.connections,
             election: &self.election,
-            key,
+            key: self.keys.first().ok_or_else(no_key)?,
             clock: SystemClock::start(),
         })
     }
+
+    async fn print_result(&self, did: &str, nodes: &[String], phrase: &str) -> CliResult {
+        let voters = &self.describe_voters().await;
+        let json = OrderJson { did, nodes, voters };
+        self.output.result("tally.cluster-order/v1", &json, || {
+            format!("{} {phrase}\n  {voters}", nodes.join(", "))
+        })
+    }
+
+    async fn describe_voters(&self) -> String {
+        // A new leader takes a moment to hear from the others.
+        let poll = async || match Voters::of(&View::fetch(&self.connections).await) {
+            Some(voters) if voters.unhealthy.is_empty() => Ok(voters),
+            unsettled => Err(unsettled),
+        };
+        match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
+            Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(self.output)),
+            Err(None) => "no node leads".to_owned(),
+        }
+    }
+}
+
+#[derive(Serialize)]
+struct OrderJson<'a> {
+    did: &'a str,
+    nodes: &'a [String],
+    voters: &'a str,
 }
 
 /// Add a node with an empty directory. It follows the log without a vote.
@@ -111,16 +139,13 @@ impl AddMember {
         let session = self.options.open(output)?;
         let token = session.controls()?.add(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
-        let json = AddedJson {
-            node: &self.node,
-            token,
-        };
+        let node = &self.node;
+        let json = AddedJson { node, token };
         output.result("tally.node-added/v1", &json, || match &json.token {
             Some(token) => format!(
-                "{} follows without a vote; it was added with this token, which is valid only once\n  {token}",
-                self.node
+                "{node} follows without a vote; it was added with this token, which is valid only once\n  {token}"
             ),
-            None => format!("{} takes part already", self.node),
+            None => format!("{node} takes part already"),
         })
     }
 }
@@ -146,12 +171,12 @@ impl PromoteMember {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         for node in &self.nodes {
-            controls
-                .wait_caught_up(node, Duration::from_mins(10))
-                .await?;
+            controls.wait_caught_up(node, REPLAY_TIMEOUT).await?;
         }
         controls.promote(&self.nodes).await?;
-        print_result(output, &session, "promoted", &self.nodes, "now vote").await
+        session
+            .print_result("promoted", &self.nodes, "now vote")
+            .await
     }
 }
 
@@ -166,41 +191,36 @@ pub(crate) struct NodeOrder {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Order {
-    Remove,
+    Remove(MajorityGuard),
     Transfer,
-    Drain,
+    Drain(MajorityGuard),
     Resume,
     ResumeCosigning,
 }
 
 impl NodeOrder {
     pub(super) async fn run(self, output: Output, order: Order) -> CliResult {
-        let guard = MajorityGuard { force: false };
-        self.run_guarded(output, order, guard).await
-    }
-
-    async fn run_guarded(self, output: Output, order: Order, guard: MajorityGuard) -> CliResult {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         let node = self.node.as_str();
         let nodes = std::slice::from_ref(&self.node);
-        let check = |loss| guard.check(output, &session.connections, loss, nodes);
         let unconfirmed_seconds = match order {
-            Order::Remove => {
-                check(Loss::Removal).await?;
+            Order::Remove(guard) => {
+                guard.check(&session, Loss::Removal, nodes).await?;
                 controls.remove(node).await.map(|()| None)?
             }
             Order::Transfer => controls.transfer_lead(node).await.map(|()| None)?,
-            Order::Drain => {
-                check(Loss::Stop).await?;
-                controls.drain(node).await?.unconfirmed_seconds
+            Order::Drain(guard) => {
+                guard.check(&session, Loss::Stop, nodes).await?;
+                let obeyed = controls.drain(node).await?;
+                if !guard.force {
+                    undo_drain_if_unsafe(output, &controls, node).await?;
+                }
+                obeyed.unconfirmed_seconds
             }
             Order::Resume => controls.resume(node).await?.unconfirmed_seconds,
             Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
         };
-        if matches!(order, Order::Drain) && !guard.force {
-            undo_drain_if_unsafe(output, &controls, node).await?;
-        }
         // A node without contact to the others obeys every administrator whom it knows, even one
         // who was removed since.
         if let Some(seconds) = unconfirmed_seconds {
@@ -209,13 +229,13 @@ impl NodeOrder {
             ));
         }
         let (action, phrase) = match order {
-            Order::Remove => ("removed", "has left"),
+            Order::Remove(_) => ("removed", "has left"),
             Order::Transfer => ("transferred", "leads"),
-            Order::Drain => ("drained", "is drained"),
+            Order::Drain(_) => ("drained", "is drained"),
             Order::Resume => ("resumed", "takes part again"),
             Order::ResumeCosigning => ("cosigning-resumed", "signs again"),
         };
-        print_result(output, &session, action, nodes, phrase).await
+        session.print_result(action, nodes, phrase).await
     }
 }
 
@@ -223,15 +243,9 @@ impl NodeOrder {
 #[derive(Debug, Args)]
 pub(crate) struct GuardedOrder {
     #[command(flatten)]
-    guard: MajorityGuard,
+    pub(super) guard: MajorityGuard,
     #[command(flatten)]
-    order: NodeOrder,
-}
-
-impl GuardedOrder {
-    pub(super) async fn run(self, output: Output, order: Order) -> CliResult {
-        self.order.run_guarded(output, order, self.guard).await
-    }
+    pub(super) order: NodeOrder,
 }
 
 /// Replace a dead node with a spare; two administrators sign.
@@ -277,9 +291,7 @@ impl ReplaceMember {
         let what = format!("cannot read the versions in `{}`", folder.display());
         let successors = Successor::read_all(folder).or_fail(Exit::Usage, what)?;
         let node = std::slice::from_ref(&self.node);
-        self.guard
-            .check(output, &session.connections, Loss::Replacement, node)
-            .await?;
+        self.guard.check(&session, Loss::Replacement, node).await?;
         let replacement = Replacement {
             old_node: self.node,
             spare: self.by,
@@ -305,7 +317,7 @@ impl ReplaceMember {
             manifest_version: version,
             took_ms: clock.monotonic().as_millis(),
         };
-        let voters = describe_voters(output, &session).await;
+        let voters = session.describe_voters().await;
         output.result("tally.node-replaced/v1", &json, || {
             format!(
                 "{spare} has replaced {old_node}; manifest version {version} is in force\n  {voters}\n  next  stop \
@@ -392,42 +404,5 @@ impl RecordVersion {
         output.result("tally.version-in-force/v1", &json, || {
             format!("manifest version {manifest_version} is in force")
         })
-    }
-}
-
-#[derive(Serialize)]
-struct OrderJson<'a> {
-    did: &'a str,
-    nodes: &'a [String],
-    voters: &'a str,
-}
-
-async fn print_result(
-    output: Output,
-    session: &OrderSession,
-    action: &str,
-    nodes: &[String],
-    phrase: &str,
-) -> CliResult {
-    let voters = describe_voters(output, session).await;
-    let json = OrderJson {
-        did: action,
-        nodes,
-        voters: &voters,
-    };
-    output.result("tally.cluster-order/v1", &json, || {
-        format!("{} {phrase}\n  {voters}", nodes.join(", "))
-    })
-}
-
-async fn describe_voters(output: Output, session: &OrderSession) -> String {
-    // A new leader takes a moment to hear from the others.
-    let poll = async || match Voters::of(&View::fetch(&session.connections).await) {
-        Some(voters) if voters.unhealthy.is_empty() => Ok(voters),
-        unsettled => Err(unsettled),
-    };
-    match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
-        Ok(voters) | Err(Some(voters)) => voters.describe_as(voters_noun(output)),
-        Err(None) => "no node leads".to_owned(),
     }
 }

@@ -65,9 +65,7 @@ struct RestartedNode {
 impl RestartNodes {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
-        self.guard
-            .check(output, &session.connections, Loss::Stop, &self.only)
-            .await?;
+        self.guard.check(&session, Loss::Stop, &self.only).await?;
         let other_nodes = if self.guard.force {
             OtherNodes::Ignored
         } else {

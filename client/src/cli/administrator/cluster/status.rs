@@ -10,8 +10,7 @@ use proto::v1::NodeStatus;
 use serde::Serialize;
 
 use crate::cli::administrator::verdict::{self, health_exit, with_local_paths};
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Output, table};
+use crate::cli::shared::{CliResult, NetworkFlags, Output, table};
 
 /// Show the members and spares: votes, the leader, their progress, and problems.
 #[derive(Debug, Args)]
@@ -121,9 +120,7 @@ impl MemberRow {
             manifest_role: member.map_or_else(String::new, |member| member.line.clone()),
             is_voter: member.is_some_and(|member| member.voter),
             matched_index: member.and_then(|member| member.matched_index),
-            behind: leader
-                .zip(member)
-                .and_then(|(leader, member)| view::entries_behind(leader, member)),
+            behind: member.and_then(|member| view::entries_behind(leader?, member)),
             answered_ms_ago: member.and_then(|member| member.answered_ms_ago),
             status,
         })
@@ -173,10 +170,8 @@ impl ClusterSummary {
                 contacts.push(Contact::without_address(view, member));
             }
         }
-        let rows = contacts
-            .into_iter()
-            .filter_map(|it| MemberRow::new(view, it));
-        let mut members: Vec<MemberRow> = rows.collect();
+        let row = |contact| MemberRow::new(view, contact);
+        let mut members: Vec<MemberRow> = contacts.into_iter().filter_map(row).collect();
         members.sort_by_key(|member| member.status.ordinal);
         let problems = [verdict.faults(), verdict.findings(CheckName::Members)].concat();
         let voters = members.iter().filter(|member| member.is_voter);

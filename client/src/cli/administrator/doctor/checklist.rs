@@ -4,12 +4,10 @@ use files::printable;
 use headquarters::readiness::{
     Check, CountyChairs, Readiness, State, Topic, Verdict, age_in_words,
 };
-use proto::v1::NodeStatus;
 use serde::Serialize;
 
-use crate::cli::shared::table;
-
 use crate::cli::authority::safeguards::NO_SAFEGUARDS_RISKS;
+use crate::cli::shared::table;
 
 /// The most counties that are printed, so that the list fits on a screen.
 const MAX_COUNTIES: usize = 10;
@@ -17,21 +15,13 @@ const MAX_COUNTIES: usize = 10;
 /// The checklist with its election, if a node has named it.
 #[derive(Serialize)]
 pub(super) struct Checklist<'l> {
-    election: Option<&'l str>,
-    rehearsal: Option<bool>,
+    pub(super) election: Option<&'l str>,
+    pub(super) rehearsal: Option<bool>,
     #[serde(flatten)]
-    list: &'l Readiness,
+    pub(super) list: &'l Readiness,
 }
 
-impl<'l> Checklist<'l> {
-    pub(super) fn new(node: Option<&'l NodeStatus>, list: &'l Readiness) -> Self {
-        Self {
-            election: node.map(|node| node.election.as_str()),
-            rehearsal: node.map(|node| node.rehearsal),
-            list,
-        }
-    }
-
+impl Checklist<'_> {
     /// The verdict comes last, where it stays on the screen.
     pub(super) fn text(&self, now: u64) -> String {
         let mut lines = Vec::new();

@@ -79,7 +79,11 @@ impl Doctor {
 
 pub(super) fn show(output: Output, list: &Readiness, view: &View) -> CliResult {
     let node = view.responding().max_by_key(|node| node.status.tree_size);
-    let checklist = Checklist::new(node.map(|node| node.status), list);
+    let checklist = Checklist {
+        election: node.map(|node| node.status.election.as_str()),
+        rehearsal: node.map(|node| node.status.rehearsal),
+        list,
+    };
     let now = SystemClock::start().unix().get();
     output.result("tally.readiness/v1", &checklist, || checklist.text(now))?;
     Ok(match list.verdict {

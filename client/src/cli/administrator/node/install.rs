@@ -10,12 +10,9 @@ use setup::SLOWEST_ROUND_TRIP_MS;
 use setup::node::{EtcFolder, NodeSettings, WitnessAddress};
 
 use super::parse_node_id;
-use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::card_addresses::ReadersFlag;
-use crate::cli::shared::output::{self, Output};
-use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::zone_flag::ZoneFlag;
-use crate::cli::shared::{CliResult, trust};
+use crate::cli::shared::{BundleFlags, CliResult, Output, Passphrases, trust, warn};
 
 /// Set up this machine for a node: its folder below /etc/tally, with settings, keys and certificates.
 #[derive(Debug, Args)]
@@ -90,6 +87,7 @@ impl InstallNode {
         etc.require_absent(self.id.as_str())?;
         let opened = trust::open_bundle(&self.trust)?;
         let election = &opened.election;
+        let opens = election.latest().manifest().opens;
         let node = NodeSettings {
             id: &self.id,
             host: &self.host,
@@ -102,9 +100,7 @@ impl InstallNode {
             proxies: &self.proxies,
             witnesses: &self.witnesses,
             readers: self.readers.address(),
-            day_and_zone: self
-                .zone_flag
-                .day_and_zone(election.latest().manifest().opens),
+            day_and_zone: self.zone_flag.day_and_zone(opens),
         };
         let folder = node.install(output, &etc, election, &self.from, || {
             let files = self.from.iter().map(|folder| folder.join("passphrase"));
@@ -113,7 +109,7 @@ impl InstallNode {
         })?;
         let fingerprint = receipt::Fingerprint::of(*election.genesis()).to_string();
         if self.trust.fingerprint.is_none() {
-            output::warn(&format!(
+            warn(&format!(
                 "compare the fingerprint with the published one: {fingerprint}"
             ));
         }

@@ -7,8 +7,7 @@ use serde::Serialize;
 use setup::node::{EtcFolder, ServiceSettings};
 
 use crate::cli::administrator::watch_flags::WatchFlags;
-use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{CliError, CliResult, Output, trust};
+use crate::cli::shared::{CliError, CliResult, NetworkAndBundleFlags, Output, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
 #[derive(Debug, Args)]
@@ -81,10 +80,9 @@ impl InstallService {
         };
         service.install(output, &etc, &env_file)?;
         let file = etc.path(&env_file).display().to_string();
-        output.result(
-            "tally.service/v1",
-            &InstalledService { file: &file },
-            || format!("{file} is ready. Start it: systemctl enable --now tally-{name}"),
-        )
+        let json = InstalledService { file: &file };
+        output.result("tally.service/v1", &json, || {
+            format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
+        })
     }
 }

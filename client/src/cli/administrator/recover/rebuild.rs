@@ -4,7 +4,6 @@ use std::path::PathBuf;
 
 use admin::recovery;
 use clap::Args;
-use serde::Serialize;
 
 use crate::cli::shared::{BundleFlags, CliResult, Output, file_io};
 
@@ -28,42 +27,21 @@ pub(crate) struct RebuildLog {
     trust: BundleFlags,
 }
 
-#[derive(Serialize)]
-struct RebuiltJson {
-    folder: String,
-    origin: String,
-    leaves: u64,
-    root: String,
-    behind: usize,
-    gaps: Vec<u64>,
-}
-
 impl RebuildLog {
     pub(super) fn run(self, output: Output) -> CliResult {
         file_io::expect_empty(&self.out)?;
         let beginning = super::open_copy(&self.trust, None)?;
         let rebuilt = recovery::rebuild(&beginning, &self.receipts, &self.out, output)?;
-        let json = RebuiltJson {
-            folder: self.out.display().to_string(),
-            origin: rebuilt.checkpoint.origin.to_string(),
-            leaves: rebuilt.checkpoint.size.get(),
-            root: rebuilt.checkpoint.root.to_hex(),
-            behind: rebuilt.later_leaves,
-            gaps: rebuilt.gaps,
-        };
-        output.result("tally.recover-rebuilt/v1", &json, || {
+        output.result("tally.recover-rebuilt/v1", &rebuilt, || {
             let mut lines = vec![format!(
                 "{} entries were rebuilt in `{}`; a majority of the nodes has signed them",
-                json.leaves, json.folder
+                rebuilt.leaves, rebuilt.folder
             )];
-            if json.behind > 0 {
+            if let count @ 1.. = rebuilt.later_leaves {
                 let advice = "`tally recover refill` sends them again";
-                lines.push(format!(
-                    "receipts have {} later entries: {advice}",
-                    json.behind
-                ));
+                lines.push(format!("receipts have {count} later entries: {advice}"));
             }
-            lines.extend((!json.gaps.is_empty()).then(|| super::GAP_ADVICE.to_owned()));
+            lines.extend((!rebuilt.gaps.is_empty()).then(|| super::GAP_ADVICE.to_owned()));
             lines.join("\n")
         })
     }

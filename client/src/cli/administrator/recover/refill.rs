@@ -3,12 +3,11 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use admin::recovery::{Concern, HandedIn, ParsedNote, Refill, Refilled, certifies, describe};
+use admin::recovery::{HandedIn, ParsedNote, Refill, Refilled, certifies, describe};
 use caucus::Roster;
 use clap::Args;
 use cluster_client::Client;
 use receipt::Leaf;
-use serde::Serialize;
 
 use crate::cli::shared::{
     CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, RetryFlag, file_io,
@@ -75,117 +74,64 @@ impl ResendLost {
             .map_err(|error| trust::no_answer("check whether the results are certified", &error))?;
         let NoteSources { receipts, logs } = self.sources;
         let handed_in = HandedIn { receipts, logs };
-        let refilled = refill
-            .run(&opened.bundle, &handed_in, &self.out, output)
-            .await?;
-        let summary = RefillSummary::new(&refilled, opened.election.latest().roster(), output);
-        output.result("tally.refilled/v1", &summary, || summary.text())?;
-        Ok(summary.exit())
+        let name = |note: &ParsedNote| note_name(note, opened.election.latest().roster(), output);
+        let refilling = refill.run(&opened.bundle, &handed_in, &self.out, output, name);
+        let refilled = refilling.await?;
+        output.result("tally.refilled/v1", &refilled, || text(&refilled))?;
+        Ok(exit(&refilled))
     }
 }
 
-/// A [`Refilled`] with one line for each concern.
-#[derive(Default, Serialize)]
-pub(super) struct RefillSummary {
-    sent: usize,
-    recorded: usize,
-    gap_before: Option<u64>,
-    not_sent: Vec<String>,
-    not_checked: Vec<String>,
-    pub(super) sign_again: Vec<String>,
-    after_certification: Vec<String>,
-    corrections: Vec<String>,
-    rivals: Vec<String>,
-    #[serde(rename = "unguarded")]
-    not_blocked: Vec<String>,
-    changes_certified: bool,
+fn sections(refilled: &Refilled) -> [(&'static str, &[String]); 7] {
+    [
+        (
+            "not checked, because no node has answered; run `tally recover refill` again, and look at `tally results`:",
+            &refilled.not_checked,
+        ),
+        (
+            "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
+            &refilled.not_blocked,
+        ),
+        (
+            "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
+            &refilled.corrections,
+        ),
+        (
+            "these are in the log, but another report counts for their precincts; reviewers must decide:",
+            &refilled.rivals,
+        ),
+        ("not in the log again:", &refilled.not_sent),
+        (
+            "not sent; sign again the acts that you still want:",
+            &refilled.sign_again,
+        ),
+        (
+            "kept back by this command, because they followed the certification; certify again, then repeat this command:",
+            &refilled.after_certification,
+        ),
+    ]
 }
 
-impl RefillSummary {
-    pub(super) fn new(refilled: &Refilled, roster: &Roster, output: Output) -> Self {
-        let mut summary = Self {
-            sent: refilled.sent,
-            recorded: refilled.recorded,
-            gap_before: refilled.gap_before,
-            changes_certified: refilled.changes_certified,
-            ..Self::default()
-        };
-        for (note, concern) in &refilled.concerns {
-            let name = note_name(note, roster, output);
-            match concern {
-                Concern::NotChecked(error) => summary.not_checked.push(format!("{name}, and all after it: {error}")),
-                Concern::NotSent(why) => summary.not_sent.push(format!("{name}: {why}")),
-                Concern::SignAgain => summary.sign_again.push(name),
-                Concern::AfterCertification => summary.after_certification.push(name),
-                Concern::Correction => summary.corrections.push(name),
-                Concern::Rival => summary.rivals.push(name),
-                Concern::WouldHaveBlocked(new) => {
-                    let line = format!("{}; stopped by {name}", note_name(new, roster, output));
-                    summary.not_blocked.push(line);
-                }
-                Concern::MayHaveBlocked => summary.not_blocked.push(format!(
-                    "not checked for {name}: no node sends the log; under an embargo give --read-key"
-                )),
-            }
-        }
-        if let Some(error) = &refilled.certification_not_checked {
-            let line = format!("whether the certified results have changed: {error}");
-            summary.not_checked.push(line);
-        }
-        summary
-    }
+pub(super) fn exit(refilled: &Refilled) -> Exit {
+    let is_complete = sections(refilled).iter().all(|(_, list)| list.is_empty());
+    Exit::Refused.or_done_if(is_complete && !refilled.changes_certified)
+}
 
-    fn sections(&self) -> [(&'static str, &[String]); 7] {
-        [
-            (
-                "not checked, because no node has answered; run `tally recover refill` again, and look at `tally results`:",
-                &self.not_checked,
-            ),
-            (
-                "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
-                &self.not_blocked,
-            ),
-            (
-                "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
-                &self.corrections,
-            ),
-            (
-                "these are in the log, but another report counts for their precincts; reviewers must decide:",
-                &self.rivals,
-            ),
-            ("not in the log again:", &self.not_sent),
-            (
-                "not sent; sign again the acts that you still want:",
-                &self.sign_again,
-            ),
-            (
-                "kept back by this command, because they followed the certification; certify again, then repeat this command:",
-                &self.after_certification,
-            ),
-        ]
+pub(super) fn text(refilled: &Refilled) -> String {
+    let recorded = refilled.recorded;
+    let mut lines = vec![format!("lost entries that were recorded now: {recorded}")];
+    lines.extend(refilled.gap_before.map(|_| super::GAP_ADVICE.to_owned()));
+    let changed = "the certified results have changed; publishers must check them, then close and certify again";
+    lines.extend(refilled.changes_certified.then(|| changed.to_owned()));
+    for (heading, list) in sections(refilled) {
+        lines.extend((!list.is_empty()).then(|| heading.to_owned()));
+        lines.extend(list.iter().map(|act| format!("  {act}")));
     }
-
-    pub(super) fn exit(&self) -> Exit {
-        let is_complete = self.sections().iter().all(|(_, list)| list.is_empty());
-        Exit::Refused.or_done_if(is_complete && !self.changes_certified)
-    }
-
-    pub(super) fn text(&self) -> String {
-        let recorded = self.recorded;
-        let mut lines = vec![format!("lost entries that were recorded now: {recorded}")];
-        lines.extend(self.gap_before.map(|_| super::GAP_ADVICE.to_owned()));
-        let changed = "the certified results have changed; publishers must check them, then close and certify again";
-        lines.extend(self.changes_certified.then(|| changed.to_owned()));
-        for (heading, list) in self.sections() {
-            lines.extend((!list.is_empty()).then(|| heading.to_owned()));
-            lines.extend(list.iter().map(|act| format!("  {act}")));
-        }
-        lines.join("\n")
-    }
+    lines.join("\n")
 }
 
 /// JSON names a note by its leaf and ids; people get the names that they know.
-fn note_name(note: &ParsedNote, roster: &Roster, output: Output) -> String {
+pub(super) fn note_name(note: &ParsedNote, roster: &Roster, output: Output) -> String {
     let leaf = &note.leaf;
     let what = if certifies(leaf) {
         "the certification; publishers compare today's totals with those that they certified, then close and certify again".to_owned()

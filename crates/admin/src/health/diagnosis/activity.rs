@@ -7,8 +7,7 @@ use proto::v1::node_activity::{Desks, Queue};
 use super::Diagnosis;
 use crate::health::checks::{self, Impact};
 use crate::health::observation::Observation;
-use crate::health::summary::{Badge, Row};
-use crate::health::verdict::State;
+use crate::health::summary::{Badge, Row, State};
 use crate::health::wording::{counted, duration_text};
 
 pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {

@@ -5,8 +5,7 @@ use assets::runbooks::limits;
 use super::Diagnosis;
 use crate::health::checks::{self, Impact};
 use crate::health::observation::{MachineProbe, Observation, SiteProbe};
-use crate::health::summary::{Badge, Row};
-use crate::health::verdict::State;
+use crate::health::summary::{Badge, Row, State};
 use crate::health::wording::duration_text;
 use crate::members::View;
 
@@ -22,7 +21,8 @@ pub(super) fn diagnose(observation: &Observation, diagnosis: &mut Diagnosis) -> 
     });
     let rows = rows.collect();
     let configured = || external.card_sites.iter().flatten();
-    if configured().count() > 0 && !configured().any(SiteProbe::serves_page) {
+    let serves_page = configured().flat_map(machines).any(|it| it.fault.is_none());
+    if configured().count() > 0 && !serves_page {
         diagnosis.raise_impact(Impact::NoPage);
     }
     if let [Some(first), Some(second)] = &external.card_sites {
@@ -64,10 +64,8 @@ fn row(
 ) -> Row {
     let subject = format!("the cards' {position} address, {},", site_probe.site);
     if let Err(cause) = &site_probe.machines {
-        diagnosis.add(
-            checks::PAGE_DOWN,
-            format!("{subject} does not open: {cause}"),
-        );
+        let message = format!("{subject} does not open: {cause}");
+        diagnosis.add(checks::PAGE_DOWN, message);
         return State::Failed
             .badge("Fix the DNS")
             .row(name, "leads to no machine");

@@ -10,12 +10,11 @@ use super::{Diagnosis, machines, nodes};
 use crate::health::checks::{self, CheckName, Impact};
 use crate::health::history::History;
 use crate::health::observation::Observation;
-use crate::health::summary::NodePanel;
-use crate::health::verdict::State;
+use crate::health::summary::{NodePanel, State};
 use crate::members::contact::Contact;
 use crate::members::majority::Voters;
-use crate::members::outage::Outage;
-use crate::members::{View, faults, health, links, signing, slow_leader};
+use crate::members::outage::{self, Outage};
+use crate::members::{View, faults, health, links, signing};
 
 pub(super) fn diagnose(
     observation: &Observation,
@@ -30,11 +29,11 @@ pub(super) fn diagnose(
         return panels;
     }
     let outage = Outage::detect(view);
-    let stuck_leader = outage.as_ref().and_then(Outage::node_to_stop);
+    let stuck_leader = outage.as_ref().and_then(|it| it.node_to_stop.as_deref());
     if let Some(outage) = &outage {
-        diagnosis.add_for_node(stuck_leader, checks::NO_RECEIPTS, outage.to_string());
+        diagnosis.add_for_node(stuck_leader, checks::NO_RECEIPTS, &outage.verdict);
     }
-    let slow_leader = slow_leader::detect(view);
+    let slow_leader = outage::slow_leader(view);
     if let Some(leader) = slow_leader {
         let message = format!("{leader} leads and is slow. Move the lead to another node.");
         diagnosis.add_for_node(slow_leader, checks::SLOW_LEADER, message);
@@ -77,8 +76,7 @@ fn culprit_panel(name: &str, culprit: &str, is_slow: bool) -> NodePanel {
 
 /// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
 pub(super) fn leader_text(view: &View) -> String {
-    let is_blamed = Outage::detect(view).is_some_and(|it| it.node_to_stop().is_some())
-        || slow_leader::detect(view).is_some();
+    let is_blamed = outage::blamed_leader(view).is_some();
     match health::named_leader(view) {
         _ if view.responding().next().is_none() => "It is not known which node leads.".to_owned(),
         Some(node) if is_blamed || health::why_leaderless(view).is_none() => {

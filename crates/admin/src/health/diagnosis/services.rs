@@ -7,8 +7,7 @@ use crate::health::checks::{self, CheckName, Impact};
 use crate::health::observation::{
     BackupState, Comparison, Comparisons, ExternalChecks, Observation,
 };
-use crate::health::summary::{Badge, Row};
-use crate::health::verdict::State;
+use crate::health::summary::{Badge, Row, State};
 use crate::health::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.
@@ -57,9 +56,8 @@ pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis)
 pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
     let (age, interval, failure_streak) = if let Some(canary) = observation.canary {
-        let age = canary
-            .last_receipt
-            .map(|it| observation.now.saturating_sub(it));
+        let last_receipt = canary.last_receipt;
+        let age = last_receipt.map(|it| observation.now.saturating_sub(it));
         (age, canary.every_seconds, canary.failure_streak)
     } else {
         let activity = observation.newest_activity();
@@ -146,9 +144,8 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
 }
 
 pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis) -> Vec<Row> {
-    let leader = observation
-        .activities()
-        .find(|(it, _)| it.ready && it.role == "leader");
+    let mut activities = observation.activities();
+    let leader = activities.find(|(it, _)| it.ready && it.role == "leader");
     let witnesses = match leader.map(|(_, activity)| activity.witnesses.as_slice()) {
         None => return vec![Badge::NOT_CHECKED.row("Witness", "no leader answers")],
         Some([]) => return vec![Badge::NOT_CHECKED.row("Witness", "none is configured")],

@@ -5,8 +5,7 @@ use caucus::with_commas;
 use maud::{Html, html};
 
 use crate::health::history::CHART_MINUTES;
-use crate::health::summary::{ChartData, ChartMinute};
-use crate::health::text::NO_FIGURE;
+use crate::health::summary::{ChartData, ChartMinute, NO_FIGURE};
 
 /// The top and the bottom of the drawing, in pixels.
 const TOP: u64 = 20;
@@ -15,40 +14,28 @@ const BOTTOM: u64 = 116;
 /// A minute's place from the left, and its figure.
 type Point = (u64, u64);
 
-pub(super) fn bars(
-    title: &str,
-    charts: &ChartData,
-    figure: fn(&ChartMinute) -> Option<u64>,
-) -> Html {
-    chart(title, charts, figure, |points, scale_max| {
-        html! {
-            @for (column, value) in points {
-                @let y = y_pixel(*value, scale_max);
-                rect x=(x_percent(*column, 1)) y=(y) width="1.3%" height=(BOTTOM - y) {}
-            }
+pub(super) fn bars(points: &[Point], scale_max: u64) -> Html {
+    html! {
+        @for (column, value) in points {
+            @let y = y_pixel(*value, scale_max);
+            rect x=(x_percent(*column, 1)) y=(y) width="1.3%" height=(BOTTOM - y) {}
         }
-    })
+    }
 }
 
 /// Minutes without a figure leave a gap.
-pub(super) fn line(
-    title: &str,
-    charts: &ChartData,
-    figure: fn(&ChartMinute) -> Option<u64>,
-) -> Html {
-    chart(title, charts, figure, |points, scale_max| {
-        html! {
-            @for (column, value) in points { circle cx=(x_percent(*column, 5)) cy=(y_pixel(*value, scale_max)) r="2" {} }
-            @for [(from, before), (to, after)] in points.array_windows() {
-                @if from + 1 == *to {
-                    line.value x1=(x_percent(*from, 5)) y1=(y_pixel(*before, scale_max)) x2=(x_percent(*to, 5)) y2=(y_pixel(*after, scale_max)) {}
-                }
+pub(super) fn line(points: &[Point], scale_max: u64) -> Html {
+    html! {
+        @for (column, value) in points { circle cx=(x_percent(*column, 5)) cy=(y_pixel(*value, scale_max)) r="2" {} }
+        @for [(from, before), (to, after)] in points.array_windows() {
+            @if from + 1 == *to {
+                line.value x1=(x_percent(*from, 5)) y1=(y_pixel(*before, scale_max)) x2=(x_percent(*to, 5)) y2=(y_pixel(*after, scale_max)) {}
             }
         }
-    })
+    }
 }
 
-fn chart(
+pub(super) fn render(
     title: &str,
     charts: &ChartData,
     figure: fn(&ChartMinute) -> Option<u64>,
@@ -60,14 +47,11 @@ fn chart(
         (CHART_MINUTES - 1).saturating_sub(ago)
     };
     let minutes = charts.minutes.iter();
-    let points = minutes.filter_map(|it| Some((column(it), figure(it)?)));
-    let points: Vec<Point> = points.collect();
+    let point = |minute: &ChartMinute| Some((column(minute), figure(minute)?));
+    let points: Vec<Point> = minutes.clone().filter_map(point).collect();
     let highest = points.iter().map(|(_, value)| *value).max().unwrap_or(0);
     let scale_max = round_up(highest);
-    let stops = charts
-        .minutes
-        .iter()
-        .filter(|it| !it.stopped_nodes.is_empty());
+    let stops = minutes.filter(|it| !it.stopped_nodes.is_empty());
     let [start_label, middle_label] = &charts.time_labels;
     html! {
         div.title { h2 { (title) } b { (newest.and_then(figure).map_or_else(|| NO_FIGURE.to_owned(), |it| with_commas(&it))) } }

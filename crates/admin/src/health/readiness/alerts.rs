@@ -12,7 +12,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use tlog::UnixSeconds;
 
-use crate::health::monitoring::{ApiClient, watched_node_count};
+use crate::health::monitoring::ApiClient;
 use crate::health::observation::Comparison;
 
 const HOUR: u64 = 3_600;
@@ -23,6 +23,7 @@ const CODE_VALID_HOURS: u64 = 24;
 /// How long a test alert fires. It ends before the pager's route repeats it.
 const TEST_ALERT_SECONDS: u64 = 180;
 
+const SET_UP_ADVICE: &str = "set it up as docs/monitoring.md says; after a start, wait two minutes";
 const TEST_ADVICE: &str =
     "warn the person on call, and run `tally doctor --readiness --prometheus URL --test-alert`";
 
@@ -53,15 +54,39 @@ impl AlertCheck {
 
     /// Follows an alert's path, and stops at the first gap.
     async fn check_path(&self, node: &NodeStatus) -> Result<Check, String> {
+        let missing =
+            |message: &str, remedy: &str| Ok(Check::missing(Topic::Alerts, message, remedy));
         let prometheus = &self.prometheus;
-        if let Some(fault) = prometheus_fault(prometheus, node).await? {
-            return Ok(fault);
+        let voters = node.members.iter().filter(|member| member.voter).count();
+        let watched = prometheus.watched_node_count(node).await?;
+        if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
+            let message = format!("Prometheus reads {watched} of this election's {voters} nodes");
+            let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
+            return missing(&message, remedy);
+        }
+        if let Comparison::Differs(message) = prometheus.check_watchers().await {
+            return missing(&message, "follow ops/runbooks/TallyWatcherMissing.md");
+        }
+        // Other sets of rules have a `Watchdog` too.
+        let query = [("type", "alert")];
+        let rules = prometheus.text("api/v1/rules", &query).await?;
+        if !rules.contains("\"TallyNoLeader\"") {
+            return missing("Prometheus lacks Tally's alert rules", SET_UP_ADVICE);
         }
         let Some(alertmanager) = prometheus.alertmanager(self.alertmanager.as_ref()).await? else {
-            return Ok(not_set_up("Prometheus knows no Alertmanager"));
+            return missing("Prometheus knows no Alertmanager", SET_UP_ADVICE);
         };
-        if let Some(fault) = alertmanager_fault(&alertmanager).await? {
-            return Ok(fault);
+        let watchdog = [("filter", "alertname=\"Watchdog\"")];
+        let alerts: Vec<IgnoredAny> = alertmanager.json("api/v2/alerts", &watchdog).await?;
+        if alerts.is_empty() {
+            let message = "the alert `Watchdog`, which always fires, has not reached Alertmanager";
+            return missing(message, SET_UP_ADVICE);
+        }
+        let silences: Vec<Silence> = alertmanager.json("api/v2/silences", &[]).await?;
+        if let Some(Silence { id, .. }) = silences.iter().find(|it| it.may_hide_faults()) {
+            let message = format!("the silence {id} in Alertmanager may hide alerts");
+            let remedy = "end it with `amtool --alertmanager.url=URL silence expire ID`";
+            return missing(&message, remedy);
         }
         let now = SystemClock::start().unix().get();
         let sender = self.sender.as_deref();
@@ -77,49 +102,6 @@ impl AlertCheck {
              the receiver `pager` as docs/monitoring.md says",
         ))
     }
-}
-
-fn not_set_up(message: &str) -> Check {
-    let remedy = "set it up as docs/monitoring.md says; after a start, wait two minutes";
-    Check::missing(Topic::Alerts, message, remedy)
-}
-
-async fn prometheus_fault(
-    prometheus: &ApiClient,
-    node: &NodeStatus,
-) -> Result<Option<Check>, String> {
-    let voters = node.members.iter().filter(|member| member.voter).count();
-    let watched = watched_node_count(prometheus, node).await?;
-    if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
-        let message = format!("Prometheus reads {watched} of this election's {voters} nodes");
-        let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
-        return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
-    }
-    if let Comparison::Differs(message) = prometheus.check_watchers().await {
-        let remedy = "follow ops/runbooks/TallyWatcherMissing.md";
-        return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
-    }
-    // Other sets of rules have a `Watchdog` too.
-    let query = [("type", "alert")];
-    let rules = prometheus.text("api/v1/rules", &query).await?;
-    Ok((!rules.contains("\"TallyNoLeader\""))
-        .then(|| not_set_up("Prometheus lacks Tally's alert rules")))
-}
-
-async fn alertmanager_fault(alertmanager: &ApiClient) -> Result<Option<Check>, String> {
-    let watchdog = [("filter", "alertname=\"Watchdog\"")];
-    let alerts: Vec<IgnoredAny> = alertmanager.json("api/v2/alerts", &watchdog).await?;
-    if alerts.is_empty() {
-        let message = "the alert `Watchdog`, which always fires, has not reached Alertmanager";
-        return Ok(Some(not_set_up(message)));
-    }
-    let silences: Vec<Silence> = alertmanager.json("api/v2/silences", &[]).await?;
-    let silence = silences.iter().find(|it| it.may_hide_faults());
-    Ok(silence.map(|Silence { id, .. }| {
-        let message = format!("the silence {id} in Alertmanager may hide alerts");
-        let remedy = "end it with `amtool --alertmanager.url=URL silence expire ID`";
-        Check::missing(Topic::Alerts, message, remedy)
-    }))
 }
 
 #[derive(Deserialize)]

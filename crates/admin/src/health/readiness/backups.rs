@@ -15,7 +15,7 @@ use tlog::Hash;
 
 use crate::auditor::backup::{Inventory, read_inventory, verify};
 use crate::auditor::log_monitor::NodeLog;
-use crate::health::monitoring::{ApiClient, watched_node_count};
+use crate::health::monitoring::ApiClient;
 use crate::members::view::RespondingNode;
 
 /// How far the clock of the machine that saves backups may be ahead.
@@ -35,15 +35,15 @@ pub(super) async fn check_folder(
     let missing = |message| Check::missing(Topic::Backup, message, SAVE_ADVICE);
     let unknown = |message, remedy| Check::not_checked(Topic::Backup, message, remedy);
     let now = SystemClock::start().unix().get();
+    let path = folder.display();
     let (file, inventory) = match newest_backup(folder, node.status, now) {
         Ok(Some(newest)) => newest,
         Ok(None) => {
-            let path = folder.display();
             let message = format!("`{path}` has no readable backup of this election's log");
             return missing(message);
         }
         Err(error) => {
-            let message = format!("cannot read the folder `{}`: {error}", folder.display());
+            let message = format!("cannot read the folder `{path}`: {error}");
             return unknown(message, FOLDER_ADVICE);
         }
     };
@@ -84,7 +84,7 @@ pub(super) async fn check_folder(
 pub(super) async fn check_metrics(prometheus: &ApiClient, node: &NodeStatus) -> Check {
     let unknown = |message: String| Check::not_checked(Topic::Backup, message, FOLDER_ADVICE);
     let answers = futures::try_join!(
-        watched_node_count(prometheus, node),
+        prometheus.watched_node_count(node),
         prometheus.query_number("max(up{job=\"tally-backup\"})"),
         prometheus
             .query_number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),
