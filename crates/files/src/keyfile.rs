@@ -16,22 +16,21 @@
 //! Salt and initialisation vector are arguments: this module draws no random bytes and prompts for nothing.
 
 mod card;
-mod disk;
 mod passphrase;
 mod sealed;
 mod secret_file;
 
-use std::path::PathBuf;
+use std::io;
+use std::path::{Path, PathBuf};
 
 use tlog::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
+use crate::whole::{self, Access};
 pub use card::{BadCard, CardForm, TypedCard, card_chunks, card_seed, parse_card};
-pub use disk::{read, write_new};
 pub use passphrase::{Passphrase, SYSTEMD_CREDENTIAL, credential_file};
 pub use sealed::{SaltAndIv, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
 
-/// The beginning of a plain secret key.
 const PLAIN_PREFIX: &str = "PRIVATE+KEY+";
 
 #[derive(Debug)]
@@ -49,7 +48,6 @@ pub struct KeyFile {
     exposure: Option<ExposedSecret>,
 }
 
-/// Whether a passphrase is needed.
 enum Content {
     Plain(Box<SecretKey>),
     Sealed(String),
@@ -62,7 +60,7 @@ pub enum Error {
     Read {
         path: PathBuf,
         #[source]
-        source: std::io::Error,
+        source: io::Error,
     },
     #[error("not a secret key")]
     BadPlainKey(#[source] SecretKeyError),
@@ -80,10 +78,7 @@ pub enum Error {
     WrongPassphrase { name: String },
     /// The encrypted key does not match the public key on the first line.
     #[error("the encrypted key is not the one that its first line names, `{name}`")]
-    OtherKey {
-        /// The name on the first line.
-        name: String,
-    },
+    OtherKey { name: String },
     #[error("`{name}` is a key of the other kind: one signs texts, the other cosigns checkpoints")]
     OtherKind { name: String },
     /// The passphrase is missing, is too short or too long, or has more than one line.
@@ -100,9 +95,8 @@ impl KeyFile {
     pub fn parse(text: &str) -> Result<Self, Error> {
         if text.starts_with(PLAIN_PREFIX) {
             let key = SecretKey::from_plain(text.trim_end()).map_err(Error::BadPlainKey)?;
-            let verifier = key.verifier().clone();
             return Ok(Self {
-                verifier,
+                verifier: key.verifier().clone(),
                 content: Content::Plain(Box::new(key)),
                 exposure: None,
             });
@@ -204,4 +198,28 @@ fn other_kind(verifier: &VerifierKey) -> Error {
     Error::OtherKind {
         name: verifier.name().to_string(),
     }
+}
+
+pub fn read(path: &Path) -> Result<KeyFile, Error> {
+    let (key, exposure) = read_secret(path, KeyFile::parse)?;
+    Ok(KeyFile { exposure, ..key })
+}
+
+fn read_secret<T>(
+    path: &Path,
+    parse: fn(&str) -> Result<T, Error>,
+) -> Result<(T, Option<ExposedSecret>), Error> {
+    let read_error = |source| Error::Read {
+        path: path.to_owned(),
+        source,
+    };
+    let file = SecretFile::read(path).map_err(read_error)?;
+    let secret = parse(file.text().map_err(read_error)?)?;
+    Ok((secret, file.exposure().cloned()))
+}
+
+/// Writes a new key file that only its owner can read. It is an error if the file exists. When this returns, the file
+/// survives a power cut, so the public half may be enrolled.
+pub fn write_new(path: &Path, text: &str) -> io::Result<()> {
+    whole::write_new(path, text.as_bytes(), Access::Owner)
 }

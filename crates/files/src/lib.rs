@@ -1,12 +1,4 @@
 //! Files and text that come from people, or go to them.
-//!
-//! ```text
-//! text       decodes what people save and type
-//! printable  makes their text safe for a terminal, a page or a log
-//! dates      writes moments for people
-//! keyfile    secret keys, plain or encrypted with a passphrase
-//! whole      writes a file or a folder whole, or not at all
-//! ```
 
 pub mod dates;
 pub mod keyfile;

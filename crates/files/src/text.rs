@@ -17,4 +17,4 @@ pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, normalize_lines};
 pub use number::{DecimalMark, is_digits, whole_number_digits, without_exponent};
 pub use typography::{normalize_name, straighten_quotes};
-pub use words::{has_listed_word, is_listed_word, words};
+pub use words::{has_listed_word, is_listed_word, joined, words, words_without};

@@ -25,6 +25,8 @@
 
 use tlog::crockford;
 
+use crate::text::joined;
+
 /// The number of symbols in a chunk, including its check symbol.
 const CHUNK_LEN: usize = 5;
 
@@ -34,9 +36,8 @@ const SEED_SUFFIX: &[u8; 16] = b"tally card key/1";
 /// How a key is written on its card.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CardForm {
-    /// 7 chunks.
     Short,
-    /// 13 chunks, for keys of earlier releases.
+    /// For keys of earlier releases.
     Long,
 }
 
@@ -50,7 +51,6 @@ pub struct TypedCard {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BadCard {
-    /// Too few or too many symbols.
     #[error(
         "this card has {chunks} groups of {CHUNK_LEN} letters and digits; {found} letters and digits were typed"
     )]
@@ -65,17 +65,11 @@ pub enum BadCard {
         chunk: usize,
         character: char,
     },
-    /// A chunk whose check symbol does not match.
-    #[error("group {} was misread: its last letter does not fit; type it again", join_chunks(.chunks))]
+    #[error("group {} was misread: its last letter does not fit; type it again", joined(.chunks, " and group "))]
     Misread {
         /// The chunks, from 1.
         chunks: Vec<usize>,
     },
-}
-
-fn join_chunks(chunks: &[usize]) -> String {
-    let chunks: Vec<String> = chunks.iter().map(ToString::to_string).collect();
-    chunks.join(" and group ")
 }
 
 impl CardForm {
@@ -98,16 +92,14 @@ impl CardForm {
             chunk: number,
             character,
         })?;
-        if symbols.len() == CHUNK_LEN && self.is_valid_chunk(number, &symbols) {
-            Ok(())
-        } else {
-            Err(BadCard::Misread {
+        if symbols.len() != CHUNK_LEN || !self.is_valid_chunk(number, &symbols) {
+            return Err(BadCard::Misread {
                 chunks: vec![number],
-            })
+            });
         }
+        Ok(())
     }
 
-    /// Whether the check symbol of a chunk matches.
     fn is_valid_chunk(self, number: usize, chunk: &[u8]) -> bool {
         let split = chunk.split_last();
         split.is_some_and(|(last, data)| *last == self.check_symbol(number, data))

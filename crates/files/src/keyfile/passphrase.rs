@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use pkcs8::der::zeroize::Zeroizing;
 
-use crate::keyfile::{Error, ExposedSecret, SecretFile};
+use crate::keyfile::{Error, ExposedSecret, read_secret};
 
 /// The name of the service manager's credential.
 pub const SYSTEMD_CREDENTIAL: &str = "tally-passphrase";
@@ -45,16 +45,8 @@ impl Passphrase {
     }
 
     pub fn read(path: &Path) -> Result<Self, Error> {
-        let read_error = |source| Error::Read {
-            path: path.to_owned(),
-            source,
-        };
-        let file = SecretFile::read(path).map_err(read_error)?;
-        let passphrase = Self::parse(file.text().map_err(read_error)?)?;
-        Ok(Self {
-            exposure: file.exposure().cloned(),
-            ..passphrase
-        })
+        let (parsed, exposure) = read_secret(path, Self::parse)?;
+        Ok(Self { exposure, ..parsed })
     }
 
     /// Set if every user of the machine may read the passphrase's file.

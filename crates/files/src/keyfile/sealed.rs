@@ -3,7 +3,7 @@
 use pkcs8::der::Decode as _;
 use pkcs8::der::pem::LineEnding;
 use pkcs8::der::zeroize::Zeroizing;
-use pkcs8::pkcs5::{pbes2, scrypt};
+use pkcs8::pkcs5::{pbes2, scrypt::Params};
 use pkcs8::spki::AlgorithmIdentifierRef;
 use pkcs8::{EncryptedPrivateKeyInfoRef, ObjectIdentifier, PrivateKeyInfoRef, SecretDocument};
 use tlog::VerifierKey;
@@ -22,6 +22,9 @@ const SEED_PREFIX: [u8; 2] = [0x04, 0x20];
 /// The cost of a guess: 2^15 blocks of 1 KiB. OpenSSL and other readers of PKCS#8 accept this cost with their
 /// default limits.
 const SCRYPT_LOG_N: u8 = 15;
+
+const NOT_PEM: Error = Error::Damaged("it is not PEM");
+const NOT_PKCS8: Error = Error::Damaged("it is not PKCS#8");
 
 /// The random bytes for one sealed key. Never use them twice.
 #[derive(Debug, Clone, Copy)]
@@ -59,10 +62,8 @@ pub fn seal_pem(
     passphrase: &Passphrase,
     salt_and_iv: &SaltAndIv,
 ) -> Result<String, Error> {
-    let (_, document) =
-        SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
-    let info = PrivateKeyInfoRef::from_der(document.as_bytes())
-        .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
+    let (_, document) = SecretDocument::from_pem(pem).map_err(|_| NOT_PEM)?;
+    let info = PrivateKeyInfoRef::from_der(document.as_bytes()).map_err(|_| NOT_PKCS8)?;
     encrypt(&info, passphrase, salt_and_iv)
 }
 
@@ -87,12 +88,8 @@ fn encrypt(
     passphrase: &Passphrase,
     salt_and_iv: &SaltAndIv,
 ) -> Result<String, Error> {
-    let cost = scrypt::Params::new(
-        SCRYPT_LOG_N,
-        scrypt::Params::RECOMMENDED_R,
-        scrypt::Params::RECOMMENDED_P,
-    )
-    .map_err(|_| Error::Damaged("the cost of a guess is out of range"))?;
+    let cost = Params::new(SCRYPT_LOG_N, Params::RECOMMENDED_R, Params::RECOMMENDED_P)
+        .map_err(|_| Error::Damaged("the cost of a guess is out of range"))?;
     let parameters =
         pbes2::Parameters::generate_scrypt_aes256cbc(cost, &salt_and_iv.salt, salt_and_iv.iv)
             .map_err(|_| Error::Damaged("the salt is too long"))?;
@@ -103,13 +100,11 @@ fn encrypt(
 }
 
 fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocument, Error> {
-    let (label, document) =
-        SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
+    let (label, document) = SecretDocument::from_pem(pem).map_err(|_| NOT_PEM)?;
     if label != PEM_LABEL {
         return Err(Error::Damaged("it is not labelled ENCRYPTED PRIVATE KEY"));
     }
-    let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes())
-        .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
+    let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes()).map_err(|_| NOT_PKCS8)?;
     // The cipher's padding detects nearly every wrong passphrase. The structure inside detects the rest.
     passphrase
         .forms()
@@ -128,8 +123,7 @@ pub(crate) fn open(
 ) -> Result<SecretKey, Error> {
     let name = verifier.name().to_string();
     let plaintext = decrypt(&name, pem, passphrase)?;
-    let info = PrivateKeyInfoRef::from_der(plaintext.as_bytes())
-        .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
+    let info = PrivateKeyInfoRef::from_der(plaintext.as_bytes()).map_err(|_| NOT_PKCS8)?;
     if info.algorithm.oid != ED25519 {
         return Err(Error::Damaged("it is not an Ed25519 key"));
     }

@@ -49,18 +49,14 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
         return Err(NotText::Zero { line });
     }
     if is_malformed && let Some((valid, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
-        return Err(not_utf8(valid));
+        let last = valid.rsplit('\n').next().unwrap_or_default();
+        let skipped = last.chars().count().saturating_sub(20);
+        return Err(NotText::Encoding {
+            line: line_at_end(valid),
+            before: last.chars().skip(skipped).collect(),
+        });
     }
     Ok(text)
-}
-
-fn not_utf8(valid: &str) -> NotText {
-    let last = valid.rsplit('\n').next().unwrap_or_default();
-    let skipped = last.chars().count().saturating_sub(20);
-    NotText::Encoding {
-        line: line_at_end(valid),
-        before: last.chars().skip(skipped).collect(),
-    }
 }
 
 fn line_at_end(text: &str) -> u64 {

@@ -40,10 +40,8 @@ impl Lines {
     /// at the end gets the number that it would have.
     pub fn file_line(&self, line: u32) -> u32 {
         let position = usize::try_from(line.saturating_sub(1)).ok();
-        let number = position.and_then(|position| self.numbers.get(position));
-        number
-            .copied()
-            .unwrap_or_else(|| self.line_count.saturating_add(1))
+        let number = position.and_then(|position| self.numbers.get(position).copied());
+        number.unwrap_or_else(|| self.line_count.saturating_add(1))
     }
 }
 

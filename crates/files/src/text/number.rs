@@ -18,14 +18,6 @@ impl DecimalMark {
             Self::Comma => ',',
         }
     }
-
-    /// The character that can separate groups of three digits.
-    const fn group_separator(self) -> char {
-        match self {
-            Self::Point => ',',
-            Self::Comma => '.',
-        }
-    }
 }
 
 /// The digits of a whole number. The number can have spaces around it, groups of three digits, or
@@ -47,10 +39,10 @@ pub fn whole_number_digits(text: &str, mark: DecimalMark) -> Option<String> {
         return Some(whole.to_owned());
     }
     let separator = whole.chars().find(|it| !it.is_ascii_digit())?;
-    let is_space_or_apostrophe = " \u{a0}\u{2009}\u{202f}'’".contains(separator);
+    let is_separator = ",. \u{a0}\u{2009}\u{202f}'’".contains(separator);
     let mut groups = whole.split(separator);
     let first = groups.next()?;
-    let is_valid = (separator == mark.group_separator() || is_space_or_apostrophe)
+    let is_valid = is_separator
         && is_digits(first)
         && first.len() <= 3
         && !first.starts_with('0')

@@ -7,12 +7,7 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 /// non-breaking spaces.
 pub fn normalize_name(text: &str) -> String {
     let text = ComposingNormalizerBorrowed::new_nfc().normalize(text);
-    let plain = |character: char| match character {
-        '\t' => ' ',
-        other if is_unusual_space(other) => ' ',
-        other => other,
-    };
-    let text: String = text.chars().map(plain).collect();
+    let text = text.replace(|it: char| it == '\t' || is_unusual_space(it), " ");
     text.trim_matches(' ').to_owned()
 }
 

@@ -26,6 +26,18 @@ pub fn words(text: &str) -> Vec<String> {
     plain.split_whitespace().map(str::to_owned).collect()
 }
 
+/// The [`words`] of a text that are not in `word_list`.
+pub fn words_without(text: &str, word_list: &str) -> Vec<String> {
+    let mut words = words(text);
+    words.retain(|word| !is_listed_word(word, word_list));
+    words
+}
+
+pub fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
+    let items: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
+    items.join(separator)
+}
+
 /// Whether the word is among those of `word_list`, which are separated by spaces.
 pub fn is_listed_word(word: &str, word_list: &str) -> bool {
     word_list.split(' ').any(|it| it == word)
