@@ -51,12 +51,10 @@ impl fmt::Display for SkippedLines {
 
 #[derive(Debug, thiserror::Error)]
 pub enum TableError {
-    /// A file or folder does not exist or cannot be read.
     #[error("read `{path}`; check that it exists and that you may read it")]
     Unreadable { path: String, source: io::Error },
     #[error("read `{path}`")]
     NotText { path: String, source: NotText },
-    /// A file is larger than a table may be.
     #[error("read `{path}`")]
     TooLarge { path: String, source: Limit },
     #[error("read `{path}`")]
@@ -68,7 +66,6 @@ pub enum TableError {
         "`{folder}` contains no snapshots; their names begin with the release's number and end in .csv"
     )]
     NoSnapshot { folder: String },
-    /// The files do not result in a valid election.
     #[error("cannot create an election from these files: {what}")]
     InvalidElection { what: String },
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
@@ -124,11 +121,9 @@ pub enum Limit {
     Sheets(usize),
 }
 
-impl WorkbookError {
-    /// The libraries' messages name parts of the format, which helps no user.
-    pub(crate) fn damaged(_: impl std::error::Error) -> Self {
-        Self::Damaged
-    }
+/// The libraries' messages name parts of the format, which helps no user.
+pub(crate) fn damaged(_: impl std::error::Error) -> WorkbookError {
+    WorkbookError::Damaged
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -143,7 +138,6 @@ pub enum FieldError {
     RowTooLong,
     #[error("`{0}` is negative")]
     Negative(String),
-    /// A count above the maximum that a sheet can contain.
     #[error("`{0}` is too large; a count is at most {max}", max = MAX_WRITTEN)]
     TooLarge(String),
     /// A count that is not a whole number in plain digits.
@@ -246,9 +240,7 @@ impl FieldError {
 }
 
 pub fn has_exponent(text: &str) -> bool {
-    text.split_once(['e', 'E'])
-        .is_some_and(|(number, exponent)| {
-            is_digits(&number.replacen(['.', ','], "", 1))
-                && is_digits(exponent.trim_start_matches(['+', '-']))
-        })
+    let (number, exponent) = text.split_once(['e', 'E']).unwrap_or_default();
+    is_digits(&number.replacen(['.', ','], "", 1))
+        && is_digits(exponent.trim_start_matches(['+', '-']))
 }

@@ -20,11 +20,8 @@
 //!
 //! This module does not judge sheets; `caucus` does. It calculates with no floating-point numbers.
 
-mod arrivals;
 mod audit;
-mod batch_time;
 mod night_count;
-mod paths;
 mod pools;
 mod published;
 mod roster_files;
@@ -32,12 +29,28 @@ mod series;
 mod sheets;
 mod snapshot;
 
-pub use arrivals::{Arrival, arrivals};
+use std::path::{Path, PathBuf};
+
+use crate::TableError;
 pub use audit::{Audit, ExactSdes, FindingSubject, LocatedFinding, MatchRate, ReproducedAwards};
-pub use batch_time::BatchTime;
 pub use night_count::{CountSnapshot, NightCount, has_vote_files, is_vote_file};
-pub use published::PublishedUnit;
+pub use published::{BatchTime, PublishedUnit};
 pub use roster_files::RosterFiles;
 pub use series::{Series, Step, snapshot_files};
 pub use sheets::InferredSheets;
-pub use snapshot::{Equivalents, Snapshot};
+pub use snapshot::{Arrival, Equivalents, Snapshot, arrivals};
+
+/// Everything in a folder, in any order.
+fn paths_in(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
+    let paths = std::fs::read_dir(folder)
+        .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
+    paths.map_err(|source| TableError::Unreadable {
+        path: folder.display().to_string(),
+        source,
+    })
+}
+
+fn stem_of(file: &Path) -> String {
+    let name = file.file_stem().unwrap_or_default();
+    name.to_string_lossy().into_owned()
+}

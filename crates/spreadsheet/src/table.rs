@@ -5,7 +5,6 @@
 //! the encodings, [`source`] separators and sheets, and [`header`] titles. Rows without any value are skipped.
 //! A table beyond the [`limits`] is refused before it takes memory.
 
-mod body;
 mod header;
 mod join_sheets;
 mod limits;
@@ -28,9 +27,8 @@ use caucus::{Delegates, MAX_WRITTEN};
 use files::text::{self, DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
-use body::Body;
 pub use header::HeaderMatch;
-use header::{HeaderMatcher, normalize};
+use header::{Body, HeaderMatcher, normalize};
 use metadata::MAX_LISTED;
 pub use metadata::{column_letters, short_list};
 use record::Record;
@@ -58,8 +56,7 @@ pub struct Table {
 #[derive(Debug, Clone, Copy)]
 pub struct Row<'a> {
     table: &'a Table,
-    line: u64,
-    cells: &'a [String],
+    record: &'a Record,
 }
 
 impl Table {
@@ -123,8 +120,7 @@ impl Table {
         required: &[&str],
     ) -> Result<Self, TableError> {
         let header = body.header;
-        let rows = body.rows;
-        let widths = rows.iter().map(Record::filled_width);
+        let widths = body.rows.iter().map(Record::filled_width);
         let width = widths.fold(header.filled_width(), usize::max);
         let names = header.cells.iter().take(width);
         let names: Vec<String> = names.map(|name| one_line(name)).collect();
@@ -133,7 +129,7 @@ impl Table {
             source,
             columns: names.iter().map(|name| normalize(name)).collect(),
             header: names,
-            rows,
+            rows: body.rows,
             decimal_mark: DecimalMark::Point,
             short_lines: Vec::new(),
             skipped: body.skipped_lines.map(|(first, last)| SkippedLines {
@@ -164,10 +160,8 @@ impl Table {
     /// A row must have every named column. A spreadsheet writes a separator for every column that was ever touched, so
     /// values after the last name are a column without a name only if the header has separators for them.
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
-        let named = self
-            .columns
-            .get(..header.filled_width())
-            .unwrap_or_default();
+        let named_count = header.filled_width();
+        let named = self.columns.get(..named_count).unwrap_or_default();
         if let Some(missing_column) = named.get(row.cells.len()) {
             return Err(self.field_error(row.line, missing_column, FieldError::RowTooShort));
         }
@@ -181,11 +175,9 @@ impl Table {
     /// What was left out of the file: other sheets, and lines above the header. Also what is read differently from how a
     /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
-        let lines = self.short_lines.iter().take(MAX_LISTED);
-        let lines: Vec<String> = lines.map(u64::to_string).collect();
-        let short_rows = (!lines.is_empty()).then(|| {
+        let short_rows = (!self.short_lines.is_empty()).then(|| {
             let count = caucus::counted(self.short_lines.len(), "line");
-let lines = lines.join(", ");
+            let lines = text::joined(self.short_lines.iter().take(MAX_LISTED), ", ");
             format!("the last cells are missing in {count}, and are read as empty; check that none is missing further left, first in line {lines}")
         });
         let source_warnings = self.source.warnings.iter().cloned();
@@ -249,11 +241,19 @@ let lines = lines.join(", ");
     }
 
     pub fn rows(&self) -> impl Iterator<Item = Row<'_>> {
-        self.rows.iter().map(|Record { line, cells, .. }| Row {
+        self.rows.iter().map(|record| Row {
             table: self,
-            line: *line,
-            cells,
+            record,
         })
+    }
+
+    /// The values in the column with this index, also the empty ones.
+    pub fn column(&self, index: usize) -> impl Iterator<Item = &str> {
+        self.rows.iter().map(move |row| row.cell(index))
+    }
+
+    pub fn has_values(&self, column: usize) -> bool {
+        self.column(column).any(|cell| !cell.is_empty())
     }
 
     fn field_error(&self, line: u64, field: &str, wrong: FieldError) -> TableError {
@@ -287,18 +287,20 @@ fn one_line(cell: &str) -> String {
 impl<'a> Row<'a> {
     /// Its line number, as an editor shows it. In joined sheets, line 2005 is row 5 of the second sheet.
     pub fn line(self) -> u64 {
-        self.line
+        self.record.line
     }
 
     /// The value in the column with this index in [`Table::header`].
     pub fn cell(self, column: usize) -> &'a str {
-        self.cells.get(column).map_or("", String::as_str)
+        self.record.cell(column)
     }
 
-    /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows.
+    /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows,
+    /// because a quotation mark is missing.
     pub fn on_one_line(self, value: &str) -> String {
         let Table { source, header, .. } = self.table;
-        if source.cell_contains_rows(value, header.len()) {
+        let separator = source.separator.map(char::from);
+        if separator.is_some_and(|it| value.split(it).count() >= header.len()) {
             value.to_owned()
         } else {
             one_line(value)
@@ -307,7 +309,11 @@ impl<'a> Row<'a> {
 
     /// The decimal mark that the file's separator implies. A tab implies none.
     pub const fn implied_decimal_mark(self) -> Option<DecimalMark> {
-        self.table.source.decimal_mark()
+        match self.table.source.separator {
+            None | Some(b',') => Some(DecimalMark::Point),
+            Some(b';') => Some(DecimalMark::Comma),
+            Some(_) => None,
+        }
     }
 
     /// The value in a column; empty if the file has no such column.
@@ -372,7 +378,7 @@ impl<'a> Row<'a> {
     }
 
     pub fn error(self, field: &str, wrong: FieldError) -> TableError {
-        self.table.field_error(self.line, field, wrong)
+        self.table.field_error(self.line(), field, wrong)
     }
 }
 

@@ -18,9 +18,7 @@ use caucus::{
 
 pub use counts::{ExactSdes, MatchRate, ReproducedAwards};
 
-use crate::past_results::series::{Series, Step};
-use crate::past_results::sheets::InferredSheets;
-use crate::past_results::snapshot::Equivalents;
+use super::{Equivalents, InferredSheets, Series, Step};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Audit {
@@ -34,7 +32,6 @@ pub struct Audit {
     pub findings: BTreeMap<FindingCode, Vec<LocatedFinding>>,
     pub reproduced_awards: ReproducedAwards,
     pub exact_sdes: ExactSdes,
-    /// The results, added up from the sheets.
     pub results: Results,
     /// Checks that this release cannot answer, and why.
     pub unanswerable_checks: BTreeMap<FindingCode, &'static str>,

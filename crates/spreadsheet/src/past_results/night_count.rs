@@ -9,22 +9,20 @@
 //! The name of a snapshot contains its day, such as `20191020-1940`. The columns of the turnout files determine the
 //! form of the sheet. If a snapshot has no attendance for a precinct, it is the number of votes and rejected ballots.
 
-mod files;
 mod sums;
 mod turnout;
 mod votes;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use caucus::{
     Cell, County, CountyId, CountyWorth, ElectionRules, GroupId, Roster, SheetRules, TOKEN_MAX,
     Unit, UnitId, UnitKind, Worksheet,
 };
 
-use crate::past_results::paths::stem_of;
-use crate::{FieldError, Table, TableError};
-use files::{snapshot_paths, turnout_of};
+use super::{paths_in, stem_of};
+use crate::{FieldError, Table, TableError, is_table};
 use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -54,11 +52,7 @@ struct PrecinctCount {
     turnout: Turnout,
 }
 
-struct ParsedSnapshot {
-    name: String,
-    precincts: BTreeMap<UnitId, PrecinctCount>,
-    warnings: Vec<String>,
-}
+type PrecinctCounts = BTreeMap<UnitId, PrecinctCount>;
 
 pub fn has_vote_files(folder: &Path) -> bool {
     snapshot_paths(folder, "votes-").is_ok_and(|files| !files.is_empty())
@@ -122,7 +116,7 @@ impl NightCount {
                     votes.name
                 )),
             }
-            snapshots.push(registry.parse_snapshot(votes)?);
+            snapshots.push((registry.parse_snapshot(&votes)?, votes));
         }
         if snapshots.is_empty() {
             let folder = folder.display().to_string();
@@ -152,7 +146,7 @@ impl NameRegistry {
         known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
-    fn parse_snapshot(&mut self, file: VotesFile<'_>) -> Result<ParsedSnapshot, TableError> {
+    fn parse_snapshot(&mut self, file: &VotesFile<'_>) -> Result<PrecinctCounts, TableError> {
         let mut precincts = BTreeMap::new();
         for listed in &file.precincts {
             let mut votes = BTreeMap::new();
@@ -167,16 +161,11 @@ impl NameRegistry {
             let turnout = listed.turnout.unwrap_or_default();
             let count = PrecinctCount { votes, turnout };
             if precincts.insert(unit.clone(), count).is_some() {
-                return Err(listed
-                    .row
-                    .error("precinct", FieldError::DuplicateId(unit.to_string())));
+                let error = FieldError::DuplicateId(unit.to_string());
+                return Err(listed.row.error("precinct", error));
             }
         }
-        Ok(ParsedSnapshot {
-            name: file.name,
-            precincts,
-            warnings: file.warnings,
-        })
+        Ok(precincts)
     }
 
     fn add_unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
@@ -213,19 +202,17 @@ impl NameRegistry {
 
     fn into_count(
         self,
-        snapshots: Vec<ParsedSnapshot>,
+        snapshots: Vec<(PrecinctCounts, VotesFile<'_>)>,
         skipped_files: Vec<String>,
     ) -> Result<NightCount, TableError> {
-        let precincts = || snapshots.iter().flat_map(|snapshot| &snapshot.precincts);
+        let precincts = || snapshots.iter().flat_map(|(counts, _)| counts);
         let has = |field: fn(&Turnout) -> Option<u64>| {
             precincts().any(|(_, precinct)| field(&precinct.turnout).is_some())
         };
-        let has_attended = has(|it| it.attended);
-        let has_rejected = has(|it| it.rejected);
         let registered: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();
-        let rules = build_rules(&self.groups, has_attended, has_rejected)?;
+        let rules = build_rules(&self.groups, has(|it| it.attended), has(|it| it.rejected))?;
         let counties = self.counties.into_iter().map(|(id, name)| County {
             id,
             worth: CountyWorth::Votes,
@@ -233,20 +220,19 @@ impl NameRegistry {
             name,
         });
         let units = self.precincts.into_iter().map(|(id, (county, name))| {
-            let size = registered.get(&id).copied();
             let kind = UnitKind::Precinct {
                 county,
-                size,
+                size: registered.get(&id).copied(),
                 sheet: None,
             };
             Unit { id, kind, name }
         });
         let roster = Roster::new(counties, units).map_err(election_error)?;
         let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
-        let to_snapshot = |snapshot: ParsedSnapshot| CountSnapshot {
-            name: snapshot.name,
-            warnings: snapshot.warnings,
-            sheets: snapshot.precincts.into_iter().map(sheet).collect(),
+        let to_snapshot = |(counts, file): (PrecinctCounts, VotesFile<'_>)| CountSnapshot {
+            name: file.name,
+            warnings: file.warnings,
+            sheets: counts.into_iter().map(sheet).collect(),
         };
         Ok(NightCount {
             snapshots: snapshots.into_iter().map(to_snapshot).collect(),
@@ -268,10 +254,7 @@ impl PrecinctCount {
             (None, "rejected") => rejected,
             (None, _) => attended,
         };
-        let cells = rules.cells().map(|cell| {
-            let number = number(&cell);
-            (cell, number)
-        });
+        let cells = rules.cells().map(|cell| (cell.clone(), number(&cell)));
         Worksheet::new(cells, Vec::new())
     }
 }
@@ -303,4 +286,36 @@ fn build_rules(
 
 fn election_error(what: String) -> TableError {
     TableError::InvalidElection { what }
+}
+
+/// The tables whose names begin with `prefix`, in the order of their days.
+fn snapshot_paths(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
+    let mut paths = paths_in(folder)?;
+    paths.retain(|path| stem_of(path).starts_with(prefix) && is_table(path));
+    paths.sort_by_cached_key(|path| (day_of(&stem_of(path)), path.clone()));
+    Ok(paths)
+}
+
+/// The day, and perhaps the time, in the name of a snapshot: `20191020-1940`.
+fn day_of(name: &str) -> String {
+    let parts = name.split('-');
+    let digits = parts.filter(|part| part.len() >= 4 && part.bytes().all(|it| it.is_ascii_digit()));
+    digits.collect::<Vec<_>>().join("-")
+}
+
+/// The turnout of the same snapshot. Failing that, the only one of the same day whose name does not contradict:
+/// `votes-first-20200222` has `turnout-20200222`, but `votes-final` does not have `turnout-early`.
+fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a PathBuf> {
+    let name_words =
+        |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
+    let votes_words = votes.starts_with("votes-").then(|| name_words(votes))?;
+    let is_exact = |file: &&PathBuf| name_words(&stem_of(file)) == votes_words;
+    let mut near_matches = turnouts.iter().filter(|file| {
+        let name = stem_of(file);
+        let other = name_words(&name);
+        day_of(&name) == day_of(votes)
+            && (other.is_subset(&votes_words) || votes_words.is_subset(&other))
+    });
+    let only_near_match = || near_matches.next().filter(|_| near_matches.count() == 0);
+    turnouts.iter().find(is_exact).or_else(only_near_match)
 }

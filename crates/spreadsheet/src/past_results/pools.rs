@@ -9,8 +9,7 @@ use std::collections::BTreeMap;
 
 use caucus::{DelegateWorth, People, Pool, PoolId, Roster, SheetRules, UnitKind};
 
-use crate::past_results::published::PublishedUnit;
-use crate::past_results::snapshot::Snapshot;
+use super::{PublishedUnit, Snapshot};
 
 /// The attendance of every pool that has a site in the snapshot.
 pub(crate) fn infer_attendance(
@@ -69,11 +68,8 @@ fn best_attendance(rules: &SheetRules, pool: &Pool, sites: &[&PublishedUnit]) ->
 /// Whether a pool of `attendance` people explains every figure of a site.
 fn fits_site(rules: &SheetRules, pool: &Pool, attendance: u64, site: &PublishedUnit) -> bool {
     let worth = delegate_worth(rules, pool, attendance, site);
-    worth.is_some_and(|it| {
-        site.cells
-            .values()
-            .all(|cell| it.exact_delegates(cell.sde).is_some())
-    })
+    let mut cells = site.cells.values();
+    worth.is_some_and(|it| cells.all(|cell| it.exact_delegates(cell.sde).is_some()))
 }
 
 /// The worth of one delegate of a site, in a pool of `attendance` people.

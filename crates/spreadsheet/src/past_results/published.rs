@@ -1,10 +1,10 @@
 //! The figures that a party published about a unit.
 
-use crate::{FieldError, has_exponent};
 use caucus::{People, PublishedFigure, PublishedRow, RoundedScore};
 use files::text::{self, is_digits};
+use jiff::civil::DateTime;
 
-use crate::past_results::batch_time::BatchTime;
+use crate::{FieldError, has_exponent};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PublishedUnit {
@@ -43,21 +43,50 @@ impl PublishedUnit {
 
 /// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
 pub(crate) fn parse_sde(text: &str) -> Result<RoundedScore, FieldError> {
-    let owned_text = || text.to_owned();
     let expanded = text::without_exponent(text);
     RoundedScore::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
         let negated = text.strip_prefix('-').and_then(RoundedScore::parse);
         if negated.is_some() {
-            FieldError::Negative(owned_text())
+            FieldError::Negative(text.to_owned())
         } else if has_exponent(text) && expanded.is_none() {
-            FieldError::Exponent(owned_text())
+            FieldError::Exponent(text.to_owned())
         } else if is_digits(whole) && whole.len() > 15 {
-            FieldError::TooLarge(owned_text())
+            FieldError::TooLarge(text.to_owned())
         } else {
-            FieldError::NotADecimal(owned_text())
+            FieldError::NotADecimal(text.to_owned())
         }
     })
+}
+
+const FEBRUARY_2020: DateTime = DateTime::constant(2020, 2, 1, 0, 0, 0, 0);
+
+/// The time at which a batch was published, such as `2020-02-06T01:00:19.232032`.
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{text}")]
+pub struct BatchTime {
+    text: String,
+    ms: u64,
+}
+
+impl BatchTime {
+    /// Parses a time in February 2020. All releases are from that month.
+    pub fn parse(text: &str) -> Option<Self> {
+        let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
+        let elapsed = time.duration_since(FEBRUARY_2020).as_millis();
+        (time.first_of_month().date() == FEBRUARY_2020.date()).then_some(Self {
+            text: text.to_owned(),
+            ms: elapsed.try_into().ok()?,
+        })
+    }
+
+    pub fn as_str(&self) -> &str {
+        &self.text
+    }
+
+    pub const fn ms_in_february(&self) -> u64 {
+        self.ms
+    }
 }
 
 #[cfg(test)]
@@ -83,5 +112,23 @@ mod tests {
         }
         let long = "99999999999999999999";
         assert_eq!(read(long), Err(FieldError::TooLarge(long.to_owned())));
+    }
+
+    #[test]
+    fn batch_time_is_milliseconds_of_february() {
+        let ms = |text| BatchTime::parse(text).map(|time| time.ms_in_february());
+        assert_eq!(ms("2020-02-01T00:00:00.000000"), Some(0));
+        assert_eq!(
+            ms("2020-02-06T01:00:19.232032"),
+            Some((((5 * 24 + 1) * 60) * 60 + 19) * 1000 + 232)
+        );
+        for bad in [
+            "",
+            "2020-03-01T00:00:00",
+            "2020-02-06",
+            "2020-02-00T00:00:00",
+        ] {
+            assert_eq!(ms(bad), None, "{bad:?}");
+        }
     }
 }

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::{FieldError, Row, SkippedLines, Table, TableError, table_path};
 use caucus::{
     County, CountyId, CountyWorth, DistrictId, MAX_DELEGATES, PoolId, Roster, SheetRules, Unit,
     UnitId, UnitKind, parse_name,
 };
 
-use crate::past_results::batch_time::BatchTime;
+use super::BatchTime;
+use crate::{FieldError, Row, SkippedLines, Table, TableError, table_path};
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",
@@ -40,7 +40,6 @@ pub struct RosterFiles {
     pub skipped_lines: Vec<SkippedLines>,
 }
 
-/// How a release names a unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct UnitLabel {
     pub(crate) unit: UnitId,
@@ -126,13 +125,30 @@ fn parse_unit(
     rules: &SheetRules,
     counties: &BTreeMap<CountyId, County>,
 ) -> Result<Unit, TableError> {
+    let satellite = |field: &str, pool: &str| {
+        let id = PoolId::parse(pool)
+            .ok()
+            .filter(|id| rules.pool(id).is_some());
+        let kind = id.map(|pool| UnitKind::Satellite { pool });
+        kind.ok_or_else(|| row.error(field, FieldError::UnknownPlace(pool.to_owned())))
+    };
     let kind = match row.text("kind") {
-        "precinct" => parse_precinct(row, counties)?,
+        "precinct" => {
+            let county = row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?;
+            if !counties.contains_key(&county) {
+                return Err(row.error("county_fips", FieldError::UnknownPlace(county.to_string())));
+            }
+            UnitKind::Precinct {
+                county,
+                size: Some(row.delegates("delegates", 1..=MAX_DELEGATES)?.get()),
+                sheet: None,
+            }
+        }
         "satellite_in_state" => {
             let field = "congressional_district";
-            parse_satellite(row, rules, field, &format!("CD{}", row.text(field)))?
+            satellite(field, &format!("CD{}", row.text(field)))?
         }
-        "satellite_out_of_state" => parse_satellite(row, rules, "kind", "OOS")?,
+        "satellite_out_of_state" => satellite("kind", "OOS")?,
         other => return Err(row.error("kind", FieldError::UnknownKind(other.to_owned()))),
     };
     Ok(Unit {
@@ -142,34 +158,6 @@ fn parse_unit(
     })
 }
 
-fn parse_precinct(
-    row: Row<'_>,
-    counties: &BTreeMap<CountyId, County>,
-) -> Result<UnitKind, TableError> {
-    let county = row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?;
-    if !counties.contains_key(&county) {
-        return Err(row.error("county_fips", FieldError::UnknownPlace(county.to_string())));
-    }
-    let size = Some(row.delegates("delegates", 1..=MAX_DELEGATES)?.get());
-    Ok(UnitKind::Precinct {
-        county,
-        size,
-        sheet: None,
-    })
-}
-
-fn parse_satellite(
-    row: Row<'_>,
-    rules: &SheetRules,
-    field: &str,
-    pool: &str,
-) -> Result<UnitKind, TableError> {
-    let unknown = || row.error(field, FieldError::UnknownPlace(pool.to_owned()));
-    let pool = PoolId::parse(pool).map_err(|_| unknown())?;
-    rules.pool(&pool).ok_or_else(unknown)?;
-    Ok(UnitKind::Satellite { pool })
-}
-
 /// `<county>-<code>` for a precinct, `sat-<id>` for a satellite. Characters that an id cannot contain
 /// become `-`.
 fn unit_id(row: Row<'_>, kind: &UnitKind) -> Result<UnitId, TableError> {
@@ -177,20 +165,14 @@ fn unit_id(row: Row<'_>, kind: &UnitKind) -> Result<UnitId, TableError> {
         UnitKind::Precinct { county, .. } => ("code", format!("{county}-{}", row.text("code"))),
         UnitKind::Satellite { .. } => ("precinct_id", format!("sat-{}", row.text("precinct_id"))),
     };
-    let sanitise = |character: char| match character {
-        'a'..='z' | 'A'..='Z' | '0'..='9' | '.' | '_' | '-' => character,
-        _ => '-',
-    };
-    let text: String = text.chars().map(sanitise).collect();
+    let is_other = |it: char| !it.is_ascii_alphanumeric() && !"._-".contains(it);
+    let text = text.replace(is_other, "-");
     UnitId::parse(&text).map_err(|_| row.error(field, FieldError::NotAnId(text)))
 }
 
 /// A county's district. The field is empty in a contest without districts.
 fn parse_district(row: Row<'_>) -> Result<Option<DistrictId>, TableError> {
     let field = "congressional_district";
-    if row.text(field).is_empty() {
-        return Ok(None);
-    }
-    row.parse(field, DistrictId::parse, FieldError::NotAnId)
-        .map(Some)
+    let parse = || row.parse(field, DistrictId::parse, FieldError::NotAnId);
+    (!row.text(field).is_empty()).then(parse).transpose()
 }

@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use crate::{TableError, is_table};
 use caucus::{
     Finding, PublishedFigure, PublishedRow, SheetRules, UnitId, changed_after_publication,
 };
 
-use crate::past_results::paths::paths_in;
-use crate::past_results::roster_files::RosterFiles;
-use crate::past_results::snapshot::{Equivalents, Snapshot};
+use super::{Equivalents, RosterFiles, Snapshot, paths_in};
+use crate::{TableError, is_table};
 
 /// Snapshots in the order of their numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,8 +38,7 @@ impl Series {
     ) -> Result<Self, TableError> {
         let files = snapshot_files(&dir.join("snapshots"))?;
         let read = |file: &PathBuf| Snapshot::read(file, roster_files, rules);
-        let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
-        Ok(Self::of(snapshots))
+        Ok(Self::of(files.iter().map(read).collect::<Result<_, _>>()?))
     }
 
     pub fn of(snapshots: Vec<Snapshot>) -> Self {
@@ -59,8 +56,7 @@ impl Series {
     pub fn only_with_equivalents(self) -> (Self, Vec<String>) {
         let snapshots = self.steps.into_iter().map(|step| step.snapshot);
         let has_sdes = |snapshot: &Snapshot| snapshot.equivalents == Equivalents::Present;
-        let (with_sdes, without_sdes): (Vec<Snapshot>, Vec<Snapshot>) =
-            snapshots.partition(has_sdes);
+        let (with_sdes, without_sdes): (Vec<_>, Vec<_>) = snapshots.partition(has_sdes);
         let names = without_sdes.into_iter().map(|snapshot| snapshot.name);
         (Self::of(with_sdes), names.collect())
     }

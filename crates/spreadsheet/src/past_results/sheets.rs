@@ -8,9 +8,7 @@ use caucus::{
     SheetRules, SiteExplanation, UnitId, UnitKind, Worksheet, explain_precinct, explain_site,
 };
 
-use crate::past_results::pools;
-use crate::past_results::published::PublishedUnit;
-use crate::past_results::snapshot::{Equivalents, Snapshot};
+use super::{Equivalents, PublishedUnit, Snapshot, pools};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct InferredSheets {
@@ -26,11 +24,9 @@ impl InferredSheets {
     /// Infers the sheets of a snapshot that was read with this roster and these rules. If it has no
     /// equivalents, the sheets have no delegates.
     pub fn infer(rules: &SheetRules, roster: &Roster, snapshot: &Snapshot) -> Self {
-        let mut sheets = Self {
-            units: BTreeMap::new(),
-            pool_attendance: pools::infer_attendance(rules, roster, snapshot),
-            sde_findings: BTreeMap::new(),
-        };
+        let pool_attendance = pools::infer_attendance(rules, roster, snapshot);
+        let mut units = BTreeMap::new();
+        let mut sde_findings = BTreeMap::new();
         for (id, published) in &snapshot.units {
             let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
                 _ if snapshot.equivalents == Equivalents::Absent => {
@@ -41,24 +37,22 @@ impl InferredSheets {
                     Some(infer_precinct(roster.section(county)?, published))
                 }
                 UnitKind::Satellite { pool } => {
-                    let attendance = sheets
-                        .pool_attendance
-                        .get(pool)
-                        .copied()
-                        .unwrap_or_default();
+                    let attendance = pool_attendance.get(pool).copied().unwrap_or_default();
                     Some(infer_site(rules, rules.pool(pool)?, attendance, published))
                 }
             });
             // This always succeeds: a roster has the counties of its precincts, and satellites were
             // read with the rules' pools.
             if let Some((sheet, finding)) = inferred {
-                sheets.units.insert(id.clone(), sheet);
-                sheets
-                    .sde_findings
-                    .extend(finding.map(|it| (id.clone(), it)));
+                units.insert(id.clone(), sheet);
+                sde_findings.extend(finding.map(|it| (id.clone(), it)));
             }
         }
-        sheets
+        Self {
+            units,
+            pool_attendance,
+            sde_findings,
+        }
     }
 }
 

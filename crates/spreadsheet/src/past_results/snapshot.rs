@@ -3,15 +3,15 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::{FieldError, Row, SkippedLines, Table, TableError};
 use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedScore, SheetRules, UnitId,
 };
 use files::text::is_digits;
 
-use crate::past_results::paths::stem_of;
-use crate::past_results::published::{PublishedUnit, parse_sde};
-use crate::past_results::roster_files::{RosterFiles, UnitLabel};
+use super::published::{PublishedUnit, parse_sde};
+use super::roster_files::{RosterFiles, UnitLabel};
+use super::stem_of;
+use crate::{FieldError, Row, SkippedLines, Table, TableError};
 
 const REQUIRED_COLUMNS: [&str; 6] = [
     "precinct_id",
@@ -28,7 +28,6 @@ const SDE_COLUMN: &str = "sde";
 /// Whether a release has state delegate equivalents. The one of 10 February 2020 has only counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Equivalents {
-    /// Every cell has its state delegate equivalents.
     Present,
     /// No cell has them. They are read as 0, and nothing is concluded from them.
     Absent,
@@ -40,7 +39,6 @@ pub struct Snapshot {
     pub name: String,
     /// The units that it shows. All others had not reported.
     pub units: BTreeMap<UnitId, PublishedUnit>,
-    /// Whether it has more than counts of people.
     pub equivalents: Equivalents,
     pub skipped: Option<SkippedLines>,
 }
@@ -74,7 +72,12 @@ impl Snapshot {
                 (published, row)
             });
             if published.attendees != attendees {
-                return Err(row.error("attendees", attendance_mismatch(attendees, published)));
+                let to_text = |people: Option<People>| people.map_or_default(|it| it.to_string());
+                let error = FieldError::AttendanceDiffers {
+                    here: to_text(attendees),
+                    before: to_text(published.attendees),
+                };
+                return Err(row.error("attendees", error));
             }
             if published.cells.insert(group, cell).is_some() {
                 let text = row.text("candidate").to_owned();
@@ -92,8 +95,8 @@ impl Snapshot {
             *last_row = row;
         }
         for (published, last_row) in units.values() {
-            let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
-            if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
+            let is_missing = |group: &&caucus::Group| !published.cells.contains_key(&group.id);
+            if let Some(missing) = rules.groups().iter().find(is_missing) {
                 let error = FieldError::GroupMissing(missing.id.clone());
                 return Err(last_row.error("candidate", error));
             }
@@ -153,15 +156,11 @@ fn parse_figures(
     attendees: Option<People>,
     equivalents: Equivalents,
 ) -> Result<PublishedFigure, TableError> {
-    let people = |field| {
-        let count = row.count(field)?;
-        match attendees {
-            Some(attendance) if count > attendance.get() => {
-                let attendees = attendance.get();
-                Err(row.error(field, FieldError::AboveAttendance { count, attendees }))
-            }
-            Some(_) | None => Ok(People::of_sum(count)),
+    let people = |field| match (row.count(field)?, attendees.map(People::get)) {
+        (count, Some(attendees)) if count > attendees => {
+            Err(row.error(field, FieldError::AboveAttendance { count, attendees }))
         }
+        (count, _) => Ok(People::of_sum(count)),
     };
     Ok(PublishedFigure {
         first: people("first_alignment")?,
@@ -175,10 +174,25 @@ fn parse_figures(
     })
 }
 
-fn attendance_mismatch(here: Option<People>, before: &PublishedUnit) -> FieldError {
-    let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
-    FieldError::AttendanceDiffers {
-        here: to_text(here),
-        before: to_text(before.attendees),
-    }
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Arrival {
+    pub unit: UnitId,
+    /// Milliseconds since the first batch.
+    pub ms: u64,
+}
+
+/// Returns the units in the order of their batches, with the real time between batches. Units of
+/// one batch are sorted by id and a millisecond apart.
+pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
+    let units = snapshot.units.iter();
+    let mut order: Vec<(u64, &UnitId)> = units
+        .map(|(id, it)| (it.first_published_at.ms_in_february(), id))
+        .collect();
+    order.sort();
+    let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
+    let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {
+        unit: unit.clone(),
+        ms: batch_ms.saturating_sub(start).saturating_add(position),
+    };
+    (0_u64..).zip(order).map(arrival).collect()
 }

@@ -23,8 +23,8 @@ pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<HeaderMatch>;
 
 #[derive(Clone, Copy)]
 pub(super) struct Header {
-    pub(super) index: usize,
-    pub(super) exact_name_count: usize,
+    index: usize,
+    exact_name_count: usize,
     name_count: usize,
 }
 
@@ -47,10 +47,8 @@ impl Header {
         // A printed report repeats its whole header on each page; data repeat single values.
         let other_rows = records.iter().filter(|other| other.cells != record.cells);
         let other_rows: Vec<&Record> = other_rows.collect();
-        let is_repeated = |&(column, cell): &(usize, &str)| {
-            let mut other_rows = other_rows.iter();
-            other_rows.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
-        };
+        let is_repeated =
+            |&(column, cell): &(usize, &str)| other_rows.iter().any(|it| it.cell(column) == cell);
         let is_exact = |(_, cell): &(usize, &str)| matcher(cell) == Some(HeaderMatch::Exact);
         let exact_names = || record.values().filter(is_exact);
         let name_count = record.values().count();
@@ -92,4 +90,39 @@ fn is_non_year_number(cell: &str) -> bool {
 /// Normalises a column's name: `precinct_id`, `Precinct ID` and `PRECINCT-ID` are the same column.
 pub(super) fn normalize(name: &str) -> String {
     name.to_lowercase().replace([' ', '-'], "_")
+}
+
+/// The rows of a file or sheet, divided into title, header and data.
+pub(super) struct Body {
+    /// The first and the last line above the header.
+    pub(super) skipped_lines: Option<(u64, u64)>,
+    /// All its cells are empty if no header was found.
+    pub(super) header: Record,
+    /// How many of its names are known exactly; `None` if no header was found.
+    pub(super) exact_name_count: Option<usize>,
+    pub(super) rows: Vec<Record>,
+}
+
+impl Body {
+    /// Finds the header, and leaves out the rows that repeat it.
+    pub(super) fn new(mut rows: Vec<Record>, matcher: HeaderMatcher<'_>) -> Self {
+        let found_header = Header::find(&rows, matcher);
+        let data_start = found_header.map_or(0, |header| header.index.saturating_add(1));
+        let mut title_rows: Vec<Record> = rows.drain(..data_start).collect();
+        let header = title_rows.pop().unwrap_or_else(|| {
+            let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+            Record::new(1, vec![String::new(); width])
+        });
+        rows.retain(|row| row.cells != header.cells && !row.has_only_default_names());
+        for row in &mut rows {
+            row.unmerge(&header);
+        }
+        let skipped = title_rows.first().zip(title_rows.last());
+        Self {
+            skipped_lines: skipped.map(|(first, last)| (first.line, last.line)),
+            header,
+            exact_name_count: found_header.map(|header| header.exact_name_count),
+            rows,
+        }
+    }
 }

@@ -5,8 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::body::Body;
-use super::header::normalize;
+use super::header::{Body, normalize};
 use super::limits::Budget;
 use super::one_line;
 use super::record::{Record, clean_cell};
@@ -39,11 +38,11 @@ pub(super) fn join(sheets: Vec<WorkbookSheet>) -> Result<(Body, Vec<String>), Wo
         let names = sheet_list(odd_sheets.iter().map(|it| &it.name));
         messages.push(format!("left out for other column names: {names}"));
     }
-    let titled_sheets = || sheets.iter().filter(|it| it.body.skipped_lines.is_some());
-    if titled_sheets().next().is_some() {
-        let names = sheet_list(titled_sheets().map(|it| &it.name));
+    let titled_sheets = sheets.iter().filter(|it| it.body.skipped_lines.is_some());
+    let titled = sheet_list(titled_sheets.map(|it| &it.name));
+    if !titled.is_empty() {
         messages.push(format!(
-            "skipped the rows above the column names in {names}"
+            "skipped the rows above the column names in {titled}"
         ));
     }
     messages.extend(sheets.iter().flat_map(WorkbookSheet::warnings));
@@ -116,7 +115,7 @@ fn stack_sheets(sheets: Vec<WorkbookSheet>, stride: u64) -> Result<Body, Workboo
     for mut sheet in sheets {
         let count = sheet.body.rows.len().saturating_add(1);
         let bytes = count.saturating_mul(sheet.name.len());
-        budget.spend_cells_and_bytes(count.saturating_mul(header.len()), bytes)?;
+        budget.spend(count.saturating_mul(header.len()), bytes)?;
         let order = sheet.column_order(width);
         let name = clean_cell(&sheet.name);
         for mut row in std::mem::take(&mut sheet.body.rows) {

@@ -5,7 +5,7 @@ use std::io::{self, Cursor, Read as _};
 
 use zip::ZipArchive;
 
-use crate::error::{Limit, WorkbookError};
+use crate::error::{Limit, WorkbookError, damaged};
 
 /// As many as one sheet of a spreadsheet has. A state's results, with a row for each precinct and candidate, have
 /// several 100,000 rows.
@@ -33,11 +33,7 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub(super) fn spend_cells_and_bytes(
-        &mut self,
-        cells: usize,
-        bytes: usize,
-    ) -> Result<(), Limit> {
+    pub(super) fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), Limit> {
         self.cells = self.cells.saturating_add(cells);
         self.bytes = self.bytes.saturating_add(bytes);
         check_limit(self.cells, MAX_CELLS, Limit::Cells)?;
@@ -45,11 +41,11 @@ impl Budget {
     }
 
     pub(super) fn spend_cells(&mut self, cells: usize) -> Result<(), Limit> {
-        self.spend_cells_and_bytes(cells, 0)
+        self.spend(cells, 0)
     }
 
     pub(super) fn spend_bytes(&mut self, bytes: usize) -> Result<(), Limit> {
-        self.spend_cells_and_bytes(0, bytes)
+        self.spend(0, bytes)
     }
 
     pub(super) fn spend_rows(&mut self, rows: usize) -> Result<(), Limit> {
@@ -79,9 +75,8 @@ pub(super) fn read_limit() -> u64 {
 pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookError> {
     let mut budget = Budget::default();
     for index in 0..archive.len() {
-        let entry = archive.by_index(index).map_err(WorkbookError::damaged)?;
-        let size = io::copy(&mut entry.take(read_limit()), &mut io::sink())
-            .map_err(WorkbookError::damaged)?;
+        let entry = archive.by_index(index).map_err(damaged)?;
+        let size = io::copy(&mut entry.take(read_limit()), &mut io::sink()).map_err(damaged)?;
         budget.spend_bytes(usize::try_from(size).unwrap_or(usize::MAX))?;
     }
     Ok(())

@@ -64,10 +64,8 @@ impl SheetMetadata {
     }
 
     fn record_change(&mut self, topic: WarningTopic, position: Position, text: String) {
-        let (_, _, count) = self
-            .changed_values
-            .entry(topic)
-            .or_insert((position, text, 0));
+        let entry = self.changed_values.entry(topic);
+        let (_, _, count) = entry.or_insert((position, text, 0));
         *count = count.saturating_add(1);
     }
 

@@ -6,7 +6,7 @@ use quick_xml::events::{BytesStart, Event};
 use super::limits::{Archive, Budget, MAX_COLUMNS, MAX_ROWS, MAX_SHEETS, check_limit};
 use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xml::{attribute, each_event};
-use crate::error::{Limit, WorkbookError};
+use crate::error::{Limit, WorkbookError, damaged};
 
 const TABLE_TAG: &str = "table:table";
 const ROW_TAG: &str = "table:table-row";
@@ -77,9 +77,9 @@ impl SheetScan {
     fn enter(&mut self, tag: &BytesStart<'_>, budget: &mut Budget) -> Result<(), WorkbookError> {
         match tag.name().into_inner() {
             TABLE_TAG => {
-                let name = tag.try_get_attribute("table:name");
+                let name = tag.try_get_attribute("table:name").map_err(damaged)?;
                 *self = Self {
-                    has_name: name.map_err(WorkbookError::damaged)?.is_some(),
+                    has_name: name.is_some(),
                     ..Self::default()
                 };
             }
@@ -164,8 +164,7 @@ fn repeat_count(tag: &BytesStart<'_>, name: &str) -> Result<usize, WorkbookError
     if value.is_empty() {
         return Ok(1);
     }
-    let repeat_count: usize = value.parse().map_err(WorkbookError::damaged)?;
-    Ok(repeat_count.max(1))
+    Ok(value.parse::<usize>().map_err(damaged)?.max(1))
 }
 
 fn is_hidden(tag: &BytesStart<'_>) -> Result<bool, WorkbookError> {

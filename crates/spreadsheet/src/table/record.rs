@@ -53,20 +53,18 @@ impl Record {
 
     /// Whether it has only the names that Excel gives to the columns of a new table: `Column1`, `Column2`.
     pub(super) fn has_only_default_names(&self) -> bool {
-        self.values().all(|(_, cell)| {
-            let cell = cell.to_lowercase();
-            cell.strip_prefix("column")
-                .is_some_and(|number| number.parse::<u16>().is_ok())
-        })
+        let number_of = |name: &str| name.strip_prefix("column")?.parse::<u16>().ok();
+        self.values()
+            .all(|(_, cell)| number_of(&cell.to_lowercase()).is_some())
     }
 
     /// Whether it is no part of the table. A line such as `sep=;` only tells Excel the separator.
-    pub(super) fn is_blank(&self) -> bool {
+    fn is_blank(&self) -> bool {
         self.values().all(|(_, cell)| cell.starts_with("sep="))
     }
 }
 
-/// The records of a text whose lines end in LF, each with the line in which it begins.
+/// The records that are not blank, of a text whose lines end in LF, each with the line in which it begins.
 pub(super) fn csv_records(
     text: &str,
     separator: u8,
@@ -77,11 +75,10 @@ pub(super) fn csv_records(
         .delimiter(separator)
         .from_reader(text.as_bytes());
     // The reader cannot fail: the text is in memory and is UTF-8, and rows may have any length.
-    reader.into_records().flatten().map(move |record| {
+    let records = reader.into_records().flatten().map(move |record| {
         check_limit(record.len(), MAX_COLUMNS, Limit::Columns)?;
-        let (line, byte) = record
-            .position()
-            .map_or((1, 0), |it| (it.line(), it.byte()));
+        let start = record.position();
+        let (line, byte) = start.map_or((1, 0), |it| (it.line(), it.byte()));
         // The reader skips empty lines before a record, but reports the position before them.
         let byte_offset = usize::try_from(byte).unwrap_or(usize::MAX);
         let rest = text.as_bytes().iter().skip(byte_offset);
@@ -89,7 +86,8 @@ pub(super) fn csv_records(
         let line = line.saturating_add(u64::try_from(empty_lines).unwrap_or(u64::MAX));
         let cells = record.iter().map(clean_cell).collect();
         Ok(Record::new(line, cells))
-    })
+    });
+    records.filter(|it: &Result<Record, Limit>| !it.as_ref().is_ok_and(Record::is_blank))
 }
 
 /// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from
@@ -102,8 +100,6 @@ pub(super) fn clean_cell(text: &str) -> String {
     } else {
         text::normalize_name(text)
     };
-    let unquoted = text
-        .strip_prefix("=\"")
-        .and_then(|text| text.strip_suffix('"'));
-    unquoted.map(str::to_owned).unwrap_or(text)
+    let unquoted = || Some(text.strip_prefix("=\"")?.strip_suffix('"')?.to_owned());
+    unquoted().unwrap_or(text)
 }

@@ -2,10 +2,9 @@
 
 use std::cmp::Reverse;
 
-use files::text::{self, DecimalMark};
+use files::text;
 
-use super::body::Body;
-use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
+use super::header::{Body, Header, HeaderMatcher, MAX_HEADER_ROWS};
 use super::join_sheets::join;
 use super::limits;
 use super::record::{Record, csv_records};
@@ -28,7 +27,7 @@ const MAX_WARNINGS: usize = 20;
 #[derive(Debug, Default)]
 pub(super) struct TableSource {
     /// `None` for a workbook.
-    separator: Option<u8>,
+    pub(super) separator: Option<u8>,
     /// The name of a workbook's sheet, unless all were joined.
     pub(super) tab_name: Option<String>,
     /// What was left out of a workbook, and what is read differently from how a person sees it.
@@ -40,7 +39,7 @@ impl TableSource {
     pub(super) fn from_csv(text: &str, matcher: HeaderMatcher<'_>) -> Result<(Self, Body), Limit> {
         let separator = detect_separator(text, matcher)?;
         limits::check_text(text, separator)?;
-        let records = non_blank_records(text, separator).collect::<Result<_, _>>()?;
+        let records = csv_records(text, separator).collect::<Result<_, _>>()?;
         let source = Self {
             separator: Some(separator),
             ..Self::default()
@@ -54,10 +53,7 @@ impl TableSource {
         sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
-        let Workbook {
-            sheets,
-            hidden_names: hidden,
-        } = Workbook::read(bytes, matcher)?;
+        let Workbook { sheets, hidden } = Workbook::read(bytes, matcher)?;
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
@@ -84,20 +80,6 @@ impl TableSource {
         };
         Ok((source, body))
     }
-
-    pub(super) const fn decimal_mark(&self) -> Option<DecimalMark> {
-        match self.separator {
-            None | Some(b',') => Some(DecimalMark::Point),
-            Some(b';') => Some(DecimalMark::Comma),
-            Some(_) => None,
-        }
-    }
-
-    /// Whether a cell holds further rows of a table with this many columns, because a quotation mark is missing.
-    pub(super) fn cell_contains_rows(&self, cell: &str, columns: usize) -> bool {
-        let separator = self.separator.map(char::from);
-        separator.is_some_and(|separator| cell.split(separator).count() >= columns)
-    }
 }
 
 /// The separator that gives the best header, or else the most values.
@@ -105,7 +87,7 @@ fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit>
     let start = text.get(..text.floor_char_boundary(SAMPLE_BYTES));
     let mut ranks = Vec::new();
     for separator in SEPARATORS {
-        let first_rows = non_blank_records(start.unwrap_or(text), separator)
+        let first_rows = csv_records(start.unwrap_or(text), separator)
             .take(MAX_HEADER_ROWS)
             .collect::<Result<Vec<_>, _>>()?;
         // With the wrong separator a whole line is one cell, and may contain a known word.
@@ -119,10 +101,6 @@ fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit>
     Ok(best_rank.map_or(b',', |(separator, _)| separator))
 }
 
-fn non_blank_records(text: &str, separator: u8) -> impl Iterator<Item = Result<Record, Limit>> {
-    csv_records(text, separator).filter(|it| !it.as_ref().is_ok_and(Record::is_blank))
-}
-
 fn is_same_name(one: &str, other: &str) -> bool {
     text::normalize_name(one).eq_ignore_ascii_case(&text::normalize_name(other))
 }
@@ -134,7 +112,7 @@ fn choose_sheet(
 ) -> Result<(WorkbookSheet, Vec<String>), WorkbookError> {
     let known_names = |sheet: &WorkbookSheet| sheet.body.exact_name_count;
     let most_known_names = sheets.iter().filter_map(known_names).max();
-    let (matches, other_sheets): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
+    let (matches, other_sheets): (Vec<_>, Vec<_>) =
         sheets.into_iter().partition(|sheet| match sheet_name {
             Some(sheet_name) => is_same_name(&sheet.name, sheet_name),
             None => known_names(sheet) == most_known_names,

@@ -11,20 +11,19 @@ use calamine::{
 };
 use zip::ZipArchive;
 
-use super::body::Body;
-use super::header::HeaderMatcher;
+use super::header::{Body, HeaderMatcher};
 use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
 use super::metadata::{MAX_LISTED, Position, SheetMetadata, short_list};
 use super::record::{Record, clean_cell};
 use super::{ods, xls, xlsx};
-use crate::error::{Limit, WorkbookError};
+use crate::error::{Limit, WorkbookError, damaged};
 
 /// The sheets of a file, in their order.
 #[derive(Default)]
 pub(super) struct Workbook {
     pub(super) sheets: Vec<WorkbookSheet>,
     /// The names of the hidden sheets, which are not read.
-    pub(super) hidden_names: Vec<String>,
+    pub(super) hidden: Vec<String>,
 }
 
 pub(super) struct WorkbookSheet {
@@ -71,7 +70,7 @@ fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookEr
         let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
-            workbook.hidden_names.extend(has_cells.then_some(name));
+            workbook.hidden.extend(has_cells.then_some(name));
             continue;
         }
         number = number.saturating_add(1);
@@ -110,15 +109,15 @@ fn open(bytes: &[u8]) -> Result<(OpenWorkbook<'_>, Vec<SheetMetadata>), Workbook
             Err(_) => Err(WorkbookError::Damaged),
         };
     }
-    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+    let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(damaged)?;
     limits::check_archive(&mut archive)?;
     if let Some(content) = archive.index_for_name("content.xml") {
         let metadata = ods::scan(&mut archive, content)?;
-        let reader = Ods::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+        let reader = Ods::new(Cursor::new(bytes)).map_err(damaged)?;
         return Ok((Sheets::Ods(reader), metadata));
     }
     let metadata = xlsx::scan(&mut archive)?;
-    let reader = Xlsx::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+    let reader = Xlsx::new(Cursor::new(bytes)).map_err(damaged)?;
     Ok((Sheets::Xlsx(reader), metadata))
 }
 
@@ -143,7 +142,7 @@ fn read_records(
             metadata.record_time((row, column), &text);
         }
         budget.spend_rows(usize::from(!rows.contains_key(&row)))?;
-        let line = u64::try_from(row.saturating_add(1)).map_err(WorkbookError::damaged)?;
+        let line = u64::try_from(row.saturating_add(1)).map_err(damaged)?;
         let record = rows
             .entry(row)
             .or_insert_with(|| Record::new(line, Vec::new()));
@@ -174,7 +173,7 @@ fn fill_merged_cells(
         return Ok(());
     };
     for (_, record) in records.range_mut(top..=bottom.max(top)).skip(1) {
-        budget.spend_cells_and_bytes(1, name.len())?;
+        budget.spend(1, name.len())?;
         record.merged_texts.push((column, name.clone()));
     }
     Ok(())
@@ -196,13 +195,8 @@ fn each_cell(
     match reader {
         // One by one, because a range would take memory for everything up to a stray cell in the last row.
         Sheets::Xlsx(reader) => {
-            let mut cells = reader
-                .worksheet_cells_reader(sheet)
-                .map_err(WorkbookError::damaged)?;
-            while let Some((cell, style)) = cells
-                .next_cell_with_style_id()
-                .map_err(WorkbookError::damaged)?
-            {
+            let mut cells = reader.worksheet_cells_reader(sheet).map_err(damaged)?;
+            while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(damaged)? {
                 let style = cells.styles().get(style);
                 let format = style.and_then(|it| it.number_format.as_ref());
                 let format_code = format.map(|it| it.format_code.as_str());
@@ -211,9 +205,7 @@ fn each_cell(
             }
         }
         Sheets::Xls(_) | Sheets::Ods(_) => {
-            let range = reader
-                .worksheet_range(sheet)
-                .map_err(WorkbookError::damaged)?;
+            let range = reader.worksheet_range(sheet).map_err(damaged)?;
             let (top, left) = position(range.start().unwrap_or_default())?;
             for (row, column, value) in range.used_cells() {
                 visit((top + row, left + column), value, None)?;
@@ -225,7 +217,7 @@ fn each_cell(
 }
 
 fn position((row, column): (u32, u32)) -> Result<Position, WorkbookError> {
-    let index = |number: u32| usize::try_from(number).map_err(WorkbookError::damaged);
+    let index = |number: u32| usize::try_from(number).map_err(damaged);
     Ok((index(row)?, index(column)?))
 }
 

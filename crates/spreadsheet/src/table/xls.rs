@@ -11,7 +11,7 @@ use std::io::{Cursor, Read as _};
 use super::limits::{Budget, MAX_SHEETS, check_limit, read_limit};
 use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xls_strings::{read_u16, read_u32, string_lengths};
-use crate::error::{Limit, WorkbookError};
+use crate::error::{Limit, WorkbookError, damaged};
 
 // The kinds of records ([MS-XLS] 2.3).
 const FORMULA: usize = 0x0006;
@@ -56,7 +56,7 @@ struct WorkbookGlobals {
 
 /// The metadata of all sheets, in their order.
 pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
-    let stream = workbook_stream(bytes).map_err(WorkbookError::damaged)?;
+    let stream = workbook_stream(bytes).map_err(damaged)?;
     let globals = WorkbookGlobals::read(&stream)?;
     let mut budget = Budget::default();
     let mut sheets = Vec::new();
@@ -164,11 +164,11 @@ impl WorkbookGlobals {
         match kind {
             NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend_cells(1),
             NUMBERS => budget.spend_cells(body.len().saturating_sub(6) / 6),
-            TEXT | RICH_TEXT => budget.spend_cells_and_bytes(1, read_u16(body, 6)),
-            FORMULA_TEXT => budget.spend_cells_and_bytes(1, read_u16(body, 0)),
+            TEXT | RICH_TEXT => budget.spend(1, read_u16(body, 6)),
+            FORMULA_TEXT => budget.spend(1, read_u16(body, 0)),
             SHARED_TEXT => {
                 let length = self.string_lengths.get(read_u32(body, 6));
-                budget.spend_cells_and_bytes(1, length.copied().unwrap_or(0))
+                budget.spend(1, length.copied().unwrap_or(0))
             }
             _ => Ok(()),
         }
@@ -177,22 +177,25 @@ impl WorkbookGlobals {
     fn collect_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
         let first = read_u16(body, 0);
         let second = read_u16(body, 2);
+        let mut collect_format = |position: Position, style: usize| {
+            if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
+                metadata.padding_formats.insert(position, code.clone());
+            }
+        };
         match kind {
             ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
             COLUMNS if read_u16(body, 8) & 0x01 != 0 => {
                 metadata.hidden_columns.push((first, second));
             }
-            NUMBER | SHORT_NUMBER => {
-                self.collect_format((first, second), read_u16(body, 4), metadata);
-            }
+            NUMBER | SHORT_NUMBER => collect_format((first, second), read_u16(body, 4)),
             FORMULA => {
+                collect_format((first, second), read_u16(body, 4));
                 metadata.formulas.push((first, second));
-                self.collect_format((first, second), read_u16(body, 4), metadata);
             }
             NUMBERS => {
                 let numbers = bytes_from(body, 4).chunks(6).filter(|it| it.len() == 6);
                 for (column, number) in (second..).zip(numbers) {
-                    self.collect_format((first, column), read_u16(number, 0), metadata);
+                    collect_format((first, column), read_u16(number, 0));
                 }
             }
             MERGED => {
@@ -202,12 +205,6 @@ impl WorkbookGlobals {
                 }
             }
             _ => {}
-        }
-    }
-
-    fn collect_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
-        if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
-            metadata.padding_formats.insert(position, code.clone());
         }
     }
 }

@@ -6,7 +6,7 @@ use std::io::BufReader;
 use quick_xml::events::{BytesStart, Event};
 
 use super::limits::Archive;
-use crate::error::WorkbookError;
+use crate::error::{WorkbookError, damaged};
 
 /// Visits the part with this index. `<a/>` is given as `<a>` and `</a>`.
 pub(super) fn each_event(
@@ -14,17 +14,17 @@ pub(super) fn each_event(
     entry: usize,
     mut visit: impl FnMut(&Event<'_>) -> Result<(), WorkbookError>,
 ) -> Result<(), WorkbookError> {
-    let entry = archive.by_index(entry).map_err(WorkbookError::damaged)?;
+    let entry = archive.by_index(entry).map_err(damaged)?;
     let mut reader = quick_xml::Reader::from_reader(BufReader::new(entry));
     reader.config_mut().expand_empty_elements = true;
     let mut buffer = Vec::new();
     loop {
         buffer.clear();
-        match reader.read_event_into(&mut buffer) {
-            Ok(Event::Eof) => return Ok(()),
-            Ok(event) => visit(&event)?,
-            Err(_) => return Err(WorkbookError::Damaged),
+        let event = reader.read_event_into(&mut buffer).map_err(damaged)?;
+        if matches!(event, Event::Eof) {
+            return Ok(());
         }
+        visit(&event)?;
     }
 }
 
@@ -47,7 +47,6 @@ pub(super) fn attribute<'a>(
     tag: &'a BytesStart<'_>,
     name: &str,
 ) -> Result<Cow<'a, str>, WorkbookError> {
-    let found = tag.try_get_attribute(name);
-    let found = found.map_err(WorkbookError::damaged)?;
+    let found = tag.try_get_attribute(name).map_err(damaged)?;
     Ok(found.map_or_default(|it| it.value))
 }

@@ -9,10 +9,7 @@ use caucus::{
 
 use super::{FindingSubject, LocatedFinding};
 use crate::past_results::pools::sites_by_pool;
-use crate::past_results::published::PublishedUnit;
-use crate::past_results::series::Series;
-use crate::past_results::sheets::InferredSheets;
-use crate::past_results::snapshot::{Equivalents, Snapshot};
+use crate::past_results::{Equivalents, InferredSheets, PublishedUnit, Series, Snapshot};
 
 /// Checks against attendance. They are meaningless if the attendance was inferred from the first
 /// alignment.
@@ -144,9 +141,7 @@ impl<'a> SnapshotChecks<'a> {
         let mut by_fingerprint: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
             let SheetFingerprints { whole, columns } = SheetFingerprints::of(self.rules, worksheet);
-            let keys = columns
-                .into_iter()
-                .map(|(id, fingerprint)| (fingerprint, Some(id)));
+            let keys = columns.into_iter().map(|(id, it)| (it, Some(id)));
             for key in keys.chain(whole.map(|fingerprint| (fingerprint, None))) {
                 by_fingerprint.entry(key).or_default().push(id.clone());
             }
@@ -169,9 +164,8 @@ impl<'a> SnapshotChecks<'a> {
     fn add_pool_findings(self, by_code: &mut FindingsByCode) {
         for (id, sites) in sites_by_pool(self.roster, self.snapshot) {
             let rows: Option<Vec<_>> = sites.into_iter().map(|it| Some(&it?.cells)).collect();
-            let complete_pool = self.rules.pool(id).zip(rows);
-            if let Some(finding) =
-                complete_pool.and_then(|(pool, rows)| pool_total_finding(pool, rows))
+            if let Some((pool, rows)) = self.rules.pool(id).zip(rows)
+                && let Some(finding) = pool_total_finding(pool, rows)
             {
                 let subject = FindingSubject::Pool(id.clone());
                 let entries = by_code.entry(finding.code).or_default();

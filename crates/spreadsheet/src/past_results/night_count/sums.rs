@@ -2,18 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use crate::{Row, is_sum_label};
-use files::text::words;
+use files::text::{is_listed_word, words};
 
 use super::votes::{ListedPrecinct, VotesFile, line_warning};
+use crate::{Row, is_sum_label};
 
 /// Rows about the whole precinct that public files list among the candidates.
-const NON_CANDIDATES: [&str; 4] = [
-    "ballots-cast",
-    "total-ballots",
-    "total-ballots-cast",
-    "registered-voters",
-];
+const NON_CANDIDATES: &str = "ballots-cast total-ballots total-ballots-cast registered-voters";
 
 /// With fewer votes, or fewer precincts in the area, a precinct can equal all others by chance.
 const MIN_VOTES: u64 = 100;
@@ -31,7 +26,7 @@ pub(super) fn remove_sum_rows(file: &mut VotesFile<'_>) {
         let is_sum = has_sum_label(precinct.row) && (is_statewide || !is_by_county);
         let sums = precinct.votes.extract_if(.., |candidate, _| {
             is_sum
-                || NON_CANDIDATES.contains(&candidate.as_str())
+                || is_listed_word(candidate, NON_CANDIDATES)
                 || is_sum_label(&words(candidate), |_| false)
         });
         sum_lines.extend(sums.map(|(_, (row, _))| row.line()));

@@ -4,11 +4,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::{FieldError, Row, Table, TableError};
-
 use super::sums::has_sum_label;
 use super::votes::{ListedPrecinct, Turnout, VotesFile, line_warning, name_key};
-use crate::past_results::paths::stem_of;
+use crate::past_results::stem_of;
+use crate::{FieldError, Row, Table, TableError};
 
 pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let table = Table::read(file, &["county"])?;
@@ -29,8 +28,7 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
         }
     }
     let precincts = votes.precincts.iter();
-    let unchecked =
-        precincts.filter(|it| it.turnout.and_then(|turnout| turnout.attended).is_none());
+    let unchecked = precincts.filter(|it| it.turnout.unwrap_or_default().attended.is_none());
     let unchecked = unchecked.map(|precinct| precinct.row.line()).collect();
     let no_match_text = format!(
         "not used, because no single precinct of `{}` has this county, id and name",

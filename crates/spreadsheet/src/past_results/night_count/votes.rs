@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use crate::{FieldError, Row, Table, TableError, short_list};
-use files::text::words;
+use files::text::{joined, words};
 
-use crate::past_results::paths::stem_of;
+use crate::past_results::stem_of;
+use crate::{FieldError, Row, Table, TableError, short_list};
 
 pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
 
@@ -96,19 +96,16 @@ fn rows_of_office<'a>(
 ) -> Result<Vec<Row<'a>>, TableError> {
     let mut offices: BTreeSet<&str> = table.rows().map(|row| row.text("office")).collect();
     offices.remove("");
-    let rows: Vec<Row<'a>> = match office.map(name_key) {
-        _ if offices.is_empty() => return Ok(table.rows().collect()),
-        None if offices.len() == 1 => table.rows().collect(),
-        office => table
-            .rows()
-            .filter(|row| Some(name_key(row.text("office"))) == office)
-            .collect(),
-    };
+    let mut rows: Vec<Row<'a>> = table.rows().collect();
+    match office.map(name_key) {
+        _ if offices.is_empty() => return Ok(rows),
+        None if offices.len() == 1 => {}
+        office => rows.retain(|row| Some(name_key(row.text("office"))) == office),
+    }
     if rows.is_empty() {
-        let offices: Vec<String> = offices.iter().map(|office| format!("`{office}`")).collect();
         return Err(TableError::OfficeNotChosen {
             path: path.display().to_string(),
-            offices: offices.join(", "),
+            offices: format!("`{}`", joined(offices, "`, `")),
         });
     }
     Ok(rows)
