@@ -4,6 +4,7 @@ use std::path::Path;
 
 use caucus::Roster;
 use cluster_client::{CliError, CliResult};
+use files::text::joined;
 use headquarters::ListedChair;
 use jiff::Timestamp;
 use spreadsheet::Table;
@@ -41,7 +42,7 @@ impl<'f> ChairFile<'f> {
         let columns =
             Columns::guess_among(kinds, &table, &choices).map_err(|it| column_error(&it))?;
         let has_column = |kind| columns.index_of(kind).is_some();
-        if !has_column(ColumnKind::Name) && !has_column(ColumnKind::Id) {
+        if !has_column(columns.key_kind()) {
             let what = "no column looks like the names of the precincts";
             return Err(column_error(what));
         }
@@ -82,17 +83,21 @@ impl<'f> ChairFile<'f> {
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
         }
-        warn_of_late_ends(&chairs, time_reader, warn);
+        if chairs.iter().filter_map(end_time).max() > Some(time_reader.closes) {
+            let closes = time_reader.format_time(time_reader.closes);
+            warn(&format!(
+                "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
+            ));
+        }
         Ok(chairs)
     }
 }
 
 fn warn_of_skipped(parsed: &ParsedChairs, warn: Warn) {
     if !parsed.left_out.is_empty() {
-        let lines: Vec<String> = parsed.left_out.iter().map(u64::to_string).collect();
         warn(&format!(
             "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
-            lines.join(", ")
+            joined(&parsed.left_out, ", ")
         ));
     }
     if !parsed.without_number.is_empty() {
@@ -100,16 +105,6 @@ fn warn_of_skipped(parsed: &ParsedChairs, warn: Warn) {
             "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
              have their numbers",
             named_lines(&parsed.without_number)
-        ));
-    }
-}
-
-fn warn_of_late_ends(chairs: &[ListedChair], time_reader: &EndTimeReader, warn: Warn) {
-    let mut end_times = chairs.iter().filter_map(end_time);
-    if end_times.any(|end| end > time_reader.closes) {
-        let closes = time_reader.format_time(time_reader.closes);
-        warn(&format!(
-            "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
         ));
     }
 }

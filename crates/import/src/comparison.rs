@@ -11,7 +11,6 @@
 //! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
 //! are added up.
 
-mod blank;
 mod breakdown;
 mod cells;
 mod contest_name;
@@ -35,3 +34,10 @@ pub use listing::{ContestListing, Listing};
 pub use occurrences::AddedRows;
 pub use published::PublishedSheets;
 pub use template::{contest_template, template};
+
+/// What people write for a figure that they lack.
+const BLANK_TEXTS: [&str; 7] = ["", "-", "–", "—", "?", "n/a", "na"];
+
+fn is_blank(text: &str) -> bool {
+    BLANK_TEXTS.iter().any(|it| it.eq_ignore_ascii_case(text))
+}

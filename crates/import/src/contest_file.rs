@@ -29,10 +29,9 @@ impl<'f> ContestFile<'f> {
         let table = check_table(opened, file, "contests", warn).map_err(|failure| {
             if is_ambiguous {
                 // --sheet chooses the sheet with the precincts.
-                failure.advise("save the sheet with the contests as a file of its own")
-            } else {
-                failure
+                return failure.advise("save the sheet with the contests as a file of its own");
             }
+            failure
         })?;
         let columns = ContestColumns::find(&table).map_err(|what| {
             CliError::usage(format!("in `{}`, {what}", file.display())).advise(
@@ -44,7 +43,6 @@ impl<'f> ContestFile<'f> {
         let unused = columns.unused(&table);
         if !unused.is_empty() {
             let file = file.display();
-            let unused = unused.join(", ");
             warn(&format!("`{file}`: these columns are not used: {unused}"));
         }
         let doubts = columns.doubts(&table, &contests);

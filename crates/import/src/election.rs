@@ -21,7 +21,6 @@ mod columns;
 mod contest;
 mod contest_assignment;
 mod contest_columns;
-mod contest_counties;
 mod contest_ids;
 mod contest_row;
 mod contest_warnings;
@@ -29,7 +28,6 @@ mod contests;
 mod delegates;
 mod districts;
 mod guess;
-mod heading_style;
 mod ids;
 mod joined_rows;
 mod list;
@@ -38,7 +36,6 @@ mod night;
 mod phone;
 mod precinct;
 mod precinct_reader;
-mod previous_ids;
 mod profile;
 mod roster;
 mod row_kinds;
@@ -46,7 +43,6 @@ mod separation;
 mod sheets;
 mod staff;
 mod sums;
-mod unit_finder;
 mod unit_index;
 mod winning;
 
@@ -78,7 +74,7 @@ pub use sheets::{
 };
 pub use staff::staff_template;
 pub use sums::SumLine;
-pub use unit_finder::{RowSubject, UnitFinder};
+pub use unit_index::{RowSubject, UnitFinder};
 pub use winning::{Threshold, WinningRule, unsupported_method_warning};
 
 /// A line of the list that cannot be used: the cause and the remedy.

@@ -2,29 +2,39 @@
 
 use std::path::Path;
 
-use cluster_client::{CliError, CliResult};
-use cluster_client::{disk, shell};
+use cluster_client::{CliError, CliResult, disk, shell};
 use files::text::{self, NotText};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 pub enum ExpectedFileKind {
+    #[display("a roster")]
     Roster,
+    #[display("a rule file")]
     Rules,
     /// The public keys that may report for each unit.
+    #[display("a roll")]
     Roll,
+    #[display("a list of people")]
     People,
-    /// A folder with published releases.
+    #[display("published releases")]
     Releases,
+    #[display("a list of precincts")]
     Precincts,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 enum FoundFileKind {
+    #[display("a roster")]
     Roster,
+    #[display("a rule file")]
     Rules,
+    #[display("a table")]
     Table,
+    #[display("a workbook of a spreadsheet program")]
     Workbook,
+    #[display("a folder")]
     Releases,
+    #[display("a folder")]
     Folder,
 }
 
@@ -33,9 +43,7 @@ impl ExpectedFileKind {
         let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());
         };
-        let actual = found.description();
-        let expected = self.description();
-        let what = format!("`{}` is {actual}, not {expected}", path.display());
+        let what = format!("`{}` is {found}, not {self}", path.display());
         Err(CliError::usage(what).advise(self.remedy(found, path)))
     }
 
@@ -53,17 +61,6 @@ impl ExpectedFileKind {
             }
             FoundFileKind::Releases => matches!(self, Self::Releases),
             FoundFileKind::Folder => false,
-        }
-    }
-
-    const fn description(self) -> &'static str {
-        match self {
-            Self::Roster => "a roster",
-            Self::Rules => "a rule file",
-            Self::Roll => "a roll",
-            Self::People => "a list of people",
-            Self::Releases => "published releases",
-            Self::Precincts => "a list of precincts",
         }
     }
 
@@ -109,12 +106,10 @@ impl FoundFileKind {
         }
         if path.is_dir() {
             let has_file = |name: &str| path.join(name).exists();
-            let is_release = has_file("precincts.csv") && has_file("counties.csv");
-            return Some(if is_release {
-                Self::Releases
-            } else {
-                Self::Folder
-            });
+            if has_file("precincts.csv") && has_file("counties.csv") {
+                return Some(Self::Releases);
+            }
+            return Some(Self::Folder);
         }
         let text = match text::decode(&disk::read_input(path).ok()??) {
             Ok(text) => text,
@@ -130,16 +125,6 @@ impl FoundFileKind {
         } else {
             let is_row = |line: &str| line.contains([',', ';', '\t']);
             (is_row(first_line) || lines.take(3).any(is_row)).then_some(Self::Table)
-        }
-    }
-
-    const fn description(self) -> &'static str {
-        match self {
-            Self::Roster => "a roster",
-            Self::Rules => "a rule file",
-            Self::Table => "a table",
-            Self::Workbook => "a workbook of a spreadsheet program",
-            Self::Releases | Self::Folder => "a folder",
         }
     }
 }

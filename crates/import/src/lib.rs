@@ -6,7 +6,6 @@ pub mod card_numbers;
 pub mod chair_file;
 pub mod comparison;
 pub mod contest_file;
-mod duplicate_advice;
 pub mod election;
 pub mod file_kind;
 pub mod names;

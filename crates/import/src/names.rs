@@ -46,8 +46,7 @@ pub fn find_fault(name: &str) -> Option<String> {
 /// As [`find_fault`], for a name that is also printed on cards.
 pub fn card_name_fault(name: &str) -> Option<String> {
     find_fault(name).or_else(|| {
-        let letters = pdf::unprintable_chars(name);
-        let letters: String = letters.into_iter().collect();
+        let letters: String = pdf::unprintable_chars(name).into_iter().collect();
         (!letters.is_empty()).then(|| {
             format!(
                 "`{name}` cannot be printed on cards, because the font has no letters `{letters}`; write it in Latin, \
@@ -58,15 +57,14 @@ pub fn card_name_fault(name: &str) -> Option<String> {
 }
 
 /// The error for the first name with a fault, with its line.
-fn check_names<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
-    let mut faults = names.filter_map(|name| {
-        let what = find_fault(name)?;
-        let ending = format!(" {name}");
-        let before = text.lines().take_while(|it| !it.ends_with(&ending)).count();
-        let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
-        Some(LineError { line, what })
-    });
-    faults.next().map_or(Ok(()), Err)
+fn check_names<'n>(text: &str, mut names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
+    let Some((name, what)) = names.find_map(|name| Some((name, find_fault(name)?))) else {
+        return Ok(());
+    };
+    let ending = format!(" {name}");
+    let before = text.lines().take_while(|it| !it.ends_with(&ending)).count();
+    let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
+    Err(LineError { line, what })
 }
 
 /// The parser refuses such characters too, but its error does not name them.

@@ -46,12 +46,9 @@ pub fn read_people(path: &Path, warn: Warn) -> CliResult<Vec<ListedPerson>> {
         })?;
         let number = Some(row.text("number")).filter(|number| !number.is_empty());
         let number = number.map(|number| {
-            let parsed = number
-                .parse()
-                .ok()
-                .filter(|it| (1..=MAX_CARD_NUMBER).contains(it));
-            parsed
-                .ok_or_else(|| line_error(line, &format!("`{number}` is not a valid card number")))
+            let is_valid = |it: &u32| (1..=MAX_CARD_NUMBER).contains(it);
+            let error = || line_error(line, &format!("`{number}` is not a valid card number"));
+            number.parse().ok().filter(is_valid).ok_or_else(error)
         });
         let name = whole_name(row);
         if name.is_empty() {

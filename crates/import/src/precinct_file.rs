@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use caucus::Roster;
-use cluster_client::{CliError, CliResult};
-use files::text;
+use caucus::{Roster, Unit, counted};
+use cluster_client::{CliError, CliResult, shell};
+use files::text::{self, joined};
 use spreadsheet::Table;
 
 use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::election::{
     self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestAssignment, JoinRows,
-    NightTemplate, ParsedPrecincts, Precinct, Problem,
+    NightTemplate, ParsedPrecincts, Precinct, Problem, Separation,
 };
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
@@ -23,10 +23,10 @@ const MAX_LISTED: usize = 8;
 #[derive(Debug)]
 pub struct PrecinctFile<'a> {
     file: &'a Path,
-    pub(crate) table: Table,
-    pub(crate) night_kind: NightTemplate,
-    pub(crate) choices: Vec<ColumnChoice>,
-    pub(crate) columns: Columns,
+    table: Table,
+    night_kind: NightTemplate,
+    choices: Vec<ColumnChoice>,
+    columns: Columns,
     contests: Option<(&'a ContestFile<'a>, ContestAssignment)>,
 }
 
@@ -76,9 +76,8 @@ impl<'a> PrecinctFile<'a> {
     /// Reads this kind from the column that a person has chosen, or from none.
     pub fn choose_column(&mut self, kind: ColumnKind, index: Option<usize>) {
         self.columns.set(kind, Vec::from_iter(index));
-        let header = index.map(|index| Columns::label(&self.table, index));
-        self.choices
-            .push(ColumnChoice::new(kind, &header.unwrap_or_default()));
+        let header = index.map_or_default(|index| Columns::label(&self.table, index));
+        self.choices.push(ColumnChoice::new(kind, &header));
     }
 
     fn is_chosen(&self, kind: ColumnKind) -> bool {
@@ -139,8 +138,7 @@ impl<'a> PrecinctFile<'a> {
         precincts: &[Precinct],
         problems: &[Problem],
     ) -> CliError {
-        let table = &self.table;
-        let columns = &self.columns;
+        let Self { table, columns, .. } = self;
         let failure = if problems.len() > MAX_LISTED && columns.repeats_too_often(table) {
             repeated_key_error(table, columns, problems)
         } else {
@@ -204,9 +202,8 @@ pub fn warn_of_id_changes(
 fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
     let mut missing: Vec<_> = roster.real_units().collect();
     missing.retain(|unit| other.unit(&unit.id).is_none());
-    let listed = missing.iter().take(MAX_LISTED);
-    let labels = listed.map(|unit| format!("{} (`{}`)", unit.name, unit.id));
-    let labels = labels.collect::<Vec<_>>().join(", ");
+    let label = |unit: &&Unit| format!("{} (`{}`)", unit.name, unit.id);
+    let labels = joined(missing.iter().take(MAX_LISTED).map(label), ", ");
     match missing.len() {
         0 => {}
         1..=MAX_LISTED => warn(&format!("{what}: {labels}")),
@@ -227,4 +224,107 @@ fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) ->
         .why_each(problems.first())
         .why(describe_columns(table))
         .advise("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+}
+
+/// The advice if no column tells the lines apart.
+const ADD_IDS_ADVICE: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
+
+/// Advice on a list in which names or codes repeat. Every option is tried on the list before it is printed.
+impl PrecinctFile<'_> {
+    /// The further options with which the list can be read, one on each line. `None` if there are none.
+    fn duplicate_advice(&self, join: Option<JoinRows>, precincts: &[Precinct]) -> Option<String> {
+        if self.columns.repeat_count(&self.table) == 0 {
+            return None;
+        }
+        let separations = election::separations(&self.table, &self.columns, precincts);
+        let separation_advice = separations
+            .iter()
+            .find_map(|it| Some((self.separation_advice(it, join)?, it.is_certain)));
+        let first_line = match separation_advice {
+            Some((line, true)) => return Some(line),
+            uncertain => uncertain.map(|(line, _)| line),
+        };
+        let join_advice = join.map_or_else(|| self.join_advice(), |_| Vec::new());
+        let add_ids = (!join_advice.is_empty()).then(|| ADD_IDS_ADVICE.to_owned());
+        let mut lines = vec![first_line.or(add_ids)?];
+        lines.extend(join_advice);
+        lines.extend(self.advice_without_area());
+        Some(lines.join("\n"))
+    }
+
+    /// The guess may have put an area in front of the name that is only the town of a polling place.
+    fn advice_without_area(&self) -> Option<String> {
+        let kind = self.columns.key_kind();
+        let [_, .., key_index] = self.columns.indexes_of(kind) else {
+            return None;
+        };
+        let header = Columns::label(&self.table, *key_index);
+        let choice = ColumnChoice::new(kind, &header);
+        let summary = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
+        Some(format!(
+            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {summary}",
+            shell::word(&header)
+        ))
+    }
+
+    fn separation_advice(
+        &self,
+        separation: &Separation,
+        given_join: Option<JoinRows>,
+    ) -> Option<String> {
+        let kind = separation.kind;
+        let header = &separation.column_names;
+        let choice = ColumnChoice::new(kind, header);
+        // The precincts that are now apart may still have several lines each.
+        let (roster, join) = [given_join, Some(JoinRows::Once), Some(JoinRows::Add)]
+            .into_iter()
+            .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
+        let join = join.filter(|_| join != given_join);
+        let join = join.map_or_default(|mode| format!(" --join-rows {mode}"));
+        Some(format!(
+            "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",
+            shell::word(header),
+            self.describe(&roster),
+            roster.units().next()?.name
+        ))
+    }
+
+    /// The ways to join lines. The second is left out if it gives the same roster.
+    fn join_advice(&self) -> Vec<String> {
+        let once_roster = self.roster(None, Some(JoinRows::Once));
+        let add_roster = self.roster(None, Some(JoinRows::Add));
+        let add_roster = add_roster.filter(|add_roster| once_roster.as_ref() != Some(add_roster));
+        let options = [
+            (once_roster, "repeat one precinct", JoinRows::Once),
+            (add_roster, "are parts of one precinct", JoinRows::Add),
+        ];
+        let lines = options.into_iter().filter_map(|(roster, case, mode)| {
+            let summary = self.describe(&roster?);
+            Some(format!(
+                "if lines with the same name {case}, add --join-rows {mode}; that gives {summary}"
+            ))
+        });
+        lines.collect()
+    }
+
+    fn roster(&self, choice: Option<&ColumnChoice>, join: Option<JoinRows>) -> Option<Roster> {
+        let choices: Vec<ColumnChoice> = self.choices.iter().chain(choice).cloned().collect();
+        let night_kind = self.night_kind;
+        let columns = Columns::guess(&self.table, night_kind, &choices).ok()?;
+        let parsed =
+            election::read_precincts(&self.table, &columns, night_kind, join, names::find_fault);
+        election::roster(&parsed.ok()?.precincts, night_kind, None).ok()
+    }
+
+    /// `6 precincts with 1200 voters`.
+    fn describe(&self, roster: &Roster) -> String {
+        let precincts = counted(roster.unit_count(), "precinct");
+        let has_delegates = self.night_kind.elects_delegates();
+        let noun = if has_delegates { "delegate" } else { "voter" };
+        let sizes = roster.units().filter_map(Unit::size);
+        match sizes.reduce(u64::saturating_add) {
+            Some(size) => format!("{precincts} with {}", counted(size, noun)),
+            None => precincts,
+        }
+    }
 }

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use caucus::counted;
 use cluster_client::{CliError, CliResult};
+use files::text::joined;
 use spreadsheet::{Table, TableError, WorkbookError};
 
 use crate::Warn;
@@ -69,10 +70,8 @@ pub(crate) fn with_tabs_as_counties(
 
 /// Says which columns `--column` can name. It shows no values, because they may be private.
 pub(crate) fn describe_columns(table: &Table) -> String {
-    let names: Vec<String> = filled_columns(table)
-        .map(|index| Columns::label(table, index))
-        .collect();
-    let names = names.join(", ");
+    let labels = filled_columns(table).map(|index| Columns::label(table, index));
+    let names = joined(labels, ", ");
     if table.has_header() {
         return format!("its columns are {names}");
     }
@@ -84,9 +83,9 @@ pub(crate) fn describe_columns(table: &Table) -> String {
 
 /// The indexes of the columns with a name or a value.
 fn filled_columns(table: &Table) -> impl Iterator<Item = usize> {
-    let has_value = |index| table.rows().any(|row| !row.cell(index).is_empty());
     let columns = table.header().iter().enumerate();
-    columns.filter_map(move |(index, name)| (!name.is_empty() || has_value(index)).then_some(index))
+    let filled = columns.filter(|(index, name)| !name.is_empty() || table.has_values(*index));
+    filled.map(|(index, _)| index)
 }
 
 #[derive(Debug)]
@@ -132,7 +131,7 @@ pub fn named_lines(lines: &[NamedLine]) -> String {
     };
     let labels = lines.iter().take(MAX_LISTED).map(label);
     let line_numbers = lines.iter().skip(MAX_LISTED).map(|it| it.line.to_string());
-    labels.chain(line_numbers).collect::<Vec<_>>().join(", ")
+    joined(labels.chain(line_numbers), ", ")
 }
 
 /// The error for a list with lines that cannot be used; `consequence` says what was not done.
@@ -141,8 +140,7 @@ pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &st
     let list = list.display();
     let lines = counted(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
-    let more =
-        (count > MAX_LISTED).then(|| format!("and {} more", count.saturating_sub(MAX_LISTED)));
+    let more = (count > MAX_LISTED).then(|| format!("and {} more", count - MAX_LISTED));
     CliError::usage(what)
         .why_each(problems.iter().take(MAX_LISTED))
         .why_each(more)

@@ -6,7 +6,7 @@
 use files::text::{has_listed_word, words};
 use spreadsheet::{Table, is_sum_word};
 
-use super::blank::is_blank;
+use super::is_blank;
 
 /// Words in the name of a column that tells how a row was made. Rows that differ only there are copies.
 const COPY_WORDS: &str = "by captain chair comment comments date email entered note notes observer phone received \
@@ -47,19 +47,13 @@ impl BreakdownColumns {
         let mut splits = Self::default();
         for index in columns {
             let name = words(table.header().get(index).map_or("", String::as_str));
-            let cells = table.rows().map(|row| row.cell(index));
-            let values = cells.filter(|cell| !is_blank(cell));
-            let values: Vec<Vec<String>> = values
-                .filter_map(breakdown_label)
-                .take(SAMPLE_SIZE)
-                .collect();
+            let cells = table.column(index).filter_map(breakdown_label);
+            let values: Vec<Vec<String>> = cells.take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
             let most_values_have = |known: &str| {
-                let matching = values
-                    .iter()
-                    .filter(|value| has_listed_word(value, known))
-                    .count();
+                let has_word = |value: &&Vec<String>| has_listed_word(value, known);
+                let matching = values.iter().filter(has_word).count();
                 matching > 0 && matching * 2 >= values.len()
             };
             let has_figures = !has_words && has_listed_word(&name, MODE_NAMES);

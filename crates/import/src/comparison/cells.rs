@@ -6,9 +6,8 @@ use caucus::{Cell, GroupId};
 use files::text;
 use spreadsheet::{Row, is_sum_label};
 
-use super::blank::is_blank;
 use super::headings::{Heading, Headings};
-use super::layout::Layout;
+use super::{Layout, is_blank};
 
 pub(super) const COMPUTED_REASON: &str = "totals and computed figures are on no sheet";
 
@@ -24,26 +23,21 @@ pub(super) struct CellError {
     pub(super) write_ins: Option<GroupId>,
 }
 
+#[derive(Default)]
 pub(super) struct CellFinder<'a> {
-    layout: &'a Layout<'a>,
     /// A long table repeats the same few names for each precinct.
     cache: BTreeMap<(usize, [&'a str; 4]), Result<Cell, CellError>>,
 }
 
 impl<'a> CellFinder<'a> {
-    pub(super) const fn new(layout: &'a Layout<'a>) -> Self {
-        let cache = BTreeMap::new();
-        Self { layout, cache }
-    }
-
     /// The cell of the figure in the column with this index and heading.
     pub(super) fn find(
         &mut self,
+        layout: &Layout<'_>,
         row: Row<'a>,
         index: usize,
         heading: &Heading,
     ) -> Result<Cell, CellError> {
-        let layout = self.layout;
         let columns = [
             layout.contest_heading_column,
             layout.district_column,
@@ -51,17 +45,16 @@ impl<'a> CellFinder<'a> {
             layout.column_name_column,
         ];
         let texts = columns.map(|column| column.map_or("", |column| row.cell(column)));
-        let cell = self.cache.entry((index, texts)).or_insert_with(|| {
-            let [office, district, group, column_name] = texts;
-            let labels = RowLabels {
-                layout,
-                office,
-                district,
-                group,
-                column_name,
-            };
-            labels.cell_at(index, heading)
-        });
+        let [office, district, group, column_name] = texts;
+        let labels = RowLabels {
+            layout,
+            office,
+            district,
+            group,
+            column_name,
+        };
+        let find = || labels.cell_at(index, heading);
+        let cell = self.cache.entry((index, texts)).or_insert_with(find);
         cell.clone()
     }
 }
@@ -107,7 +100,7 @@ impl RowLabels<'_> {
         }
         let district = Some(self.district).filter(|it| !is_blank(it));
         headings.for_named_contest(office, district).ok_or_else(|| {
-            let district = district.map_or_else(String::new, |it| format!(" in district `{it}`"));
+            let district = district.map_or_default(|it| format!(" in district `{it}`"));
             CellError::new(non_candidate_reason(office).unwrap_or_else(|| {
                 format!(
                     "`{office}`{district} does not name one contest; write the name as on the results page"
@@ -186,10 +179,8 @@ fn non_candidate_reason(name: &str) -> Option<String> {
     let words = text::words(name);
     let is_known = |word: &String| text::is_listed_word(word, BALLOT_WORDS);
     if is_sum_label(&words, |_| false) {
-        Some(COMPUTED_REASON.to_owned())
-    } else if !words.is_empty() && words.iter().all(is_known) {
-        Some(format!("the sheet has no line `{name}`"))
-    } else {
-        None
+        return Some(COMPUTED_REASON.to_owned());
     }
+    let is_line = !words.is_empty() && words.iter().all(is_known);
+    is_line.then(|| format!("the sheet has no line `{name}`"))
 }

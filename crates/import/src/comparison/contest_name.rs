@@ -45,16 +45,14 @@ fn vote_for_range(words: &[String]) -> Option<RangeInclusive<usize>> {
     let start = words.windows(2).position(|it| it == ["vote", "for"])?;
     let mut later_words = words.iter().map(String::as_str).enumerate().skip(start + 2);
     let (end, word) = later_words.find(|(_, word)| !VOTE_FOR_FILLERS.contains(word))?;
-    let is_number = plain_number(word).is_some() || NUMBER_WORDS.split(' ').any(|it| it == word);
+    let is_number = plain_number(word).is_some() || text::is_listed_word(word, NUMBER_WORDS);
     is_number.then_some(start..=end)
 }
 
 /// Data tools write `12.0` for 12 if a column has empty cells.
 fn without_zero_decimals(name: &str) -> String {
-    let words = name
-        .split(' ')
-        .map(|it| it.strip_suffix(".0").unwrap_or(it));
-    words.collect::<Vec<_>>().join(" ")
+    let words = name.split(' ');
+    text::joined(words.map(|it| it.strip_suffix(".0").unwrap_or(it)), " ")
 }
 
 /// `12` for `012` and `12th`, and `2a` for `02a`.

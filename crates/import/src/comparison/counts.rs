@@ -7,11 +7,10 @@ use caucus::{Cell, ColumnId, ContestRules, ElectionRules, GroupId, Roster, UnitI
 use serde::Serialize;
 use spreadsheet::Row;
 
-use super::blank::is_blank;
 use super::breakdown::breakdown_label;
 use super::cells::{COMPUTED_REASON, CellError, CellFinder};
-use super::layout::Layout;
 use super::occurrences::{AddedRows, FigureResolver, Occurrence, RowRemarks, line_numbers};
+use super::{Layout, is_blank};
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
@@ -53,7 +52,7 @@ impl ClaimedFigures {
         let mut reader = FiguresReader {
             layout,
             roster,
-            cells: CellFinder::new(layout),
+            cells: CellFinder::default(),
             units: BTreeMap::new(),
             partial_write_ins: BTreeSet::new(),
             gaps: BTreeMap::new(),
@@ -72,7 +71,7 @@ impl ClaimedFigures {
                 _ if is_empty => {}
                 RowSubject::Unit(_) => reader.leave_out(row, "the test line is no precinct"),
                 RowSubject::Sum => reader.leave_out(row, COMPUTED_REASON),
-                RowSubject::Unknown(why) => reader.leave_out(row, why),
+                RowSubject::Unknown(why) => reader.leave_out(row, &why),
             }
         }
         reader.finish()
@@ -98,18 +97,14 @@ impl ClaimedFigures {
                 let mut contest_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
                 contest_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
-            let is_first = || {
-                let first = contests.clone().find(has_figures);
-                let first = first.or_else(|| contests.clone().next());
-                first.is_some_and(is_this_contest)
-            };
+            let first = contests.clone().find(has_figures);
+            let first = first.or_else(|| contests.clone().next());
+            let has_room = is_only_contest || first.is_some_and(is_this_contest);
             let figures = cell_pairs.iter().filter_map(|(report_cell, cell)| {
                 let figure = *cells.get(report_cell)?;
-                (report_cell.group.is_some() || is_only_contest || is_first())
-                    .then(|| (cell.clone(), figure))
+                (report_cell.group.is_some() || has_room).then(|| (cell.clone(), figure))
             });
-            let figures: BTreeMap<Cell, u64> = figures.collect();
-            Some((id.clone(), figures))
+            Some((id.clone(), figures.collect::<BTreeMap<Cell, u64>>()))
         });
         Self {
             units: units.filter(|(_, cells)| !cells.is_empty()).collect(),
@@ -121,7 +116,7 @@ impl ClaimedFigures {
 impl<'a> FiguresReader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
         for &(index, heading) in &self.layout.figure_columns {
-            let cell = self.cells.find(row, index, heading);
+            let cell = self.cells.find(self.layout, row, index, heading);
             let cell = cell.and_then(|cell| self.check_on_sheet(unit, cell));
             let figure = row.count_at(index);
             let is_empty = is_blank(row.cell(index));
@@ -145,12 +140,12 @@ impl<'a> FiguresReader<'a> {
                     if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
                         self.partial_write_ins.insert((unit.clone(), group));
                     }
-                    self.leave_out(row, why);
+                    self.leave_out(row, &why);
                 }
                 (Ok(_), Err(error)) => {
                     let label = self.layout.label(index);
                     let why = format!("under `{label}`: {error}; write a whole number, or nothing");
-                    self.leave_out(row, why);
+                    self.leave_out(row, &why);
                 }
             }
         }
@@ -168,7 +163,7 @@ impl<'a> FiguresReader<'a> {
         Ok(cell)
     }
 
-    fn leave_out(&mut self, row: Row<'_>, why: impl Into<String>) {
+    fn leave_out(&mut self, row: Row<'_>, why: &str) {
         self.remarks.leave_out([row.line()], why);
     }
 
@@ -189,10 +184,8 @@ impl<'a> FiguresReader<'a> {
                 continue;
             };
             let has_splits = |mode: &usize| {
-                let differs = |it: &Occurrence<'_>| {
-                    breakdown_label(it.row.cell(*mode)) != breakdown_label(first.row.cell(*mode))
-                };
-                later.iter().any(differs)
+                let label = |it: &Occurrence<'_>| breakdown_label(it.row.cell(*mode));
+                later.iter().any(|it| label(it) != label(first))
             };
             if self.is_shared_figure(cell)
                 && self.layout.breakdown.voting_modes.iter().any(has_splits)
@@ -248,7 +241,7 @@ impl<'a> FiguresReader<'a> {
                     "the part `{}`, which most figures have, is missing; write 0 if it had no votes",
                     name.join(" ")
                 );
-                self.remarks.leave_out(line_numbers(occurrences), why);
+                self.remarks.leave_out(line_numbers(occurrences), &why);
                 false
             });
         }
@@ -287,10 +280,9 @@ impl<'a> FiguresReader<'a> {
                 && (is_shared_figure
                     || label_columns.all(|&label| it.row.cell(label) == row.cell(label)))
         };
-        let is_total = own_labels.iter().all(Option::is_none)
-            && occurrences
-                .iter()
-                .all(|it| split_labels(it.row) != own_labels);
+        let has_own_labels = |it: &Occurrence<'_>| split_labels(it.row) == own_labels;
+        let is_total =
+            own_labels.iter().all(Option::is_none) && !occurrences.iter().any(has_own_labels);
         !is_total && !occurrences.iter().any(covers_gap)
     }
 
@@ -352,13 +344,12 @@ impl<'a> FiguresReader<'a> {
                 units.insert(unit, figures);
             }
         }
-        let layout = self.layout;
         let entry = |(why, lines)| LeftOut { lines, why };
         let mut left_out: Vec<_> = self.remarks.left_out.into_iter().map(entry).collect();
         left_out.sort_by_key(|it| it.lines.first().copied());
         let added_rows = self.remarks.added_rows.into_iter();
         let added = added_rows.map(|(index, rows)| AddedRows {
-            column: layout.label(index),
+            column: self.layout.label(index),
             ..rows
         });
         (ClaimedFigures { units, left_out }, added.collect())

@@ -5,16 +5,13 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
-use super::counts::ClaimedFigures;
 use super::effect::{UnitImpact, ranking};
-use super::published::PublishedSheets;
+use super::{ClaimedFigures, PublishedSheets};
 
 /// A campaign's figures beside the published ones.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Comparison<'a> {
-    /// How many units were compared.
     pub unit_count: usize,
-    /// How many cells were compared.
     pub cell_count: usize,
     /// The units that differ: the largest effect first, then the largest difference.
     pub differing: Vec<DifferingUnit<'a>>,
@@ -42,41 +39,31 @@ impl<'a> Comparison<'a> {
         claimed: &ClaimedFigures,
         published: &'a PublishedSheets,
     ) -> Result<Self, TotalsError> {
-        let mut cell_counts = Vec::new();
-        let mut differing = Vec::new();
-        let mut withheld = Vec::new();
-        let mut unreported = Vec::new();
+        let mut comparison = Self::default();
         let units = published.roster.units();
         let stated_units = units.filter_map(|unit| Some((unit, claimed.units.get(&unit.id)?)));
         for (unit, cells) in stated_units {
             match published.sheets.get(&unit.id) {
                 Some(sheet) => {
-                    cell_counts.push(cells.len());
-                    differing.extend(DifferingUnit::new(published, unit, sheet, cells)?);
+                    comparison.unit_count += 1;
+                    comparison.cell_count += cells.len();
+                    let differing = DifferingUnit::new(published, unit, sheet, cells)?;
+                    comparison.differing.extend(differing);
                 }
-                None if published.withheld.contains(&unit.id) => withheld.push(unit),
-                None => unreported.push(unit),
+                None if published.withheld.contains(&unit.id) => comparison.withheld.push(unit),
+                None => comparison.unreported.push(unit),
             }
         }
-        let rankings = rankings(published, &differing)?;
+        let rankings = rankings(published, &comparison.differing)?;
         let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
-        differing.sort_by_cached_key(|it| {
+        comparison.differing.sort_by_cached_key(|it| {
             let at_last_seat = last_seat_pair.map(|pair| it.effect.total_shift_of(pair));
             let largest_difference = it.cells.iter().map(difference_size).max();
-            Reverse((
-                at_last_seat,
-                it.effect.margin_change.clone(),
-                largest_difference,
-            ))
+            let margin_change = it.effect.margin_change.clone();
+            Reverse((at_last_seat, margin_change, largest_difference))
         });
-        Ok(Self {
-            unit_count: cell_counts.len(),
-            cell_count: cell_counts.iter().sum(),
-            rankings,
-            differing,
-            withheld,
-            unreported,
-        })
+        comparison.rankings = rankings;
+        Ok(comparison)
     }
 
     /// The national delegates that the campaign's figures would move, as a sentence.
@@ -100,10 +87,10 @@ fn rankings(
     published: &PublishedSheets,
     differing: &[DifferingUnit<'_>],
 ) -> Result<[Option<Ranking>; 2], TotalsError> {
-    let claimed = differing
+    let claimed: BTreeMap<_, _> = differing
         .iter()
-        .map(|it| (&it.unit.id, &it.effect.resulting_sheet));
-    let claimed: BTreeMap<_, _> = claimed.collect();
+        .map(|it| (&it.unit.id, &it.effect.resulting_sheet))
+        .collect();
     let mut sheets: Vec<_> = published.unit_sheets().collect();
     let published_ranking = ranking(published, &sheets)?;
     for (unit, sheet) in &mut sheets {

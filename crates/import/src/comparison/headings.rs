@@ -33,19 +33,6 @@ pub(super) enum Heading {
 }
 
 impl Heading {
-    /// The same heading of one contest, with the ids of reports.
-    fn with_qualified_ids(self, rules: &SheetRules) -> Self {
-        match self {
-            Self::Cell(cell) => Self::Cell(rules.whole_cell(&cell)),
-            Self::Group(group) => Self::Group(rules.whole_group(&group)),
-            Self::Column(_)
-            | Self::UnnamedFigure
-            | Self::GroupNames
-            | Self::ColumnNames
-            | Self::ContestNames => self,
-        }
-    }
-
     /// Whether it belongs to one candidate or contest.
     const fn is_row_specific(&self) -> bool {
         matches!(
@@ -82,30 +69,6 @@ struct Contest {
 
 /// The headings of a column that names the row's contest.
 const CONTEST_NAMES: [&str; 5] = ["contest", "contest id", "race", "office", "contienda"];
-
-/// Other names of the columns of the built-in nights.
-const SYNONYMS: [(&str, &str); 8] = [
-    (
-        "attendees",
-        "attendance, total attendance, total attendees, turnout, asistentes",
-    ),
-    ("first", "round 1, alignment 1, primera"),
-    ("final", "second, 2nd, round 2, alignment 2, realignment"),
-    (
-        "delegates",
-        "del, dels, county delegates, delegates won, delegados",
-    ),
-    ("votes", "vote, votos"),
-    (
-        "ballots",
-        "total ballots, ballots cast, total ballots cast, ballots cast total, boletas, papeletas",
-    ),
-    (
-        "registered",
-        "registered voters, registered voters total, inscritos",
-    ),
-    ("rejected", "nulos, votos nulos"),
-];
 
 /// The headings of tables with one row for each candidate or figure.
 const LONG_TABLE_HEADINGS: [(&str, Heading); 3] = [
@@ -158,13 +121,15 @@ impl Headings {
         }
     }
 
-    /// The names of one contest: alone, and behind each of the contest's `keys`.
+    /// The names of one contest, with the ids of reports: alone, and behind each of the contest's `keys`.
     fn for_contest(rules: &SheetRules, keys: &[String; 2]) -> Self {
         let mut headings = Self::for_single_count(rules);
-        for meaning in headings.names.values_mut() {
-            *meaning = meaning
-                .take()
-                .map(|heading| heading.with_qualified_ids(rules));
+        for heading in headings.names.values_mut().flatten() {
+            if let Heading::Cell(cell) = heading {
+                *cell = rules.whole_cell(cell);
+            } else if let Heading::Group(group) = heading {
+                *group = rules.whole_group(group);
+            }
         }
         for candidate in &mut headings.candidates {
             candidate.qualified_id = rules.whole_group(&candidate.id);
@@ -182,26 +147,18 @@ impl Headings {
     fn for_single_count(rules: &SheetRules) -> Self {
         let mut headings = Self::default();
         let form = rules.form();
-        let cells = rules.cells();
-        headings
-            .add(cells.map(|cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell))));
-        let shared_headings = form.room().iter();
-        let shared_headings = shared_headings.map(|it| (it, Heading::Cell(Cell::total(it.id))));
-        let columns = form
-            .group_columns()
-            .iter()
-            .map(|it| (it, Heading::Column(it.id)));
-        headings.add(
-            shared_headings
-                .chain(columns)
-                .flat_map(|(column, heading)| {
-                    column_keys(column).map(move |key| (key, heading.clone()))
-                }),
-        );
+        let cell_heading =
+            |cell: Cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell));
+        headings.add(rules.cells().map(cell_heading));
+        let room = form.room().iter();
+        let room = room.map(|it| (it, Heading::Cell(Cell::total(it.id))));
+        let columns = form.group_columns().iter();
+        let columns = room.chain(columns.map(|it| (it, Heading::Column(it.id))));
+        headings.add(columns.flat_map(|(column, heading)| {
+            column_keys(column).map(move |key| (key, heading.clone()))
+        }));
         let groups = || rules.groups().iter();
-        headings.add(
-            groups().flat_map(|group| group_headings(rules, group, &heading_key(&group.name))),
-        );
+        headings.add(groups().flat_map(|it| group_headings(rules, it, &heading_key(&it.name))));
         let short_names: Vec<(&Group, Vec<String>)> =
             groups().map(|it| (it, short_keys(it))).collect();
         // The id `ruiz` must not take the last name of another Ruiz.
@@ -212,11 +169,9 @@ impl Headings {
         let ids = groups().map(|group| (group, heading_key(group.id.as_str())));
         let ids = ids.filter(|(group, id)| !is_shared(group, id));
         headings.add(ids.flat_map(|(group, id)| group_headings(rules, group, &id)));
-        let long_table_headings = LONG_TABLE_HEADINGS.iter();
-        headings.add(long_table_headings.flat_map(|(names, heading)| {
-            names
-                .split(", ")
-                .map(|name| (heading_key(name), heading.clone()))
+        headings.add(LONG_TABLE_HEADINGS.iter().flat_map(|(names, heading)| {
+            let keys = names.split(", ").map(heading_key);
+            keys.map(|key| (key, heading.clone()))
         }));
         headings.add(short_names.iter().flat_map(|(group, keys)| {
             keys.iter()
@@ -313,11 +268,11 @@ impl Headings {
             |heading| matches!(heading, Heading::Group(_)),
             |heading| matches!(heading, Heading::Column(_)),
         ];
-        let two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
+        let mut two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
             let likeness = |cell: &str| is_upper(self.find(cell)?).then_some(HeaderMatch::Exact);
-            Table::read_any(file, tab, likeness).ok()
+            let table = Table::read_any(file, tab, likeness).ok()?;
+            Some(table.with_two_header_rows())
         });
-        let mut two_row_tables = two_row_tables.map(Table::with_two_header_rows);
         let two_row_table = two_row_tables.find(|it| self.has_figure_headings(it));
         Ok(two_row_table.unwrap_or(table))
     }
@@ -338,9 +293,7 @@ impl Headings {
 }
 
 pub(super) fn is_contest_heading(name: &str) -> bool {
-    CONTEST_NAMES
-        .into_iter()
-        .any(|it| heading_key(it) == heading_key(name))
+    CONTEST_NAMES.map(heading_key).contains(&heading_key(name))
 }
 
 fn only_item<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
@@ -350,9 +303,8 @@ fn only_item<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
 /// A cell's name for people, as in the file for the press: `Joe Biden, final alignment`.
 pub fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     let group = cell.group.as_ref().and_then(|id| rules.row_name(id));
-    let column = rules.form().column(cell.column);
-    let names = [group, column.map(|it| it.name.as_str())];
-    names.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    let column = rules.form().column(cell.column).map(|it| it.name.as_str());
+    text::joined(group.into_iter().chain(column), ", ")
 }
 
 /// One name of a candidate: alone, before each column and after it.
@@ -367,8 +319,21 @@ fn group_headings(rules: &SheetRules, group: &Group, name: &str) -> Vec<(String,
 }
 
 fn column_keys(column: &Column) -> impl Iterator<Item = String> {
-    let synonyms = SYNONYMS.iter().filter(|(id, _)| *id == column.id.as_str());
-    let synonyms = synonyms.flat_map(|(_, names)| names.split(", "));
+    // Other names of the columns of the built-in nights.
+    let synonyms = match column.id.as_str() {
+        "attendees" => "attendance, total attendance, total attendees, turnout, asistentes",
+        "first" => "round 1, alignment 1, primera",
+        "final" => "second, 2nd, round 2, alignment 2, realignment",
+        "delegates" => "del, dels, county delegates, delegates won, delegados",
+        "votes" => "vote, votos",
+        "ballots" => {
+            "total ballots, ballots cast, total ballots cast, ballots cast total, boletas, papeletas"
+        }
+        "registered" => "registered voters, registered voters total, inscritos",
+        "rejected" => "nulos, votos nulos",
+        _ => "",
+    };
+    let synonyms = synonyms.split_terminator(", ");
     let names = [column.id.as_str(), &column.name].map(heading_key);
     names.into_iter().chain(synonyms.map(heading_key))
 }

@@ -29,7 +29,6 @@ pub struct Choices {
     pub sheet_column: Option<String>,
 }
 
-/// The meaning of a table's columns.
 #[derive(Debug)]
 pub struct Layout<'a> {
     pub(super) table: &'a Table,
@@ -63,16 +62,12 @@ impl<'a> Layout<'a> {
         choices: &Choices,
     ) -> Result<Self, String> {
         let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
-        let export = EXPORT_LAYOUTS
-            .iter()
-            .find(|(own_headings, _)| own_headings.iter().all(has_heading));
-        let export_columns = export
-            .iter()
-            .flat_map(|(_, columns)| PLACE_KINDS.iter().zip(columns));
+        let mut layouts = EXPORT_LAYOUTS.iter();
+        let export = layouts.find(|(own_headings, _)| own_headings.iter().all(has_heading));
+        let export_columns = export.iter().flat_map(|(_, it)| PLACE_KINDS.iter().zip(it));
         let export_choices = export_columns.map(|(kind, header)| ColumnChoice::new(*kind, header));
-        let chosen: Vec<ColumnChoice> = export_choices
-            .chain(choices.precinct_choices.clone())
-            .collect();
+        let mut chosen: Vec<ColumnChoice> = export_choices.collect();
+        chosen.extend_from_slice(&choices.precinct_choices);
         let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
         let key_column = precinct_columns.index_of(precinct_columns.key_kind());
         if key_column.is_none() {
@@ -99,10 +94,9 @@ impl<'a> Layout<'a> {
             is_export: export.is_some(),
             labels: labels(table),
         };
-        let figures = column_headings
-            .iter()
-            .filter(|(_, it)| layout.can_name_cell(it));
-        layout.figure_columns = figures.copied().collect();
+        let mut figure_columns = column_headings.clone();
+        figure_columns.retain(|(_, heading)| layout.can_name_cell(heading));
+        layout.figure_columns = figure_columns;
         layout.check_figures(rules, &column_headings)?;
         layout.find_other_columns();
         Ok(layout)
@@ -137,19 +131,14 @@ impl<'a> Layout<'a> {
         read_indexes.extend(self.breakdown.columns());
         let is_read =
             |index: usize| self.precinct_columns.uses(index) || read_indexes.contains(&index);
-        let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
         let unread = (0..self.table.header().len()).filter(|index| !is_read(*index));
-        unread.filter(|index| has_values(*index)).collect()
+        unread.filter(|it| self.table.has_values(*it)).collect()
     }
 
     /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
-        let label_columns = [
-            self.group_column,
-            self.column_name_column,
-            self.contest_column,
-        ];
-        label_columns.iter().any(Option::is_some) || !self.breakdown.voting_modes.is_empty()
+        let label_column = self.group_column.or(self.column_name_column);
+        label_column.or(self.contest_column).is_some() || !self.breakdown.voting_modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -229,17 +218,14 @@ fn known_columns<'a>(
 ) -> Vec<(usize, &'a Heading)> {
     let column_headings = table.header().iter().enumerate();
     let column_headings = column_headings.filter(|(index, _)| !precinct_columns.uses(*index));
-    let mut meanings = column_headings
-        .clone()
-        .filter_map(|(_, name)| headings.find(name));
-    let has_contests = meanings.any(|it| *it == Heading::ContestNames);
+    let names_contests =
+        |(_, name): (usize, &String)| headings.find(name) == Some(&Heading::ContestNames);
+    let has_contests = column_headings.clone().any(names_contests);
     // If each row names its contest, a heading that several contests have is clear.
     let in_any_contest = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
-    column_headings
-        .filter_map(|(index, name)| {
-            Some((index, headings.find(name).or_else(|| in_any_contest(name))?))
-        })
-        .collect()
+    let find = |name: &str| headings.find(name).or_else(|| in_any_contest(name));
+    let known = column_headings.filter_map(|(index, name)| Some((index, find(name)?)));
+    known.collect()
 }
 
 fn is_district_heading(name: &str) -> bool {
@@ -280,9 +266,7 @@ fn guess_precinct_columns(
         guess.indexes_of(**kind).iter().any(has_figures)
             || (has_splits && **kind == ColumnKind::County)
     });
-    let opt_outs: Vec<ColumnChoice> = misread_kinds
-        .map(|kind| ColumnChoice::new(*kind, ""))
-        .collect();
+    let opt_outs: Vec<_> = misread_kinds.map(|it| ColumnChoice::new(*it, "")).collect();
     if opt_outs.is_empty() {
         return Ok(guess);
     }
@@ -308,7 +292,6 @@ fn default_sheet_column(
 }
 
 fn figures_advice(rules: &SheetRules) -> String {
-    let columns = rules.form().group_columns();
-    let ids: Vec<&str> = columns.iter().map(|it| it.id.as_str()).collect();
-    format!("give --figures with one of {}", ids.join(", "))
+    let ids = rules.form().group_columns().iter().map(|it| it.id.as_str());
+    format!("give --figures with one of {}", text::joined(ids, ", "))
 }

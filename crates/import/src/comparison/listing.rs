@@ -4,16 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
 use caucus::{Difference, ElectionRules, GroupId, Ranking, Score, Unit, UnitId, counted};
+use files::text::joined;
 use results::page::area_name;
 use serde::{Serialize, Serializer};
 
-use crate::comparison::counts::LeftOut;
-use crate::comparison::differences::{Comparison, DifferingUnit};
-use crate::comparison::effect::{Shift, UnitImpact};
-use crate::comparison::headings::cell_name;
-use crate::comparison::layout::Layout;
-use crate::comparison::occurrences::AddedRows;
-use crate::comparison::published::PublishedSheets;
+use super::{
+    AddedRows, Comparison, DifferingUnit, Layout, LeftOut, PublishedSheets, Shift, UnitImpact,
+    cell_name,
+};
 
 /// How many causes or precincts the text names in one list, and how many lines for one cause.
 const MAX_LISTED: usize = 30;
@@ -146,20 +144,15 @@ impl<'a> Listing<'a> {
 
     /// The summary is last, where it stays on the screen.
     pub fn text(&self) -> String {
-        let units = self.contests.iter();
-        let units =
-            units.flat_map(|contest| contest.listed_units.iter().map(|it| contest.unit_lines(it)));
+        let mut sections = Vec::new();
+        for contest in &self.contests {
+            sections.extend(contest.listed_units.iter().map(|it| contest.unit_lines(it)));
+        }
+        sections.extend([self.added_lines(), self.not_compared_lines()]);
         let key_columns = self.layout.precinct_column_labels().join("`, `");
-        let sections = units
-            .chain([self.added_lines(), self.not_compared_lines()])
-            .chain(
-                self.contests
-                    .iter()
-                    .map(|contest| contest.summary(&key_columns)),
-            )
-            .filter(|lines| !lines.is_empty());
-        let paragraphs: Vec<String> = sections.map(|lines| lines.join("\n")).collect();
-        paragraphs.join("\n\n")
+        sections.extend(self.contests.iter().map(|it| it.summary(&key_columns)));
+        sections.retain(|lines| !lines.is_empty());
+        joined(sections.iter().map(|lines| lines.join("\n")), "\n\n")
     }
 
     fn added_lines(&self) -> Vec<String> {
@@ -204,10 +197,7 @@ impl<'a> Listing<'a> {
 
     /// The units that any comparison has in one of its lists, ascending by id.
     fn units(&self, list: for<'c> fn(&'c Comparison<'a>) -> &'c Vec<&'a Unit>) -> Vec<&'a Unit> {
-        let units = self
-            .contests
-            .iter()
-            .flat_map(|contest| list(contest.comparison));
+        let units = self.contests.iter().flat_map(|it| list(it.comparison));
         let units: BTreeMap<_, _> = units.map(|unit| (&unit.id, *unit)).collect();
         units.into_values().collect()
     }
@@ -284,14 +274,10 @@ impl<'a> ContestListing<'a> {
         let unit = differing.unit;
         let effect = &differing.effect;
         let area = area_name(&self.published.roster, self.rules(), unit);
+        let area = (area != unit.name).then(|| format!(", {area}"));
         let contest = self.rules().contest().map(|it| format!(": {}", it.name));
-        let contest = contest.unwrap_or_default();
-        let area = if area == unit.name {
-            String::new()
-        } else {
-            format!(", {area}")
-        };
-        let mut lines = vec![format!("{}{area} ({}){contest}", unit.name, unit.id)];
+        let title = format!("{}{} ({})", unit.name, area.unwrap_or_default(), unit.id);
+        let mut lines = vec![title + &contest.unwrap_or_default()];
         for difference in &differing.cells {
             let name = cell_name(self.rules(), &difference.cell);
             let head = difference.head_figure;
@@ -328,25 +314,20 @@ impl<'a> ContestListing<'a> {
     fn summary(&self, key_columns: &str) -> Vec<String> {
         let contest = self.rules().contest();
         let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));
-        lines.extend(self.summary_lines(key_columns));
-        lines
-    }
-
-    fn summary_lines(&self, key_columns: &str) -> Vec<String> {
         let comparison = self.comparison;
         let differing = &self.comparison.differing;
         if comparison.unit_count == 0 {
-            return vec!["Nothing was compared: none of your precincts is published.".to_owned()];
+            lines.push("Nothing was compared: none of your precincts is published.".to_owned());
+            return lines;
         }
         let figures_text = |cells: usize, units: usize| {
-            let cells = counted(cells, "figure");
-            let units = counted(units, "precinct");
-            format!("{cells} in {units}")
+            counted(cells, "figure") + " in " + &counted(units, "precinct")
         };
         let compared = figures_text(comparison.cell_count, comparison.unit_count);
-        let compared_line = format!("Compared: {compared}, found by `{key_columns}`.");
+        lines.push(format!("Compared: {compared}, found by `{key_columns}`."));
         if differing.is_empty() {
-            return vec![compared_line, "None of them differs.".to_owned()];
+            lines.push("None of them differs.".to_owned());
+            return lines;
         }
         let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
         let different = figures_text(differing_cells, differing.len());
@@ -356,12 +337,11 @@ impl<'a> ContestListing<'a> {
             .rankings
             .each_ref()
             .map(|ranking| ranking.as_ref().map_or_default(Ranking::headline_text));
-        let mut lines = vec![
-            compared_line,
+        lines.extend([
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
-        ];
+        ]);
         let moves = comparison.delegate_moves();
         lines.extend(moves.map(|it| format!("With them, {it}.")));
         lines

@@ -51,12 +51,9 @@ pub(super) struct FigureResolver<'a> {
 type AddedLine = (usize, u64, bool);
 
 impl RowRemarks {
-    pub(super) fn leave_out(
-        &mut self,
-        lines: impl IntoIterator<Item = u64>,
-        why: impl Into<String>,
-    ) {
-        self.left_out.entry(why.into()).or_default().extend(lines);
+    pub(super) fn leave_out(&mut self, lines: impl IntoIterator<Item = u64>, why: &str) {
+        let of_cause = self.left_out.entry(why.to_owned()).or_default();
+        of_cause.extend(lines);
     }
 }
 
@@ -131,7 +128,7 @@ impl FigureResolver<'_> {
                  correct it, or name its part",
                 self.layout.label(column)
             );
-            self.remarks.leave_out(line_numbers(occurrences), why);
+            self.remarks.leave_out(line_numbers(occurrences), &why);
             return None;
         }
         Some(sum)
@@ -153,14 +150,13 @@ impl FigureResolver<'_> {
         };
         for other in later {
             let why = if first.row.line() == other.row.line() {
-                let [one, other] =
-                    [first.column_index, other.column_index].map(|it| self.layout.label(it));
+                let [one, other] = [first, other].map(|it| self.layout.label(it.column_index));
                 format!("`{other}` repeats `{one}`; {outcome}")
             } else {
                 format!("`{}` is listed more than once; {outcome}", self.unit)
             };
             let line_pair = [first.row.line(), other.row.line()];
-            self.remarks.leave_out(line_pair, why);
+            self.remarks.leave_out(line_pair, &why);
         }
         all_agree.then_some(first.figure)
     }
@@ -198,7 +194,7 @@ impl FigureResolver<'_> {
              `mode`, or else keep one",
             self.layout.label(column)
         );
-        self.remarks.leave_out(line_numbers(occurrences), why);
+        self.remarks.leave_out(line_numbers(occurrences), &why);
     }
 }
 

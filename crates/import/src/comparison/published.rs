@@ -45,18 +45,19 @@ impl PublishedSheets {
                 withheld.insert(unit.id.clone());
                 continue;
             }
-            under_review
-                .extend((row.standing == Standing::UnderReview.as_str()).then(|| unit.id.clone()));
+            if row.standing == Standing::UnderReview.as_str() {
+                under_review.insert(unit.id.clone());
+            }
             // A merge raises the number of delegates.
             if let (UnitKind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
                 *size = Some(row.elects);
             }
             let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
             let groups: BTreeMap<&str, &GroupResult> = groups.collect();
-            let cells = rules.of_unit(unit).cells();
-            let cells = cells
-                .map(|cell| published_figure(row, &groups, &cell).map(|figure| (cell, figure)));
-            let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(mismatch)?;
+            let with_figure =
+                |cell: Cell| published_figure(row, &groups, &cell).map(|it| (cell, it));
+            let cells: Option<Vec<_>> = rules.of_unit(unit).cells().map(with_figure).collect();
+            let cells = cells.ok_or_else(mismatch)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
         let withheld_attendance = rules.pools().iter().filter_map(|pool| {
@@ -136,14 +137,11 @@ fn published_figure(
     }
     let group = cell.group.as_ref().map_or("", GroupId::as_str);
     let row = *groups.get(group)?;
-    let fields = [
-        (ColumnId::FIRST, row.first_alignment),
-        (ColumnId::FINAL, row.final_alignment),
-        (ColumnId::DELEGATES, row.delegates),
-    ];
-    let field = fields.iter().find(|(column, _)| *column == cell.column);
-    row.numbers
-        .get(cell.column.as_str())
-        .or_else(|| field.map(|(_, figure)| figure))
-        .copied()
+    let field = match cell.column {
+        ColumnId::FIRST => Some(row.first_alignment),
+        ColumnId::FINAL => Some(row.final_alignment),
+        ColumnId::DELEGATES => Some(row.delegates),
+        _ => None,
+    };
+    row.numbers.get(cell.column.as_str()).copied().or(field)
 }

@@ -8,7 +8,7 @@ use super::headings::cell_name;
 
 /// A CSV file with one row for each unit and one column for each cell, in the order of the paper sheet. It begins with
 /// a byte order mark, without which Excel misreads accents.
-pub fn template(rules: &ElectionRules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
+pub fn template(rules: &ElectionRules, roster: &Roster) -> csv::Result<Vec<u8>> {
     write_csv(rules, roster, &rules.cells().collect::<Vec<_>>())
 }
 
@@ -17,17 +17,13 @@ pub fn contest_template(
     rules: &ElectionRules,
     roster: &Roster,
     contest: &ContestRules,
-) -> Result<Vec<u8>, csv::Error> {
+) -> csv::Result<Vec<u8>> {
     let cells: Vec<Cell> = contest.cells().map(|it| contest.whole_cell(&it)).collect();
     write_csv(rules, &roster.part(rules, contest), &cells)
 }
 
 /// A cell that is not on a unit's sheet has `n/a`.
-fn write_csv(
-    rules: &ElectionRules,
-    roster: &Roster,
-    cells: &[Cell],
-) -> Result<Vec<u8>, csv::Error> {
+fn write_csv(rules: &ElectionRules, roster: &Roster, cells: &[Cell]) -> csv::Result<Vec<u8>> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
     let names = cells.iter().map(|cell| csv_text(&cell_name(rules, cell)));
     let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);

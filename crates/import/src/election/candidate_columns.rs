@@ -1,6 +1,6 @@
 //! Finds the columns with the candidates' names.
 
-use files::text::{has_listed_word, is_listed_word};
+use files::text::{has_listed_word, is_listed_word, joined};
 use spreadsheet::{Row, Table};
 
 use super::column_kind::header_words;
@@ -16,7 +16,7 @@ const NAME_PARTS: [&str; 4] = [
     "suffix junior",
 ];
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CandidateColumns(pub(super) Vec<usize>);
 
 impl CandidateColumns {
@@ -29,19 +29,16 @@ impl CandidateColumns {
 
     /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
     pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
-        let has_values = |index: usize| table.rows().any(|row| !row.cell(index).is_empty());
         let find_column = |fits: &dyn Fn(&str) -> bool| {
             let mut headings = table.header().iter().enumerate();
-            headings.position(|(index, cell)| fits(cell) && has_values(index))
+            headings.position(|(index, cell)| fits(cell) && table.has_values(index))
         };
         let whole_name = exact
             .or_else(|| find_column(&is_ballot_name))
             .or_else(|| find_column(&is_whole_name));
-        let parts = |fits: fn(&str, &str) -> bool| match NAME_PARTS
-            .map(|part| find_column(&|cell| fits(cell, part)))
-        {
-            parts @ [Some(_), _, Some(_), _] => Some(parts.into_iter().flatten().collect()),
-            _ => None,
+        let parts = |fits: fn(&str, &str) -> bool| {
+            let parts = NAME_PARTS.map(|part| find_column(&|cell| fits(cell, part)));
+            matches!(parts, [Some(_), _, Some(_), _]).then(|| parts.into_iter().flatten().collect())
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
         let is_prefixed_part = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if is_listed_word(last, part));
@@ -55,8 +52,7 @@ impl CandidateColumns {
 
     pub fn name(&self, row: Row<'_>) -> String {
         let parts = self.0.iter().map(|index| row.on_one_line(row.cell(*index)));
-        let parts: Vec<String> = parts.filter(|part| !part.is_empty()).collect();
-        parts.join(" ")
+        joined(parts.filter(|part| !part.is_empty()), " ")
     }
 }
 

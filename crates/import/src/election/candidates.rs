@@ -3,27 +3,13 @@
 use std::collections::BTreeSet;
 
 use caucus::{ContestId, Group, GroupId, LineKind, TOKEN_MAX};
-use files::text::{has_listed_word, is_listed_word, words};
+use files::text::{has_listed_word, is_listed_word, words, words_without};
 
 use super::ids::short_id;
 
 /// Names of the column with the candidates, the likeliest first.
-const HEADINGS: [&str; 14] = [
-    "candidate",
-    "candidates",
-    "candidate name",
-    "name",
-    "names",
-    "option",
-    "choice",
-    "party",
-    "candidato",
-    "candidata",
-    "candidatos",
-    "nombre",
-    "nombres",
-    "partido",
-];
+const HEADINGS: &str = "candidate, candidates, candidate name, name, names, option, choice, party, candidato, \
+    candidata, candidatos, nombre, nombres, partido";
 
 /// Words that may follow a last name.
 const NAME_SUFFIXES: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
@@ -32,7 +18,7 @@ const NAME_SUFFIXES: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
 /// if it does not.
 pub fn candidate_heading_rank(cell: &str) -> Option<usize> {
     let name = words(cell).join(" ");
-    HEADINGS.iter().position(|heading| *heading == name)
+    HEADINGS.split(", ").position(|heading| heading == name)
 }
 
 /// The groups of these candidates. An id is the last name, or the whole name if two candidates have the
@@ -70,8 +56,7 @@ pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
 
 /// Whether a line of a list of results counts ballots that have no valid vote.
 pub(super) fn is_blank_ballots(name: &str) -> bool {
-    let mut words = words(name);
-    words.retain(|word| !is_listed_word(word, "vote votes ballot ballots or and"));
+    let words = words_without(name, "vote votes ballot ballots or and");
     let blank_words = "over under overvote overvotes undervote undervotes blank blanks void spoiled spoilt invalid";
     let is_rejected = |word: &String| word == "rejected" && name.to_lowercase().contains("ballot");
     // `Over` and `Under` alone may be answers.
@@ -122,10 +107,8 @@ fn answer_ids(names: &[String]) -> Option<Vec<&'static str>> {
 pub fn is_write_ins(name: &str) -> bool {
     const FILLER_WORDS: &str =
         "all candidates misc miscellaneous other others total totals unassigned unresolved votes";
-    let mut name_words = words(name);
-    name_words.retain(|word| !is_listed_word(word, FILLER_WORDS));
     let names = "writein writeins scattering scatterings scattered candidatosnoregistrados";
-    is_listed_word(&name_words.concat(), names)
+    is_listed_word(&words_without(name, FILLER_WORDS).concat(), names)
 }
 
 /// What the name of a line suggests: `Other candidates` are several people, and `None of these` never wins.
@@ -135,11 +118,10 @@ pub fn guess_line_kind(name: &str) -> LineKind {
     let fillers = "all any the and or candidate candidates candidatos candidatas name names people person persons someone somebody \
                    anyone vote votes minor party parties write in ins writein combined total not listed";
     let is_others = |word: &String| is_listed_word(word, others) || is_listed_word(word, fillers);
+    let none = "none nota nobody neither ninguno ninguna nadie";
     if is_write_ins(name) || has_listed_word(&words, others) && words.iter().all(is_others) {
         LineKind::SeveralPeople
-    } else if words
-        .first()
-        .is_some_and(|it| is_listed_word(it, "none nota nobody neither ninguno ninguna nadie"))
+    } else if words.first().is_some_and(|it| is_listed_word(it, none))
         || is_listed_word(&words.concat(), "noone nocandidate")
     {
         LineKind::NeverWins
@@ -185,9 +167,7 @@ pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
 }
 
 fn number_groups(groups: &mut [Group]) -> Result<(), String> {
-    let people = groups
-        .iter_mut()
-        .filter(|group| takes_order_number(&group.id));
+    let people = groups.iter_mut().filter(|it| takes_order_number(&it.id));
     for (number, group) in (1..).zip(people) {
         group.id = with_prefix(&format!("{number:02}"), &group.id)?;
     }
@@ -255,12 +235,11 @@ fn latin_id(name: &str) -> String {
 
 /// `castro` for `Julián Castro Jr.`, for `Castro, Julián` and for `Julián Castro (I)`.
 fn last_name(name: &str) -> String {
-    let plain = without_remarks(name);
-    let name = plain.as_str();
+    let name = without_remarks(name);
     let is_suffix = |word: &String| NAME_SUFFIXES.contains(&word.as_str());
     let name_part = match name.split_once(',') {
         Some((last, first)) if !words(first).iter().all(is_suffix) => last,
-        Some(_) | None => name,
+        Some(_) | None => name.as_str(),
     };
     let mut words = words(name_part);
     words.retain(|word| word.is_ascii());

@@ -10,13 +10,10 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
 use spreadsheet::{Row, Table};
 
-use super::column_kind::ColumnKind;
-use super::columns::Columns;
-use super::precinct::{NamedLine, Precinct};
 use super::precinct_reader::PrecinctReader;
 use super::row_kinds::classify_rows;
 use super::unit_index::UnitIndex;
-use super::{Problem, phone, sums};
+use super::{ColumnKind, Columns, NamedLine, Problem, phone, sums};
 
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
@@ -56,7 +53,7 @@ pub fn read_chairs(
     let mut parsed = ParsedChairs::default();
     let reader = PrecinctReader::new(table, columns);
     let classified_rows = classify_rows(table, columns);
-    let precincts: Vec<Precinct> = classified_rows
+    let precincts: Vec<_> = classified_rows
         .iter()
         .map(|it| reader.read_classified(it))
         .collect();
@@ -121,9 +118,8 @@ fn read_contacts(
         phone::numbers(cell)?
     } else {
         let mut others = other_phones.iter().map(|index| row.cell(*index).trim());
-        others
-            .find_map(|cell| phone::numbers(cell).ok())
-            .unwrap_or_default()
+        let numbers = others.find_map(|cell| phone::numbers(cell).ok());
+        numbers.unwrap_or_default()
     };
     let contact = |phone| ChairContact {
         name: name.clone(),
@@ -132,9 +128,7 @@ fn read_contacts(
     let contacts = numbers.into_iter().map(contact).collect();
     let row_end = Some(cell_text(ColumnKind::Ends)).filter(|it| !it.is_empty());
     let ends = row_end.or(time_reader.default_end.as_deref());
-    let ends = ends
-        .map(|ends| time_reader.parse_millis(ends))
-        .transpose()?;
+    let ends = ends.map(|it| time_reader.parse_millis(it)).transpose()?;
     Ok((contacts, ends))
 }
 
@@ -154,23 +148,22 @@ impl EndTimeReader {
             let formats = ["%Y-%m-%d", "%m/%d/%Y"];
             let mut attempts = formats.iter().map(|pattern| Date::strptime(pattern, day));
             let day = attempts.find_map(Result::ok).ok_or_else(format_error)?;
-            self.timestamp(day.to_datetime(parse_time(time).ok_or_else(format_error)?))
+            let time = day.to_datetime(parse_time(time).ok_or_else(format_error)?);
+            self.timestamp(time).ok_or_else(format_error)?
         } else {
             let time = parse_time(normalized.trim()).ok_or_else(format_error)?;
             let moment = self.resolve_time(time, is_ambiguous(normalized.trim(), time));
             let what = "may be morning or evening; write it as 8:00 PM or 20:00";
-            Some(moment.ok_or_else(|| format!("`{text}` {what}"))?)
+            moment.ok_or_else(|| format!("`{text}` {what}"))?
         };
-        if let Some(late) = moment.filter(|moment| self.refuses_late_times && *moment > self.closes)
-        {
-            let late = self.format_time(late);
+        if self.refuses_late_times && moment > self.closes {
+            let late = self.format_time(moment);
             let closes = self.format_time(self.closes);
             return Err(format!(
                 "`{text}` is {late}, after the election closes at {closes}; correct it, or give --time-zone"
             ));
         }
-        let milliseconds = moment.map(|moment| u64::try_from(moment.as_millisecond()));
-        milliseconds.and_then(Result::ok).ok_or_else(format_error)
+        u64::try_from(moment.as_millisecond()).map_err(|_| format_error())
     }
 
     /// The first such time after the opening. If it may be morning or evening, it is the one before the election closes.

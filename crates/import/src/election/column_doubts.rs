@@ -2,11 +2,9 @@
 
 use spreadsheet::Table;
 
-use super::column_kind::ColumnKind;
-use super::columns::Columns;
 use super::districts::is_congressional_heading;
-use super::night::NightTemplate;
 use super::profile::ColumnProfile;
+use super::{ColumnKind, Columns, NightTemplate};
 
 /// A number that the list does not clearly have in one column.
 #[derive(Debug)]
@@ -45,19 +43,17 @@ impl Columns {
             has_heading(kind) && !(kind == ColumnKind::Delegates && is_of_county)
                 || kind == ColumnKind::Voters && it.may_count_voters()
         };
-        let rivals: Vec<_> = numeric_columns.iter().copied().filter(is_rival).collect();
+        let mut rivals: Vec<_> = numeric_columns.iter().copied().filter(is_rival).collect();
         let may_be_votes = guessed.header_has_only("total") && numeric_columns.len() > 1;
         if rivals.is_empty() && !may_be_votes {
             return None;
         }
-        let columns = [guessed]
-            .into_iter()
-            .chain(rivals)
-            .map(|it| PossibleColumn {
-                index: Some(it.index),
-                label: Some(Self::label(table, it.index)),
-                contents: self.describe_contents(table, night_kind, kind, it.index),
-            });
+        rivals.insert(0, guessed);
+        let columns = rivals.into_iter().map(|it| PossibleColumn {
+            index: Some(it.index),
+            label: Some(Self::label(table, it.index)),
+            contents: self.describe_contents(table, night_kind, kind, it.index),
+        });
         let none = (kind == ColumnKind::Voters).then(|| PossibleColumn {
             index: None,
             label: None,
@@ -80,13 +76,11 @@ impl Columns {
         let parsed = super::read_precincts(table, &columns, night_kind, None, |_| None).ok();
         let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
         if let Some(parsed) = parsed.filter(|_| is_of_precinct) {
-            let sizes = parsed
-                .precincts
-                .iter()
-                .filter_map(|it| it.delegates_or_voters);
+            let precincts = parsed.precincts.iter();
+            let sizes = precincts.filter_map(|it| it.delegates_or_voters);
             return format!("{} in all", sizes.fold(0, u64::saturating_add));
         }
-        let first = table.rows().next().map_or("", |row| row.cell(index));
+        let first = table.column(index).next().unwrap_or_default();
         format!("`{first}` in the first row")
     }
 

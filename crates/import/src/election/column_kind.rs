@@ -135,10 +135,9 @@ impl ColumnKind {
     /// Whether a header is what some states call such a column.
     pub(super) fn is_fallback_heading(self, header: &[String]) -> bool {
         let letters = header.concat();
-        let letters = ["text", "desc", "description"]
-            .iter()
-            .find_map(|it| letters.strip_suffix(it))
-            .unwrap_or(&letters);
+        let mut suffixes = ["text", "desc", "description"].into_iter();
+        let stem = suffixes.find_map(|it| letters.strip_suffix(it));
+        let letters = stem.unwrap_or(&letters);
         let is_in = |names: &str| names.split(", ").any(|it| it.replace(' ', "") == letters);
         self == Self::Name && is_in(FALLBACK_PRECINCT_HEADINGS)
             || self == Self::County && is_in(FALLBACK_COUNTY_HEADINGS)

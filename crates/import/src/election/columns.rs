@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use files::text::words;
+use files::text::{joined, words};
 use spreadsheet::{HeaderMatch, Row, Table, column_letters};
 
 use super::column_kind::ColumnKind::{self, Contests, County, Id, Name};
@@ -13,8 +13,8 @@ use super::profile::{ColumnProfile, is_wordlike};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ColumnChoice {
     pub(crate) kind: ColumnKind,
-    /// Its name in the header; `None` if no column has it.
-    header: Option<String>,
+    /// Its name in the header; empty if no column has it.
+    header: String,
 }
 
 /// The indexes of the columns in the header.
@@ -27,7 +27,7 @@ const MAX_HEADER_WORDS: usize = 6;
 impl ColumnChoice {
     /// An empty `header` says that no column has this kind.
     pub fn new(kind: ColumnKind, header: &str) -> Self {
-        let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
+        let header = header.trim().to_owned();
         Self { kind, header }
     }
 
@@ -47,8 +47,7 @@ impl ColumnChoice {
         match kinds.iter().find(|kind| kind.to_string() == word) {
             Some(kind) if text.contains('=') => Ok(Self::new(*kind, header)),
             Some(_) | None => {
-                let names: Vec<String> = kinds.iter().map(ToString::to_string).collect();
-                let names = names.join(", ");
+                let names = joined(kinds, ", ");
                 Err(format!("write WHAT=HEADER, with one of {names} for WHAT"))
             }
         }
@@ -58,7 +57,7 @@ impl ColumnChoice {
     /// A town gives way to the sheets.
     pub fn tabs_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
         let kind = County;
-        let header = Some(Columns::label(table, tab_name_column(table)?));
+        let header = Columns::label(table, tab_name_column(table)?);
         let is_county = |column: &ColumnProfile<'_>| {
             column.match_rank(kind).is_some() && !column.header_has("city town ciudad")
         };
@@ -69,9 +68,9 @@ impl ColumnChoice {
 
     /// The indexes of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
     fn indexes(&self, table: &Table) -> Result<Vec<usize>, String> {
-        let Some(chosen_name) = &self.header else {
+        if self.header.is_empty() {
             return Ok(Vec::new());
-        };
+        }
         let find_column = |name: &str| {
             let header = table.header();
             let is_lettered = |index: &usize| is_same_heading(&letter_label(*index), name);
@@ -82,24 +81,22 @@ impl ColumnChoice {
                 .ok_or_else(|| format!("no column is called `{name}`"))
         };
         let may_be_several = matches!(self.kind, Name | Id | County | Contests);
-        match find_column(chosen_name) {
-            Err(_) if may_be_several => chosen_name.split('+').map(find_column).collect(),
+        match find_column(&self.header) {
+            Err(_) if may_be_several => self.header.split('+').map(find_column).collect(),
             single => single.map(|index| vec![index]),
         }
     }
 
     fn matches_heading(&self, cell: &str) -> bool {
-        self.header.as_deref().is_some_and(|header| {
-            is_same_heading(header, cell) || header.split('+').any(|it| is_same_heading(it, cell))
-        })
+        let mut names = self.header.split('+').chain([self.header.as_str()]);
+        !self.header.is_empty() && names.any(|name| is_same_heading(name, cell))
     }
 }
 
 /// The index of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
 pub(super) fn tab_name_column(table: &Table) -> Option<usize> {
     let index = table.header().iter().rposition(|name| name == "Sheet")?;
-    let is_filled = table.rows().all(|row| !row.cell(index).is_empty());
-    is_filled.then_some(index)
+    (!table.column(index).any(str::is_empty)).then_some(index)
 }
 
 fn is_same_heading(one: &str, other: &str) -> bool {
@@ -126,13 +123,10 @@ impl Columns {
         }
         // `Precinct 12` is a value, but `Voters 2024` is a name.
         let is_short_number = |word: &String| word.len() < 4 && word.parse::<u16>().is_ok();
-        let is_numbered = header.iter().any(is_short_number);
         let is_fallback = kinds.iter().any(|kind| kind.is_fallback_heading(&header));
-        (is_fallback
-            || header.len() <= MAX_HEADER_WORDS
-                && !is_numbered
-                && has_likeness(HeaderMatch::Partial))
-        .then_some(HeaderMatch::Partial)
+        let may_be_name = header.len() <= MAX_HEADER_WORDS && !header.iter().any(is_short_number);
+        let is_partial = is_fallback || may_be_name && has_likeness(HeaderMatch::Partial);
+        is_partial.then_some(HeaderMatch::Partial)
     }
 
     /// A column's name for people and for `--column`: its letter if it has no name of its own.

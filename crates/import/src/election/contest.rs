@@ -4,9 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{ContestId, ElectionRules, SheetId, SheetRules};
 
-use super::candidates::is_question;
-use super::delegates::DelegateSettings;
-use super::winning::WinningRule;
+use super::{DelegateSettings, WinningRule, is_question};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contest {
@@ -53,9 +51,7 @@ impl Contest {
     pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, ContestsBySheet) {
         let contests = rules.parts().filter_map(|part| {
             let heading = part.contest()?;
-            let split_on = rules
-                .sheets()
-                .filter(|(_, sheet)| sheet.is_split_here(part));
+            let split_on = rules.sheets().filter(|(_, it)| it.is_split_here(part));
             Some(Self {
                 line: 0,
                 id: heading.id,

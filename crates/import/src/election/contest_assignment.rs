@@ -5,11 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::ContestId;
 use spreadsheet::Table;
 
-use super::column_kind::ColumnKind;
-use super::columns::Columns;
-use super::contest::{Contest, SheetContest};
+use super::contest::SheetContest;
 use super::contest_ids::name_key;
 use super::districts::{District, numbers_in};
+use super::{ColumnKind, Columns, Contest};
 
 /// What each such column says. Empty if the list has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -28,23 +27,21 @@ impl ContestAssignment {
     /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
         let kinds = [ColumnKind::Name, ColumnKind::Id, ColumnKind::County];
-        let names_precincts = |index| {
-            kinds
-                .iter()
-                .any(|it| columns.indexes_of(*it).contains(&index))
-        };
+        let name_columns = kinds.map(|kind| columns.indexes_of(kind)).concat();
         let headings = table.header().iter().enumerate();
         let found_columns = headings.filter_map(|(index, heading)| {
-            let cells: Vec<&str> = table.rows().map(|row| row.cell(index)).collect();
-            let district_column =
-                || district_column(heading, &cells, contests).filter(|_| !names_precincts(index));
+            let cells: Vec<&str> = table.column(index).collect();
+            let district_column = || {
+                district_column(heading, &cells, contests)
+                    .filter(|_| !name_columns.contains(&index))
+            };
             let contest_column = mark_column_for_contest(heading, &cells, contests);
             Some((index, contest_column.or_else(district_column)?))
         });
         let (indexes, mark_columns): (Vec<usize>, Vec<AssigningColumn>) = found_columns.unzip();
         let mut chosen_columns = columns.indexes_of(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
-        let has_separator = |index: &usize| table.rows().any(|row| row.cell(*index).contains(';'));
+        let has_separator = |index: &usize| table.column(*index).any(|cell| cell.contains(';'));
         let is_unclear = indexes.len() > 1 && indexes.iter().any(has_separator);
         if indexes.is_empty() || is_unclear || chosen_columns.any(|index| !indexes.contains(index))
         {
@@ -101,9 +98,7 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
     let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
     let mut matches: Vec<_> = districts.collect();
     matches.retain(|(_, district)| district.fits_heading(heading));
-    let statewide = matches
-        .iter()
-        .filter(|(contest, _)| !contest.locates_contest());
+    let statewide = matches.iter().filter(|(it, _)| !it.locates_contest());
     let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.shared_words).collect();
     let numbers = matches
         .iter()

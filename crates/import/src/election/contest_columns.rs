@@ -2,19 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use files::text::{has_listed_word, is_listed_word, words};
+use files::text::{has_listed_word, is_listed_word, joined, words};
 use spreadsheet::{HeaderMatch, Row, Table};
 
-use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
-use super::columns::Columns;
-use super::contest::Contest;
-use super::contest_counties::{column_locates_contests, county_key, split_by_county};
 use super::contest_ids::name_key;
-use super::contest_row::ContestRow;
+use super::contest_row::{ContestRow, column_locates_contests, county_key, split_by_county};
 use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
-use super::delegates::DelegateSettings;
-use super::winning::{WinningRule, unsupported_method_warning};
+use super::{
+    CandidateColumns, Columns, Contest, DelegateSettings, WinningRule, unsupported_method_warning,
+};
 
 const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
                     clave, codigo";
@@ -44,7 +41,7 @@ const DELEGATE_HEADINGS: [&str; 4] = [
 const BLANK_HEADINGS: &str = "blank ballots";
 
 /// The indexes of the columns in a table of contests.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ContestColumns {
     code: Option<usize>,
     name: Option<usize>,
@@ -71,8 +68,7 @@ impl ContestColumns {
     /// How much a cell looks like the name of such a column. A list of precincts in the same workbook also has `Name`
     /// and `Id`, so they do not count.
     pub fn likeness(cell: &str) -> Option<HeaderMatch> {
-        let mut heading_lists = [OFFICE_HEADINGS, NAME_HEADINGS, CANDIDATE_HEADINGS].into_iter();
-        if heading_lists.any(|names| heading_rank(names, cell).is_some()) {
+        if is_contest_heading(cell) || heading_rank(CANDIDATE_HEADINGS, cell).is_some() {
             return Some(HeaderMatch::Exact);
         }
         (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(HeaderMatch::Partial)
@@ -82,11 +78,9 @@ impl ContestColumns {
     pub fn find_dividing_column(table: &Table) -> Option<String> {
         let mut headings = table.header().iter().enumerate();
         let (index, _) = headings.find(|(index, heading)| {
-            let cells = table.rows().map(|row| name_key(row.cell(*index)));
+            let cells = table.column(*index).map(name_key);
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
-            let is_in = |names| heading_rank(names, heading).is_some();
-            (is_in(OFFICE_HEADINGS) || is_in(NAME_HEADINGS) || may_be_contest(heading))
-                && contests.len() > 1
+            (is_contest_heading(heading) || may_be_contest(heading)) && contests.len() > 1
         })?;
         Some(Columns::label(table, index))
     }
@@ -102,10 +96,9 @@ impl ContestColumns {
             .take_if(|_| column(CANDIDATE_HEADINGS).is_none() && column(OFFICE_HEADINGS).is_some());
         let fallback = table.header().iter().position(|it| may_be_contest(it));
         // A column `id` that differs in every row numbers the candidates.
-        let has_repeats = |index: usize| {
-            let values: BTreeSet<_> = table.rows().map(|row| row.cell(index)).collect();
-            values.len() < table.rows().count()
-        };
+        let row_count = table.rows().count();
+        let has_repeats =
+            |index: usize| table.column(index).collect::<BTreeSet<_>>().len() < row_count;
         let office = column(OFFICE_HEADINGS).or_else(|| column(NAME_HEADINGS));
         let code =
             column(CODE_HEADINGS).filter(|it| has_repeats(*it) || !office.is_some_and(has_repeats));
@@ -135,16 +128,13 @@ impl ContestColumns {
     pub fn of_one_contest(table: &Table, candidate: CandidateColumns) -> Self {
         let column = |names| find_column(table, names);
         Self {
-            code: None,
             name: column(OFFICE_HEADINGS).or_else(|| column(NAME_HEADINGS)),
-            district: None,
-            county: None,
             winning: [SEAT_HEADINGS, MARK_HEADINGS, THRESHOLD_HEADINGS].map(column),
             has_unqualified_threshold: column(THRESHOLD_HEADINGS)
                 .is_some_and(|it| Some(it) == column("threshold")),
             delegates: DELEGATE_HEADINGS.map(column),
-            blank_ballots: None,
             candidate,
+            ..Self::default()
         }
     }
 
@@ -178,10 +168,8 @@ impl ContestColumns {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
         let races = races.map(|it| (it.name.as_str(), it.winning_rule));
-        let methods = races
-            .clone()
-            .filter_map(|(name, _)| unsupported_method_warning(name));
-        let mut warnings: Vec<String> = methods.collect();
+        let names = races.clone().map(|(name, _)| name);
+        let mut warnings: Vec<String> = names.filter_map(unsupported_method_warning).collect();
         warnings.extend(seats_warning(races));
         let later_contests = contests.iter().skip_while(|it| !it.locates_contest());
         warnings.extend(later_contests.filter(|it| !it.locates_contest()).map(|Contest { name, .. }| {
@@ -225,26 +213,18 @@ impl ContestColumns {
     }
 
     /// The names of the columns that have values and are not read.
-    pub fn unused(&self, table: &Table) -> Vec<String> {
+    pub fn unused(&self, table: &Table) -> String {
         let indexes = self.unused_indexes(table).into_iter();
-        indexes.map(|index| Columns::label(table, index)).collect()
+        joined(indexes.map(|index| Columns::label(table, index)), ", ")
     }
 
     fn unused_indexes(&self, table: &Table) -> Vec<usize> {
-        let single_columns = [
-            self.code,
-            self.name,
-            self.district,
-            self.county,
-            self.blank_ballots,
-        ];
-        let optional = [&single_columns[..], &self.winning, &self.delegates].concat();
+        let labels = [self.code, self.name, self.district, self.county];
+        let optional = [&labels[..], &self.winning, &self.delegates].concat();
         let mut used: Vec<usize> = optional.into_iter().flatten().collect();
-        used.extend(&self.candidate.0);
-        (0..table.header().len())
-            .filter(|index| !used.contains(index))
-            .filter(|index| table.rows().any(|row| !row.cell(*index).is_empty()))
-            .collect()
+        used.extend(self.candidate.0.iter().chain(&self.blank_ballots));
+        let unused = (0..table.header().len()).filter(|index| !used.contains(index));
+        unused.filter(|index| table.has_values(*index)).collect()
     }
 
     /// The rows, in which each county's contest has a name of its own.
@@ -258,9 +238,8 @@ impl ContestColumns {
         let mut row_above = <[String; 3]>::default();
         let mut county = String::new();
         let read = |row: Row<'_>| {
-            let cell = |index: Option<usize>| {
-                index.map_or_else(String::new, |index| row.on_one_line(row.cell(index)))
-            };
+            let cell =
+                |index: Option<usize>| index.map_or_default(|it| row.on_one_line(row.cell(it)));
             let mut cells = [self.code, self.name, self.district].map(cell);
             // Data tools write whole numbers so if a column has empty cells.
             if let Some(length) = cells[2].strip_suffix(".0").map(str::len) {
@@ -317,6 +296,10 @@ fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
     } else {
         row_above.clone()
     }
+}
+
+fn is_contest_heading(cell: &str) -> bool {
+    heading_rank(OFFICE_HEADINGS, cell).is_some() || heading_rank(NAME_HEADINGS, cell).is_some()
 }
 
 /// `Office Sought` or `RaceTitle`, but not `Office Phone`.

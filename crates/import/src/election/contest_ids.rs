@@ -1,14 +1,12 @@
 //! Makes the ids of contests from their codes or names.
 
 use caucus::ContestId;
-use files::text::words;
+use files::text::{is_listed_word, words};
 
 const MAX_ID_BYTES: usize = 16;
 
 /// Words that tell no contests apart.
-const FILLER_WORDS: [&str; 10] = [
-    "the", "of", "for", "district", "de", "del", "la", "distrito", "shall", "should",
-];
+const FILLER_WORDS: &str = "the of for district de del la distrito shall should";
 
 /// The words that all spellings of a contest share: `U.S. House, 1` and `US house 1`.
 pub(super) fn name_key(text: &str) -> Vec<String> {
@@ -51,7 +49,7 @@ fn generate_id((code, name): (&str, &str), used_ids: &[ContestId]) -> Option<Con
 /// `state-house-12` for `State House, district 12`. Numbers stay, because they tell contests apart.
 fn id_stem(text: &str) -> String {
     let mut id_words = name_key(text);
-    id_words.retain(|word| word.is_ascii() && !FILLER_WORDS.contains(&word.as_str()));
+    id_words.retain(|word| word.is_ascii() && !is_listed_word(word, FILLER_WORDS));
     // An id begins with a letter: `District 4 Delegate` gives `delegate-4`.
     let begins_with_letter = |word: &String| word.starts_with(char::is_alphabetic);
     let first_word = id_words.iter().position(begins_with_letter);

@@ -1,7 +1,13 @@
-//! One row of a table of contests.
+//! The rows of a table of contests, and their column `County`. It says where a contest is held, or only where a
+//! candidate lives.
 
-use super::delegates::DelegateSettings;
-use super::winning::WinningRule;
+use std::collections::{BTreeMap, BTreeSet};
+
+use files::text::{has_listed_word, is_listed_word, words};
+
+use super::candidates::is_electable_name;
+use super::contest_ids::name_key;
+use super::{DelegateSettings, WinningRule};
 
 /// One row, with the contest of the row above if it names none.
 #[derive(Debug, Clone, Default)]
@@ -39,4 +45,64 @@ impl ContestRow {
             &self.name
         }
     }
+}
+
+type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
+
+/// A county's name without the word for a county.
+pub(super) fn county_key(name: &str) -> Vec<String> {
+    let mut words = name_key(name);
+    words.retain(|word| !is_listed_word(word, "county condado parish all statewide"));
+    words
+}
+
+/// Whether the column says where contests are held: some have no county, or a county's office or own field.
+pub(super) fn column_locates_contests(rows: &[ContestRow]) -> bool {
+    let contests = group_by_contest(rows);
+    let has_county = |counties: &CandidatesByCounty| counties.keys().any(|it| !it.is_empty());
+    let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {
+        let has_own_candidates =
+            counties.len() > 1 && counties.values().all(|people| people.len() > 1);
+        !has_county(counties) || has_own_candidates || has_listed_word(name, "county condado")
+    };
+    contests.values().any(has_county) && contests.iter().any(is_local)
+}
+
+/// Gives each county its own contest. A contest with the same candidate in several counties stays one.
+pub(super) fn split_by_county(rows: &mut [ContestRow]) {
+    let contests = group_by_contest(rows);
+    let mut first_counties = BTreeMap::new();
+    for row in rows {
+        let Some(counties) = contests.get(&contest_key(row)).filter(|it| it.len() > 1) else {
+            continue;
+        };
+        let people: Vec<_> = counties.values().flatten().collect();
+        if people.iter().collect::<BTreeSet<_>>().len() < people.len() {
+            let first_county = first_counties
+                .entry((contest_key(row), words(&row.candidate)))
+                .or_insert_with(|| row.county.clone());
+            if *first_county != row.county {
+                row.candidate.clear();
+            }
+        } else if !county_key(&row.county).is_empty() {
+            row.name = format!("{}, {}", row.display_name(), row.county);
+            if !row.code.is_empty() {
+                row.code = format!("{} {}", row.code, row.county);
+            }
+        }
+    }
+}
+
+fn contest_key(row: &ContestRow) -> Vec<String> {
+    name_key(row.display_name())
+}
+
+fn group_by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, CandidatesByCounty> {
+    let mut contests: BTreeMap<_, CandidatesByCounty> = BTreeMap::new();
+    for row in rows.iter().filter(|row| !row.candidate.is_empty()) {
+        let counties = contests.entry(contest_key(row)).or_default();
+        let people = counties.entry(county_key(&row.county)).or_default();
+        people.extend(is_electable_name(&row.candidate).then(|| words(&row.candidate)));
+    }
+    contests
 }

@@ -8,10 +8,10 @@ use spreadsheet::Table;
 
 use super::candidates::{is_blank_or_sum, is_electable_name, is_question, is_write_ins};
 use super::column_kind::header_words;
-use super::columns::Columns;
 use super::contest_assignment::parse_yes_no;
 use super::contest_ids::name_key;
-use super::winning::{WinningRule, small_number, unsupported_method_warning};
+use super::winning::small_number;
+use super::{Columns, WinningRule, unsupported_method_warning};
 
 /// The beginnings of words about seats and marks.
 const SEAT_STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
@@ -27,10 +27,8 @@ const MAX_LISTED: usize = 12;
 /// A warning if names have a number of seats or marks that their contests do not have.
 pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, WinningRule)>) -> Option<String> {
     let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
-    Some(format!(
-        "the number in {} is not read as seats",
-        quote_names(names.map(|(name, _)| name))?
-    ))
+    let names = quote_names(names.map(|(name, _)| name))?;
+    Some(format!("the number in {names} is not read as seats"))
 }
 
 fn has_unused_number(name: &str, winning: WinningRule) -> bool {
@@ -87,10 +85,8 @@ pub(super) fn seats_doubt(
             cells.retain(|(_, row)| !row.winning.has_seats_or_marks());
             may_have_seats(&heading, &cells)
         })?;
-        Some(format!(
-            "the column `{}` may have the seats",
-            Columns::label(table, *index)
-        ))
+        let column = Columns::label(table, *index);
+        Some(format!("the column `{column}` may have the seats"))
     })
 }
 
@@ -100,7 +96,7 @@ fn column_values<'r>(
     index: usize,
     rows: &'r [ParsedRow<'r>],
 ) -> (Vec<String>, Vec<(&'r str, &'r ParsedRow<'r>)>) {
-    let mut cells: Vec<_> = table.rows().map(|row| row.cell(index)).zip(rows).collect();
+    let mut cells: Vec<_> = table.column(index).zip(rows).collect();
     cells.retain(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()));
     let heading = header_words(table.header().get(index).map_or("", String::as_str));
     (heading, cells)
@@ -197,9 +193,9 @@ pub fn doubtful_line_warnings(contests: &[Vec<String>]) -> Vec<String> {
         )
     });
     let merge_warnings = races().filter_map(|names| {
-        let mut write_ins: Vec<&str> = names.iter().map(String::as_str).collect();
-        write_ins.retain(|it| is_write_ins(it));
-        let write_ins = quote_names(write_ins.iter().copied()).filter(|_| write_ins.len() > 1)?;
+        let write_ins = || names.iter().filter(|it| is_write_ins(it));
+        write_ins().nth(1)?;
+        let write_ins = quote_names(write_ins().map(String::as_str))?;
         Some(format!("{write_ins} become one line for write-ins"))
     });
     let merge_warnings: BTreeSet<String> = merge_warnings.collect();

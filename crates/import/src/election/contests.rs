@@ -13,18 +13,15 @@ use caucus::{MAX_CONTESTS, MAX_GROUPS};
 use files::text::{self, words};
 use spreadsheet::Table;
 
-use super::Problem;
-use super::candidates::{groups, is_blank_or_sum, is_question, is_write_ins};
-use super::contest::Contest;
 use super::contest_assignment::parse_yes_no;
-use super::contest_columns::ContestColumns;
-use super::contest_counties::county_key;
 use super::contest_ids::{contest_ids, name_key};
-use super::contest_row::ContestRow;
-use super::delegates::DelegateSettings;
+use super::contest_row::{ContestRow, county_key};
 use super::list::invalid_name_reason;
 use super::mangled_cells::describe_mangling;
-use super::winning::WinningRule;
+use super::{
+    Contest, ContestColumns, DelegateSettings, Problem, WinningRule, groups, is_blank_or_sum,
+    is_question, is_write_ins,
+};
 use crate::names::find_fault;
 
 /// A contest that has no id yet.
@@ -53,9 +50,8 @@ pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>,
         problems.extend(drafts.iter().filter_map(check_candidates));
         for draft in &mut drafts {
             if columns.has_unqualified_threshold {
-                draft
-                    .delegates
-                    .move_threshold_from(&mut draft.winning.threshold);
+                let threshold = &mut draft.winning.threshold;
+                draft.delegates.move_threshold_from(threshold);
             }
             problems.extend(add_winning_from_name(draft).err());
         }
@@ -251,22 +247,19 @@ fn check_contests(drafts: &[DraftContest]) -> Option<Problem> {
             1,
             "the file has no contest; add a row for each candidate",
         )),
-        ([only], _) => Some(Problem::new(
-            only.line,
-            format!(
-                "`{}` is the only contest; add the others, or give this file with --candidates instead",
-                only.name
-            ),
-        )),
+        ([DraftContest { line, name, .. }], _) => {
+            let remedy = "add the others, or give this file with --candidates instead";
+            let what = format!("`{name}` is the only contest; {remedy}");
+            Some(Problem::new(*line, what))
+        }
         // The other candidates may be in the same cell, or in further columns.
-        (_, Some(first)) if drafts.iter().all(has_one_row) => Some(Problem::new(
-            first.line,
-            format!(
-                "every contest has one row, so `{}` would have one candidate; write each candidate into a row of its \
-                 own, or add a row `Write-ins` if there is no opponent",
-                first.name
-            ),
-        )),
+        (_, Some(DraftContest { line, name, .. })) if drafts.iter().all(has_one_row) => {
+            let what = format!(
+                "every contest has one row, so `{name}` would have one candidate; write each candidate into a row of its \
+                 own, or add a row `Write-ins` if there is no opponent"
+            );
+            Some(Problem::new(*line, what))
+        }
         _ => None,
     }
 }

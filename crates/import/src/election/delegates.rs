@@ -1,7 +1,7 @@
 //! Reads what cells and options say about the national delegates of a contest.
 
 use caucus::{DelegateRounding, DelegateRule, DistrictId};
-use files::text::{self, has_listed_word, is_listed_word, words};
+use files::text::{self, has_listed_word, is_listed_word, words, words_without};
 
 use super::winning::Threshold;
 
@@ -37,17 +37,15 @@ impl DelegateSettings {
 
     /// Reads who takes all delegates: a share, `never`, `most votes` or `most votes in each district`.
     pub fn parse_takes_all(text: &str) -> Result<Self, String> {
-        let mut words = words(text);
-        words.retain(|it| !is_listed_word(it, "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional"));
+        let fillers = "the a simple with candidate winner takes take all wins and in by per each every for of whole vote votes congressional";
+        let mut words = words_without(text, fillers);
         let by_part = "district districts cd part";
-        let by_state = "state statewide";
-        let is_by_part = has_listed_word(&words, by_part);
-        words.retain(|it| !is_listed_word(it, by_part) && !is_listed_word(it, by_state));
-        let rounding = if is_by_part {
+        let rounding = if has_listed_word(&words, by_part) {
             DelegateRounding::MostVotesByPart
         } else {
             DelegateRounding::MostVotes
         };
+        words.retain(|it| !is_listed_word(it, by_part) && !is_listed_word(it, "state statewide"));
         let rounding = is_listed_word(&words.concat(), "plurality most highest firstplace")
             .then_some(rounding);
         let takes_all = match Self::parse_share(text) {
@@ -149,12 +147,9 @@ impl DelegateSettings {
                 return Err("a rule for delegates lacks their number; give --delegates, or a column `delegates`".to_owned());
             }
         };
-        rule.threshold = self
-            .threshold
-            .map_or(rule.threshold, Threshold::required_share);
-        rule.takes_all_share = self
-            .takes_all
-            .map_or(rule.takes_all_share, Threshold::required_share);
+        let share = |new: Option<Threshold>, old| new.map_or(old, Threshold::required_share);
+        rule.threshold = share(self.threshold, rule.threshold);
+        rule.takes_all_share = share(self.takes_all, rule.takes_all_share);
         // Another answer about who takes all replaces `most votes`.
         let old_rounding =
             Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());

@@ -69,10 +69,7 @@ impl District {
 /// The districts in a cell: `12`, `HD 012`, `12.0` or `12, 13`.
 pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
     let words = name_key(cell.trim().trim_end_matches(".0"));
-    words
-        .iter()
-        .filter_map(|word| district_number(word))
-        .collect()
+    words.iter().filter_map(|it| district_number(it)).collect()
 }
 
 fn district_number(word: &str) -> Option<String> {
@@ -81,11 +78,8 @@ fn district_number(word: &str) -> Option<String> {
 
 /// Whether a heading is such as `CONGDIST`, `US Congress`, `CG` or `CD 2022`.
 pub(super) fn is_congressional_heading(heading: &str) -> bool {
-    let words = header_words(
-        &heading
-            .replace('.', "")
-            .replace(|it: char| it.is_ascii_digit(), " "),
-    );
+    let undotted = heading.replace('.', "");
+    let words = header_words(&undotted.replace(|it: char| it.is_ascii_digit(), " "));
     let mut office = office_words(&words);
     office.retain(|word| !is_listed_word(word, "id code num nbr name"));
     office.iter().eq(["congress"]) && words != ["us"]
@@ -96,8 +90,7 @@ pub(super) fn is_congressional_heading(heading: &str) -> bool {
 pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for precinct in precincts.iter().filter(|it| !it.district.is_empty()) {
-        let count = counts.entry(precinct.district.clone()).or_default();
-        *count = count.saturating_add(1);
+        *counts.entry(precinct.district.clone()).or_default() += 1;
     }
     let most_cells_are = |fits: &dyn Fn(&str) -> bool| {
         let fitting = counts.iter().filter(|(cell, _)| fits(cell));
@@ -124,16 +117,11 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
         None if counts.len() > 1 && (is_numbered || names_no_single_district(cell)) => None,
         None => Some((String::new(), name_key(cell).concat())),
     };
-    let keys: BTreeMap<&String, _> = counts
-        .keys()
-        .filter_map(|it| Some((it, key(it)?)))
-        .collect();
+    let keyed_cells = counts.keys().filter_map(|it| Some((it, key(it)?)));
+    let keys: BTreeMap<&String, _> = keyed_cells.collect();
     let mut by_count: Vec<_> = keys.iter().collect();
     by_count.sort_by_key(|(cell, _)| (counts.get(**cell), std::cmp::Reverse(cell.len())));
-    let spellings: BTreeMap<_, _> = by_count
-        .into_iter()
-        .map(|(cell, key)| (key, *cell))
-        .collect();
+    let spellings: BTreeMap<_, _> = by_count.into_iter().map(|(it, key)| (key, *it)).collect();
     let mut unclear = Vec::new();
     for precinct in precincts.iter_mut().filter(|it| !it.district.is_empty()) {
         let text = std::mem::take(&mut precinct.district);
@@ -152,12 +140,10 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
 fn numbered_district(cell: &str) -> Option<(String, String)> {
     let mut numbers = numbers_in(cell);
     numbers.retain(|it| it.is_empty() || it.contains(|it: char| it.is_ascii_digit()));
-    let number = numbers
-        .pop_first()
-        .filter(|it| !it.is_empty() && numbers.is_empty())?;
-    let mut prefix = office_words(&name_key(
-        cell.split(|it: char| it.is_ascii_digit()).next()?,
-    ));
+    let is_only = numbers.len() == 1;
+    let number = numbers.pop_first().filter(|it| !it.is_empty() && is_only)?;
+    let before_digits = cell.split(|it: char| it.is_ascii_digit()).next()?;
+    let mut prefix = office_words(&name_key(before_digits));
     prefix.remove("congress");
     Some((number, prefix.into_iter().collect()))
 }

@@ -4,10 +4,9 @@
 use spreadsheet::Table;
 
 use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
-use super::columns::{ColumnChoice, Columns};
 use super::districts::is_congressional_heading;
-use super::night::NightTemplate;
 use super::profile::ColumnProfile;
+use super::{ColumnChoice, Columns, NightTemplate};
 
 impl Columns {
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
@@ -19,7 +18,6 @@ impl Columns {
     ) -> Result<Self, String> {
         let kinds = [night_kind.columns(), &[Contests]].concat();
         if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
-            let night_kind = night_kind.as_str();
             let kind = choice.kind;
             return Err(format!(
                 "a night of the kind `{night_kind}` has no use for `{kind}`"
@@ -74,11 +72,9 @@ struct ColumnGuesser<'a> {
 impl<'a> ColumnGuesser<'a> {
     /// Takes every column with such a name before other kinds can, because a lost one changes what chairs are asked.
     fn reserve_contests(&mut self) {
-        let matches = self
-            .unused_columns()
-            .filter_map(|it| it.match_rank(Contests).map(|_| it.index));
-        let indexes: Vec<usize> = matches.collect();
-        if !indexes.is_empty() && self.unchosen_kinds.contains(&Contests) {
+        let fitting_index = |it: &ColumnProfile<'_>| it.match_rank(Contests).map(|_| it.index);
+        let indexes: Vec<usize> = self.unused_columns().filter_map(fitting_index).collect();
+        if !indexes.is_empty() && self.may_guess(Contests) {
             self.columns.set(Contests, indexes);
         }
     }
@@ -92,7 +88,7 @@ impl<'a> ColumnGuesser<'a> {
         }
         ranked_columns.sort_unstable();
         for (_, index, kind) in ranked_columns {
-            if self.column_for(kind).is_none() && !self.columns.uses(index) {
+            if self.lacks(kind) && !self.columns.uses(index) {
                 self.columns.set(kind, vec![index]);
             }
         }
@@ -100,16 +96,15 @@ impl<'a> ColumnGuesser<'a> {
 
     /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
     fn guess_first_names(&mut self) {
-        let has_precincts = self.column_for(Id).is_some()
+        let has_precincts = !self.lacks(Id)
             || self
                 .unused_columns()
                 .any(|it| it.has_fallback_heading(Name));
-        let is_unchosen =
-            self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
         if has_precincts
-            && is_unchosen
+            && self.may_guess(Name)
+            && self.may_guess(Chair)
             && self.column_for(Surname).is_some()
-            && self.column_for(Chair).is_none()
+            && self.lacks(Chair)
             && let Some(name) = self.column_for(Name)
             && name.header_has_only("name nombre")
         {
@@ -124,7 +119,7 @@ impl<'a> ColumnGuesser<'a> {
                 && !it.has_wordlike_values()
                 && it.distinct_count < self.table.rows().count()
         };
-        if self.column_for(Name).is_some_and(is_ward) && !self.unchosen_kinds.contains(&Chair) {
+        if self.column_for(Name).is_some_and(is_ward) && !self.may_guess(Chair) {
             self.assign_first(Name, |it| {
                 it.header_has("name nombre")
                     && it.header_has_only("name nombre")
@@ -135,13 +130,13 @@ impl<'a> ColumnGuesser<'a> {
 
     fn guess_by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
-        if self.column_for(self.columns.key_kind()).is_none() && self.table.has_header() {
+        if self.lacks(self.columns.key_kind()) && self.table.has_header() {
             self.assign_first(Name, |column| {
                 column.has_wordlike_values() && column.is_about_building()
             });
             self.assign_first(Name, ColumnProfile::has_precincts);
         }
-        if self.column_for(Phone).is_none() {
+        if self.lacks(Phone) {
             self.assign_first(Phone, ColumnProfile::has_phones);
         }
         let key_column = self.columns.index_of(Name).max(self.columns.index_of(Id));
@@ -166,27 +161,24 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     fn guess_by_fallback_headings(&mut self) {
-        if self.column_for(self.columns.key_kind()).is_some() {
+        if !self.lacks(self.columns.key_kind()) {
             return;
         }
         self.assign_first(Name, |column| column.has_fallback_heading(Name));
-        if self.column_for(Name).is_some() && self.column_for(County).is_none() {
+        if self.column_for(Name).is_some() && self.lacks(County) {
             self.assign_first(County, |column| column.has_fallback_heading(County));
         }
     }
 
     /// In a list without precincts, each town or else each county reports for itself.
     fn guess_areas_as_precincts(&mut self) {
-        if self.column_for(self.columns.key_kind()).is_some()
-            || !self.unchosen_kinds.contains(&Name)
-        {
+        if !self.lacks(self.columns.key_kind()) || !self.may_guess(Name) {
             return;
         }
         self.assign_first(Name, ColumnProfile::has_one_row_for_each_area);
-        if self.column_for(Name).is_none()
-            && let Some(county) = self
-                .column_for(County)
-                .filter(|it| it.has_one_row_for_each_area())
+        if self.lacks(Name)
+            && let Some(county) = self.column_for(County)
+            && county.has_one_row_for_each_area()
         {
             self.columns.set(Name, vec![county.index]);
             self.columns.set(Id, vec![county.index]);
@@ -197,7 +189,7 @@ impl<'a> ColumnGuesser<'a> {
     fn guess_fallback_county(&mut self) {
         let is_county = |it: &&ColumnProfile<'_>| it.has_fallback_heading(County);
         let column = self.unused_columns().find(is_county);
-        if self.column_for(County).is_none()
+        if self.lacks(County)
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
             && columns.repeat_count(self.table) < self.columns.repeat_count(self.table)
         {
@@ -241,8 +233,7 @@ impl<'a> ColumnGuesser<'a> {
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
         let mut columns = self.try_columns(Id, Vec::new())?;
         columns.set(Name, vec![first_column.index]);
-        (is_unnamed && self.column_for(Name).is_none() && self.unchosen_kinds.contains(&Name))
-            .then_some(columns)
+        (is_unnamed && self.lacks(Name) && self.may_guess(Name)).then_some(columns)
     }
 
     /// The precinct with one or two areas in front, such as its town and ward.
@@ -284,7 +275,7 @@ impl<'a> ColumnGuesser<'a> {
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
             .unused_columns()
-            .filter(|it| self.column_for(County).is_none() && it.has_value_blocks())
+            .filter(|it| self.lacks(County) && it.has_value_blocks())
             .filter(|it| !it.header_has("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.index]));
         let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
@@ -306,7 +297,7 @@ impl<'a> ColumnGuesser<'a> {
     fn try_columns(&self, kind: ColumnKind, indexes: Vec<usize>) -> Option<Columns> {
         let mut columns = self.columns.clone();
         columns.set(kind, indexes);
-        self.unchosen_kinds.contains(&kind).then_some(columns)
+        self.may_guess(kind).then_some(columns)
     }
 
     fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&ColumnProfile<'a>) -> bool) {
@@ -314,6 +305,14 @@ impl<'a> ColumnGuesser<'a> {
         if let Some(columns) = column.and_then(|it| self.try_columns(kind, vec![it.index])) {
             self.columns = columns;
         }
+    }
+
+    fn may_guess(&self, kind: ColumnKind) -> bool {
+        self.unchosen_kinds.contains(&kind)
+    }
+
+    fn lacks(&self, kind: ColumnKind) -> bool {
+        self.column_for(kind).is_none()
     }
 
     fn column_for(&self, kind: ColumnKind) -> Option<&'a ColumnProfile<'a>> {

@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{TOKEN_MAX, UnitId};
+use caucus::{Roster, TOKEN_MAX, Unit, UnitId};
 use files::text::words;
 
-use super::Problem;
-use super::precinct::Precinct;
+use super::unit_index::UnitIndex;
+use super::{Precinct, Problem};
 
 /// The greatest length of an id that is made from names, because people type ids from a card. An id is
 /// longer only if its words would otherwise have fewer than [`MIN_WORD_LETTERS`] letters.
@@ -81,19 +81,19 @@ pub(super) fn possible_ids(precinct: &Precinct) -> impl Iterator<Item = UnitId> 
 }
 
 /// A code that can be an id without changes.
-pub(super) fn code_as_id(code: &str) -> Option<UnitId> {
+fn code_as_id(code: &str) -> Option<UnitId> {
     let has_alphanumeric = code.contains(|character: char| character.is_ascii_alphanumeric());
     UnitId::parse(code).ok().filter(|_| has_alphanumeric)
 }
 
 /// Makes an id from the county and the code, or from the county and the name if there is no code.
-pub(super) fn generate_id(precinct: &Precinct) -> Option<UnitId> {
+fn generate_id(precinct: &Precinct) -> Option<UnitId> {
     UnitId::parse(&short_id(&id_words(precinct)?)).ok()
 }
 
 /// An id for a name that is too long, or that is shortened to the id of another one. It ends in six digits that
 /// follow from the whole name. A name in another script is [`non_latin_id`].
-pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
+fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
     let words = id_words(precinct)?;
     let joined_words = words.join("-");
     let hash = tlog::sha256(joined_words.as_bytes());
@@ -118,12 +118,8 @@ pub(super) fn non_latin_id(prefix: &str, words: &[String]) -> Option<String> {
 
 fn id_words(precinct: &Precinct) -> Option<Vec<String>> {
     let county = county_words(&precinct.county);
-    let precinct_words = if precinct.code.is_empty() {
-        &precinct.name
-    } else {
-        &precinct.code
-    };
-    let mut precinct_words = words(precinct_words);
+    let code = Some(&precinct.code).filter(|code| !code.is_empty());
+    let mut precinct_words = words(code.unwrap_or(&precinct.name));
     let is_distinctive = |word: &String| !FILLER_WORDS.contains(&word.as_str());
     if precinct_words.iter().any(is_distinctive) {
         precinct_words.retain(is_distinctive);
@@ -191,6 +187,78 @@ fn find_duplicates(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
         problems.push(Problem::new(precinct.line, what));
     }
     problems
+}
+
+/// As [`precinct_ids`], with the ids of an earlier roster. A precinct is recognised by two of its county, name and code.
+/// A new one never gets the id of an earlier one, because cards with that id may exist.
+pub(super) fn reuse_ids(
+    precincts: &[Precinct],
+    previous: &Roster,
+) -> Result<Vec<UnitId>, Vec<Problem>> {
+    let first_import_ids = precinct_ids(precincts)?;
+    let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
+    let mut pairs = precincts.iter().zip(&earlier_ids);
+    let earlier_ids_are_codes =
+        pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
+    let used_ids = previous.units().map(|unit| unit.id.as_str().to_lowercase());
+    let mut used_ids: BTreeSet<String> = used_ids.collect();
+    let mut unused_id = |precinct: &Precinct, first_import_id| {
+        let code = code_as_id(&precinct.code).filter(|_| earlier_ids_are_codes);
+        let ids = [code, generate_id(precinct), Some(first_import_id)];
+        let mut ids = ids.into_iter().flatten().chain(hashed_id(precinct));
+        ids.find(|id| used_ids.insert(id.as_str().to_lowercase())).ok_or_else(|| {
+            let what = "its id belongs to another precinct of the earlier roster; give it another code";
+            vec![Problem::new(precinct.line, what)]
+        })
+    };
+    let rows = precincts.iter().zip(earlier_ids).zip(first_import_ids);
+    rows.map(|((precinct, earlier_id), first_import_id)| {
+        earlier_id.map_or_else(|| unused_id(precinct, first_import_id), |id| Ok(id.clone()))
+    })
+    .collect()
+}
+
+/// What a row has in common with an earlier precinct, the strongest first. The name comes before the code, because a
+/// code may only count rows.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum MatchKind {
+    Everything,
+    CountyAndName,
+    CountyAndCode,
+    NameAndCode,
+}
+
+fn match_earlier_ids<'a>(
+    precincts: &[Precinct],
+    unit_index: &UnitIndex<'a>,
+) -> Vec<Option<&'a UnitId>> {
+    let mut pairs: Vec<(MatchKind, usize, &Unit)> = Vec::new();
+    for (row, precinct) in precincts.iter().enumerate() {
+        let name_matches = unit_index.by_name(precinct);
+        if let [unit] = *name_matches {
+            pairs.push((MatchKind::CountyAndName, row, unit));
+        }
+        for unit in unit_index.by_id(precinct) {
+            if name_matches.contains(&unit) {
+                pairs.push((MatchKind::Everything, row, unit));
+            } else if unit_index.in_county(unit, &precinct.county) {
+                pairs.push((MatchKind::CountyAndCode, row, unit));
+            } else if words(&unit.name) == words(&precinct.name) {
+                pairs.push((MatchKind::NameAndCode, row, unit));
+            }
+        }
+    }
+    pairs.sort_by_key(|(kind, ..)| *kind);
+    let mut earlier_ids = vec![None; precincts.len()];
+    let mut used_ids = BTreeSet::new();
+    for (_, row, unit) in pairs {
+        if let Some(id @ None) = earlier_ids.get_mut(row)
+            && used_ids.insert(&unit.id)
+        {
+            *id = Some(&unit.id);
+        }
+    }
+    earlier_ids
 }
 
 #[cfg(test)]

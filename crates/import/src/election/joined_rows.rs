@@ -9,10 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use files::text::{self, words};
 use spreadsheet::{Row, Table, is_sum_label};
 
-use super::Problem;
 use super::column_kind::header_words;
-use super::precinct::Precinct;
 use super::profile::is_wordlike;
+use super::{Precinct, Problem};
 
 /// Words in the name of a column of candidates.
 const CANDIDATE_WORDS: &str = "candidate candidato choice";
@@ -46,8 +45,7 @@ impl DetailColumns {
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
             let header_has = |keywords| text::has_listed_word(&header, keywords);
-            let is_candidate =
-                header_has(CANDIDATE_WORDS) && table.rows().any(|row| is_wordlike(row.cell(index)));
+            let is_candidate = header_has(CANDIDATE_WORDS) && table.column(index).any(is_wordlike);
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
             if header_has("split") {
@@ -123,10 +121,8 @@ impl<'a> RowsByPrecinct<'a> {
 
     /// Whether the rows of some precinct differ in their district. The column then has no districts of precincts.
     pub(super) fn has_several_districts(&self) -> bool {
-        self.multi_row_sets().any(|row_set| {
-            let mut pairs = row_set.iter().zip(row_set.iter().skip(1));
-            pairs.any(|(one, next)| one.district != next.district)
-        })
+        let mut pairs = self.multi_row_sets().flat_map(|it| it.array_windows::<2>());
+        pairs.any(|[one, next]| one.district != next.district)
     }
 
     /// One precinct for each group, with the contests of all its rows.
@@ -144,15 +140,11 @@ impl<'a> RowsByPrecinct<'a> {
                     Err(problem) => problems.push(problem),
                 },
             }
-            for precinct_row in row_set.iter().skip(1) {
-                precinct
-                    .contests
-                    .extend([";", precinct_row.contests.as_str()]);
-                precinct.convention_delegates = precinct
-                    .convention_delegates
-                    .or(precinct_row.convention_delegates);
-                precinct.state_delegates =
-                    precinct.state_delegates.or(precinct_row.state_delegates);
+            for part in row_set.iter().skip(1) {
+                precinct.contests.extend([";", part.contests.as_str()]);
+                precinct.convention_delegates =
+                    precinct.convention_delegates.or(part.convention_delegates);
+                precinct.state_delegates = precinct.state_delegates.or(part.state_delegates);
             }
             if has_several_districts {
                 precinct.district.clear();

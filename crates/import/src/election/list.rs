@@ -3,16 +3,14 @@
 use files::text::{DecimalMark, whole_number_digits};
 use spreadsheet::{Row, Table};
 
-use super::column_kind::ColumnKind;
-use super::columns::Columns;
-use super::joined_rows::{JoinRows, RowsByPrecinct};
-use super::night::NightTemplate;
-use super::precinct::{NamedLine, Precinct};
+use super::joined_rows::RowsByPrecinct;
 use super::precinct_reader::PrecinctReader;
 use super::profile::is_placeholder;
 use super::row_kinds::{ClassifiedRow, RowKind, classify_rows};
-use super::sums::{self, SumLine};
-use super::{Problem, districts};
+use super::{
+    ColumnKind, Columns, JoinRows, NamedLine, NightTemplate, Precinct, Problem, SumLine, districts,
+    sums,
+};
 
 /// A list, and what a person should know about how it was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -27,7 +25,6 @@ pub struct ParsedPrecincts {
     pub left_out: Vec<NamedLine>,
     /// Precincts that may be headings or notes, because their lines have only a name.
     pub doubtful: Vec<NamedLine>,
-    /// Whether the headings gave the counties.
     pub use_of_headings: HeadingUse,
     /// How the rows of one precinct were joined; `None` if each row is a precinct.
     pub join_mode: Option<JoinRows>,
@@ -89,9 +86,8 @@ pub fn read_precincts(
         text: it.row.on_one_line(it.text),
     };
     let left_out = classified_rows.iter().filter(|it| it.is_left_out());
-    let doubtful = classified_rows
-        .iter()
-        .filter(|it| it.kind == RowKind::Doubtful);
+    let is_doubtful = |it: &&ClassifiedRow<'_>| it.kind == RowKind::Doubtful;
+    let doubtful = classified_rows.iter().filter(is_doubtful);
     Ok(ParsedPrecincts {
         precincts,
         sum_lines: sums,

@@ -1,9 +1,8 @@
 //! Recognises what spreadsheets make of codes and names: dates, times, powers of ten and error values.
 
-const MONTHS: [&str; 16] = [
-    "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec", "Ene",
-    "Abr", "Ago", "Dic",
-];
+use files::text::is_listed_word;
+
+const MONTHS: &str = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Ene Abr Ago Dic";
 
 const RETYPE_ADVICE: &str = "set the column's format to Text, and type the codes again";
 
@@ -28,11 +27,8 @@ fn is_date(cell: &str) -> bool {
         |text: &str, min: u16, max| text.parse().is_ok_and(|it: u16| (min..=max).contains(&it));
     let is_day = |text: &str| text.len() <= 2 && is_in_range(text, 1, 31);
     let is_year = |text: &str| is_in_range(text, 1900, 2099);
-    let is_month = |text: &str| {
-        MONTHS
-            .iter()
-            .any(|it| *it == text || it.to_lowercase() == text)
-    };
+    let is_month =
+        |text: &str| is_listed_word(text, MONTHS) || is_listed_word(text, &MONTHS.to_lowercase());
     let date = match cell.split_once([' ', 'T']) {
         Some((date, time)) if time.contains(':') => date,
         Some(_) | None => cell,
@@ -40,7 +36,9 @@ fn is_date(cell: &str) -> bool {
     let parts: Vec<&str> = date.split(['-', '/', '.']).map(str::trim).collect();
     match *parts {
         [day, month] | [day, month, _] if is_month(month) => is_day(day),
-        [month, year] => MONTHS.contains(&month) && year.len() == 2 && is_in_range(year, 0, 99),
+        [month, year] => {
+            is_listed_word(month, MONTHS) && year.len() == 2 && is_in_range(year, 0, 99)
+        }
         [year, month, day] if is_year(year) => is_day(month) && is_day(day),
         [one, other, year] => {
             // A spreadsheet adds the current year.
@@ -73,13 +71,10 @@ fn is_time(cell: &str) -> bool {
 fn is_power_of_ten(cell: &str) -> bool {
     let is_numeric = |it: char| it.is_ascii_digit() || ".,".contains(it);
     let is_number = |text: &str| !text.is_empty() && text.chars().all(is_numeric);
-    cell.split_once(['E', 'e'])
-        .is_some_and(|(number, exponent)| {
-            let has_decimals = number.contains(['.', ',']);
-            is_number(number)
-                && is_number(exponent.trim_start_matches(['+', '-']))
-                && (has_decimals || exponent.starts_with('+'))
-        })
+    let (number, exponent) = cell.split_once(['E', 'e']).unwrap_or_default();
+    is_number(number)
+        && is_number(exponent.trim_start_matches(['+', '-']))
+        && (number.contains(['.', ',']) || exponent.starts_with('+'))
 }
 
 /// `#12` and `#A` are names.

@@ -1,28 +1,28 @@
 //! Kinds of night, each with a template of its rule file.
 
 use caucus::{ContestId, ElectionRules, Group, GroupId, MAX_GROUPS, SheetId};
+use files::text::joined;
+use setup::size::check_size;
 
 use super::candidates::{
     groups, is_blank_ballots, is_blank_or_sum, is_question, is_write_ins, keep_order, shorten_ids,
 };
-use super::column_kind::ColumnKind;
-use super::contest::{Contest, ContestsBySheet};
 use super::districts::District;
-use super::winning::WinningRule;
-use setup::size::check_size;
+use super::{ColumnKind, Contest, ContestsBySheet, WinningRule};
 
-/// What the precincts report.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NightTemplate {
-    Vote,
-    /// The same, and early votes.
-    EarlyVote,
-    /// A parallel count by observers.
-    Observers,
-    /// Delegates by the rules of Nevada's Democrats in 2020.
-    Nevada2020,
-    /// Delegates by the rules of Iowa's Democrats in 2020.
-    Iowa2020,
+caucus::words! {
+    /// What the precincts report, in the order in which the kinds are offered.
+    pub NightTemplate {
+        Vote "vote",
+        /// The same, and early votes.
+        EarlyVote "early-vote",
+        /// A parallel count by observers.
+        Observers "observers",
+        /// Delegates by the rules of Nevada's Democrats in 2020.
+        Nevada2020 "nevada-2020",
+        /// Delegates by the rules of Iowa's Democrats in 2020.
+        Iowa2020 "iowa-2020",
+    }
 }
 
 /// What a party chooses about its sheet, apart from the candidates.
@@ -50,26 +50,6 @@ impl BallotOptions {
 }
 
 impl NightTemplate {
-    /// In the order in which they are offered.
-    pub const ALL: [Self; 5] = [
-        Self::Vote,
-        Self::EarlyVote,
-        Self::Observers,
-        Self::Nevada2020,
-        Self::Iowa2020,
-    ];
-
-    /// The name on the command line.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Vote => "vote",
-            Self::EarlyVote => "early-vote",
-            Self::Observers => "observers",
-            Self::Nevada2020 => "nevada-2020",
-            Self::Iowa2020 => "iowa-2020",
-        }
-    }
-
     /// A description for people who choose one.
     pub const fn description(self) -> &'static str {
         match self {
@@ -222,8 +202,7 @@ impl NightTemplate {
         });
         let mut lines = vec![form.clone()];
         for contest in contests {
-            let id = contest.id;
-            let name = &contest.name;
+            let Contest { id, name, .. } = contest;
             let candidates = &contest.candidates;
             let (omit_line, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
                 ("without rejected\n", form.replace("\neach rejected ", "\n"))
@@ -238,7 +217,7 @@ impl NightTemplate {
                     "`{name}` has more than {MAX_GROUPS} candidates with its write-ins"
                 ));
             }
-            shorten_ids(id, &mut groups)?;
+            shorten_ids(*id, &mut groups)?;
             let method = contest.winning_rule.method(&form);
             let method = method.map_err(|what| format!("in `{name}`, {what}"))?;
             let groups = group_lines(groups);
@@ -293,21 +272,20 @@ fn sheet_line(sheet: &SheetId, ids: &[ContestId], contests: &[Contest]) -> Strin
     let office_runs =
         ids.chunk_by(|one, other| office(one).is_some() && office(one) == office(other));
     let words = office_runs.map(|run| {
-        let words: Vec<&str> = run.iter().map(ContestId::as_str).collect();
-        let words = words.join(" ");
+        let words = joined(run, " ");
         if run.iter().any(|id| split_contest(id).is_some()) {
             format!("({words})")
         } else {
             words
         }
     });
-    format!("sheet {sheet} {}\n", words.collect::<Vec<_>>().join(" "))
+    format!("sheet {sheet} {}\n", joined(words, " "))
 }
 
 fn group_lines(mut groups: Vec<Group>) -> String {
     groups.sort_by(|one, other| one.id.cmp(&other.id));
     let line = |group: &Group| format!("group {} {}\n", group.id, group.name);
-    groups.iter().map(line).collect::<Vec<_>>().concat()
+    joined(groups.iter().map(line), "")
 }
 
 fn new_group(id: &str, name: &str) -> Result<Group, String> {

@@ -7,7 +7,7 @@ pub struct Precinct {
     pub(crate) line: u64,
     /// Its index among the rows of the table.
     pub(crate) row_index: usize,
-    /// Its name. If a list has only codes, the code is the name.
+    /// If a list has only codes, the code is the name.
     pub(crate) name: String,
     /// Its id or code; empty if it has none.
     pub(crate) code: String,

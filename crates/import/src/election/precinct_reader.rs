@@ -21,7 +21,7 @@ pub(super) struct PrecinctReader<'a> {
 impl<'a> PrecinctReader<'a> {
     pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
         let has_no_fraction = |index: &usize| {
-            let mut numbers = table.rows().filter_map(|it| split_decimal(it.cell(*index)));
+            let mut numbers = table.column(*index).filter_map(split_decimal);
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
         let indexes = NAME_KINDS.iter().flat_map(|kind| columns.indexes_of(*kind));
@@ -67,9 +67,8 @@ impl<'a> PrecinctReader<'a> {
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
     pub(super) fn find_mangled_cell(&self, row: Row<'_>) -> Option<String> {
-        let mut indexes = NAME_KINDS
-            .iter()
-            .flat_map(|it| self.columns.indexes_of(*it));
+        let columns = NAME_KINDS.map(|kind| self.columns.indexes_of(kind));
+        let mut indexes = columns.into_iter().flatten();
         indexes.find_map(|index| describe_mangling(row.cell(*index)))
     }
 }

@@ -32,8 +32,7 @@ pub(super) struct ColumnProfile<'a> {
 impl<'a> ColumnProfile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
         let profile = |(index, name): (usize, &String)| {
-            let cells = table.rows().map(|row| row.cell(index));
-            let mut values: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+            let mut values: Vec<&str> = table.column(index).filter(|it| !it.is_empty()).collect();
             if values.iter().all(|it| is_placeholder(it)) {
                 values.clear();
             }
@@ -51,11 +50,11 @@ impl<'a> ColumnProfile<'a> {
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn match_rank(&self, kind: ColumnKind) -> Option<usize> {
         let is_exact = kind.likeness(&self.header)? == HeaderMatch::Exact;
-        let may_be_names = (is_exact || !self.header_has(DETAIL_WORDS))
-            && (self.row_count == 0 || !self.values.is_empty());
+        let is_filled = self.row_count == 0 || !self.values.is_empty();
+        let may_be_names = (is_exact || !self.header_has(DETAIL_WORDS)) && is_filled;
         let is_possible = match kind {
             ColumnKind::Name | ColumnKind::Id => may_be_names,
-            ColumnKind::District => self.row_count == 0 || !self.values.is_empty(),
+            ColumnKind::District => is_filled,
             // A party may hold one caucus in each county.
             ColumnKind::County if is_exact && self.header_has("county parish condado") => {
                 may_be_names
@@ -107,10 +106,8 @@ impl<'a> ColumnProfile<'a> {
 
     /// The sum of its numbers, if most rows have one.
     pub(super) fn sum(&self) -> Option<u64> {
-        let number = |value: &str| {
-            whole_number_digits(value, DecimalMark::Point)?
-                .parse::<u64>()
-                .ok()
+        let number = |value: &str| -> Option<u64> {
+            whole_number_digits(value, DecimalMark::Point)?.parse().ok()
         };
         let numbers = self.values.iter().filter_map(|value| number(value));
         self.most_values_are(|value| number(value).is_some())
@@ -170,11 +167,8 @@ impl<'a> ColumnProfile<'a> {
     /// Whether most rows have the number of a congressional district. No state has more than 53.
     pub(super) fn has_district_numbers(&self) -> bool {
         let is_district = |number: &String| number.parse::<u8>().is_ok_and(|it| it <= 53);
-        self.values
-            .iter()
-            .filter(|it| numbers_in(it).iter().any(is_district))
-            .count()
-            > self.row_count / 2
+        let has_district = |value: &&&str| numbers_in(value).iter().any(is_district);
+        self.values.iter().filter(has_district).count() > self.row_count / 2
     }
 
     fn is_nearly_unique(&self) -> bool {
@@ -193,9 +187,7 @@ impl<'a> ColumnProfile<'a> {
 
 /// Whether a cell only says that it has no value.
 pub(super) fn is_placeholder(value: &str) -> bool {
-    ["", "-", "--", "–", "—", "?", "n/a"]
-        .iter()
-        .any(|it| it.eq_ignore_ascii_case(value))
+    matches!(value, "" | "-" | "--" | "–" | "—" | "?") || value.eq_ignore_ascii_case("n/a")
 }
 
 /// Whether a value is more than a code such as `12B`.

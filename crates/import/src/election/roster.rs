@@ -6,13 +6,10 @@ use caucus::{
     County, CountyId, CountyWorth, Delegates, DistrictId, MAX_DELEGATES, NO_COUNTY, Roster, Unit,
     UnitId, UnitKind,
 };
-use files::text::words;
+use files::text::{words, words_without};
 
-use super::Problem;
-use super::ids::{county_words, non_latin_id, precinct_ids, short_id};
-use super::night::NightTemplate;
-use super::precinct::Precinct;
-use super::previous_ids::reuse_ids;
+use super::ids::{county_words, non_latin_id, precinct_ids, reuse_ids, short_id};
+use super::{NightTemplate, Precinct, Problem};
 
 /// The roster of these precincts for this kind of night. Precincts of an `previous` roster keep their ids.
 pub fn roster(
@@ -89,21 +86,15 @@ struct ListedCounty<'a> {
 
 impl<'a> ListedCounty<'a> {
     fn new(name_words: Vec<String>, precincts: impl Iterator<Item = &'a Precinct>) -> Self {
-        let mut listed_county = Self {
+        let precincts: Vec<&Precinct> = precincts.collect();
+        let mut names_seen = BTreeSet::new();
+        let names = precincts.iter().map(|precinct| words(&precinct.name));
+        Self {
             name_words,
-            precincts: precincts.collect(),
-            districts: BTreeSet::new(),
-            shared_names: BTreeSet::new(),
-        };
-        let mut names = BTreeSet::new();
-        for precinct in &listed_county.precincts {
-            listed_county.districts.insert(&precinct.district);
-            let name = words(&precinct.name);
-            if !names.insert(name.clone()) {
-                listed_county.shared_names.insert(name);
-            }
+            districts: precincts.iter().map(|it| it.district.as_str()).collect(),
+            shared_names: names.filter(|it| !names_seen.insert(it.clone())).collect(),
+            precincts,
         }
-        listed_county
     }
 
     fn precinct_sections(&self, night_kind: NightTemplate) -> Result<Vec<County>, Problem> {
@@ -128,36 +119,22 @@ impl<'a> ListedCounty<'a> {
             })?;
             elected = elected.saturating_add(size);
         }
-        let convention =
-            self.stated_number("convention", |precinct| precinct.convention_delegates)?;
-        let convention = convention.unwrap_or_else(|| (elected, self.first_line()));
-        if convention.0 != elected {
+        let convention = self.stated_number("convention", |it| it.convention_delegates)?;
+        if let Some((number, line)) = convention.filter(|(number, _)| *number != elected) {
             let what = format!(
-                "{} has {} delegates at its convention, and its precincts elect {elected}; add the precincts that are missing, \
+                "{} has {number} delegates at its convention, and its precincts elect {elected}; add the precincts that are missing, \
                  or correct the number",
-                self.name(),
-                convention.0
+                self.name()
             );
-            return Err(Problem::new(convention.1, what));
+            return Err(Problem::new(line, what));
         }
-        let state_delegates =
-            self.stated_number("state-delegates", |precinct| precinct.state_delegates)?;
-        let state_delegates = match (state_delegates, night_kind) {
-            (Some((state_delegates, _)), _) => state_delegates,
-            // Nevada's result was the delegates to the county conventions, each worth the same.
-            (None, NightTemplate::Nevada2020) => elected,
-            (
-                None,
-                NightTemplate::Vote
-                | NightTemplate::EarlyVote
-                | NightTemplate::Observers
-                | NightTemplate::Iowa2020,
-            ) => {
-                let what =
-                    "has no number of delegates to the state convention; write it into its rows";
-                let what = format!("{} {what}", self.name());
-                return Err(Problem::new(self.first_line(), what));
-            }
+        let stated = self.stated_number("state-delegates", |it| it.state_delegates)?;
+        // Nevada's result was the delegates to the county conventions, each worth the same.
+        let implied = (night_kind == NightTemplate::Nevada2020).then_some(elected);
+        let Some(state_delegates) = stated.map(|(number, _)| number).or(implied) else {
+            let what = "has no number of delegates to the state convention; write it into its rows";
+            let what = format!("{} {what}", self.name());
+            return Err(Problem::new(self.first_line(), what));
         };
         let delegates = |number| {
             let what = "a number of delegates is too large; correct it";
@@ -202,8 +179,7 @@ impl<'a> ListedCounty<'a> {
             district_id(&precinct.district).map_err(|name| id_error("district", name))?;
         let mut id = self.name_words.clone();
         if self.name_words.is_empty() {
-            let (placeholder_id, _) = NO_COUNTY;
-            id.push(placeholder_id.to_owned());
+            id.push(NO_COUNTY.0.to_owned());
         }
         // The first section has the id of the county.
         let first = self.districts.first().and_then(|it| district_id(it).ok()?);
@@ -259,8 +235,7 @@ fn district_id(name: &str) -> Result<Option<DistrictId>, &str> {
     if matches!(name, "" | "-") {
         return Ok(None);
     }
-    let mut words = words(name);
-    words.retain(|word| !matches!(word.as_str(), "congressional" | "district" | "distrito"));
+    let words = words_without(name, "congressional district distrito");
     let id = DistrictId::parse(name).or_else(|_| DistrictId::parse(&short_id(&words)));
     let hashed_id = || DistrictId::parse(&non_latin_id("d", &words)?).ok();
     id.ok().or_else(hashed_id).map(Some).ok_or(name)

@@ -5,12 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use files::text::words;
+use files::text::{is_listed_word, words};
 use spreadsheet::{Row, Table, is_sum_word};
 
 use super::column_kind::ColumnKind::{Contests, County, Id, Name};
 use super::columns::{Columns, tab_name_column};
-use super::heading_style::{HeadingStyle, begins_as_remark, is_sentence};
 use super::profile::is_wordlike;
 
 /// If rows usually have this many values, a precinct with only a name is rare.
@@ -41,18 +40,14 @@ pub(super) struct ClassifiedRow<'a> {
 /// Every row of the table, in its order.
 pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<ClassifiedRow<'a>> {
     let tab_column = tab_name_column(table);
-    let rows = table
-        .rows()
-        .map(|row| ClassifiedRow::new(row, table, tab_column));
-    let mut rows: Vec<ClassifiedRow<'a>> = rows.collect();
+    let classified = |row| ClassifiedRow::new(row, table, tab_column);
+    let mut rows: Vec<ClassifiedRow<'a>> = table.rows().map(classified).collect();
     let pattern = RowPattern::new(&rows, columns);
     let is_same_tab = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
         tab_column.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
-    let tab_rows = rows.chunk_by(is_same_tab);
-    let headings: BTreeSet<HeadingStyle> = tab_rows
-        .flat_map(|tab| pattern.heading_styles(tab))
-        .collect();
+    let tabs = rows.chunk_by(is_same_tab);
+    let headings: BTreeSet<_> = tabs.flat_map(|tab| pattern.heading_styles(tab)).collect();
     for tab in rows.chunk_by_mut(is_same_tab) {
         let footer_start = pattern.footer_start(tab);
         for (index, row) in tab.iter_mut().enumerate() {
@@ -149,11 +144,8 @@ impl<'c> RowPattern<'c> {
 
     /// The styles of the rows that are surely headings. Other lone rows with such a style are headings too.
     fn heading_styles(&self, rows: &[ClassifiedRow<'_>]) -> Vec<HeadingStyle> {
-        let min_score = if self.usual_value_count >= MIN_WIDE_ROW {
-            2
-        } else {
-            3
-        };
+        let is_wide = self.usual_value_count >= MIN_WIDE_ROW;
+        let min_score = if is_wide { 2 } else { 3 };
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
         let lone_rows =
             pairs.filter(|(_, (row, _))| self.has_lone_value(row) && !has_sum_word(row.text));
@@ -242,6 +234,77 @@ fn has_sum_word(text: &str) -> bool {
 fn is_numbered(text: &str) -> bool {
     let last = words(text).pop().unwrap_or_default();
     last.len() < 4 && last.contains(|character: char| character.is_ascii_digit())
+}
+
+/// The words that end the name of an area, and those that begin it.
+const AREA_SUFFIXES: &str = "county parish borough township twp district region ward";
+const AREA_PREFIXES: &str = "condado municipio district ward";
+
+/// What a text has in common with a heading.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct HeadingStyle {
+    /// The kind of area that it names, such as `township`.
+    area: Option<&'static str>,
+    is_county: bool,
+    is_in_capitals: bool,
+    has_colon: bool,
+}
+
+impl HeadingStyle {
+    fn new(text: &str) -> Self {
+        let words = words(text);
+        let find_word = |known: &'static str, word: Option<&String>| {
+            let word = word?;
+            known.split(' ').find(|known| known == word)
+        };
+        let has_of = words.get(1).is_some_and(|word| word == "of");
+        let before_of = words.first().filter(|_| has_of);
+        let area = find_word(AREA_SUFFIXES, words.last())
+            .or_else(|| find_word(AREA_PREFIXES, words.first()))
+            .or_else(|| find_word("county city town village", before_of));
+        Self {
+            area,
+            is_county: matches!(area, Some("county" | "parish" | "condado")),
+            is_in_capitals: is_wordlike(text)
+                && text.contains(char::is_uppercase)
+                && !text.contains(char::is_lowercase),
+            has_colon: text.ends_with(':'),
+        }
+    }
+
+    /// How many signs of a heading it has that none of the precincts has. A county counts twice.
+    fn heading_score(self, precinct_styles: &BTreeSet<Self>) -> usize {
+        let is_area = self.area.is_some() && precinct_styles.iter().all(|it| it.area != self.area);
+        let signals = [
+            is_area,
+            is_area && self.is_county,
+            self.is_in_capitals && precinct_styles.iter().all(|it| !it.is_in_capitals),
+            self.has_colon,
+        ];
+        signals.into_iter().filter(|is_present| *is_present).count()
+    }
+}
+
+/// Whether a text begins like `Source: …`, `As of …` or `Page 1 of 3`. `Page 1` is a precinct.
+fn begins_as_remark(text: &str) -> bool {
+    let words = words(text);
+    let words: Vec<&str> = words.iter().map(String::as_str).collect();
+    match *words {
+        ["page", _, "of", _]
+        | ["as", "of", ..]
+        | ["last", "updated", ..]
+        | ["updated" | "revised" | "printed", _, ..] => true,
+        [first, ..] => {
+            is_listed_word(first, "note notes source sources nota fuente") && text.contains(':')
+        }
+        [] => false,
+    }
+}
+
+/// Whether a text has five words, and two long ones in small letters. Names have only short ones, such as `de la`.
+fn is_sentence(text: &str) -> bool {
+    let is_plain = |word: &&str| word.starts_with(char::is_lowercase) && word.chars().count() > 3;
+    text.split_whitespace().count() >= 5 && text.split_whitespace().filter(is_plain).count() >= 2
 }
 
 #[cfg(test)]

@@ -5,10 +5,9 @@ use std::collections::HashMap;
 use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
-use super::columns::Columns;
 use super::joined_rows::DetailColumns;
-use super::precinct::Precinct;
 use super::profile::ColumnProfile;
+use super::{Columns, Precinct};
 
 /// How many columns are tried alone, and how many in pairs. Each try may read the whole list.
 const MAX_SINGLE_COLUMNS: usize = 24;
@@ -37,11 +36,8 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         let mut first_rows = HashMap::new();
         precincts.iter().all(|precinct| {
             rows.get(precinct.row_index).is_none_or(|row| {
-                let key = (
-                    &precinct.county,
-                    columns.row_key(*row),
-                    detail_columns.cells(*row),
-                );
+                let details = detail_columns.cells(*row);
+                let key = (&precinct.county, columns.row_key(*row), details);
                 let first_row: Row<'_> = *first_rows.entry(key).or_insert(*row);
                 (0..table.header().len()).all(|index| first_row.cell(index) == row.cell(index))
             })
@@ -58,8 +54,8 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
             && it.distinct_count > 1
             && !detail_columns.contains(it.index)
             && !it.header_has(EXCLUDED_WORDS)
+            && !it.has_phones()
     });
-    unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
     unused.sort_by_key(|it| (!is_local_area(it), it.distinct_count));
     unused.truncate(MAX_SINGLE_COLUMNS);

@@ -3,24 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{ContestId, ElectionRules, Roster, SheetId, UnitKind};
-use files::text::is_listed_word;
+use files::text::{is_listed_word, joined};
 use spreadsheet::Table;
 
-use super::Problem;
-use super::column_kind::ColumnKind;
-use super::columns::Columns;
-use super::contest::{Contest, ContestsBySheet, SheetContest};
+use super::contest::SheetContest;
 use super::contest_assignment::{ContestAssignment, means_split};
-use super::contest_counties::county_key;
 use super::contest_ids::name_key;
+use super::contest_row::county_key;
 use super::districts::District;
-use super::precinct::Precinct;
+use super::{ColumnKind, Columns, Contest, ContestsBySheet, Precinct, Problem};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SheetProblems {
-    /// Lines of the list of precincts.
     OfPrecincts(Vec<Problem>),
-    /// Lines of the table of contests.
     OfContests(Vec<Problem>),
 }
 
@@ -90,10 +85,8 @@ fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
     let mut offices: BTreeMap<_, Vec<&Contest>> = BTreeMap::new();
     for contest in contests {
         if let Some(district) = District::from_name(&contest.name) {
-            offices
-                .entry(district.shared_words)
-                .or_default()
-                .push(contest);
+            let office = offices.entry(district.shared_words).or_default();
+            office.push(contest);
         }
     }
     offices.into_values().filter(|it| it.len() > 1).collect()
@@ -166,7 +159,7 @@ fn contests_of(
                 let ellipsis = if has_more { ", …" } else { "" };
                 format!(
                     "`{unknown}` is not a contest; write a contest's name, or one of {}{ellipsis}",
-                    known.collect::<Vec<_>>().join(", ")
+                    joined(known, ", ")
                 )
             }
         };
@@ -209,8 +202,7 @@ pub fn overlooked_contests(
     };
     let mut headings = table.header().iter().enumerate();
     let (index, _) = headings.find(|(index, heading)| {
-        let cells = table.rows().map(|row| row.cell(*index));
-        let values = cells.filter(|cell| !cell.is_empty());
+        let values = table.column(*index).filter(|cell| !cell.is_empty());
         let (contest_cells, others): (Vec<_>, Vec<_>) = values.partition(|it| names_contest(it));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
         let is_read = match columns.index_of(ColumnKind::Contests) {
@@ -280,9 +272,8 @@ impl<'c> ContestNames<'c> {
             }
         }
         let entry = |id| {
-            found
-                .get(&id)
-                .map(|&is_split| SheetContest { id, is_split })
+            let is_split = *found.get(&id)?;
+            Some(SheetContest { id, is_split })
         };
         Ok(all.filter_map(entry).collect())
     }

@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use files::text::words;
 use spreadsheet::{is_sum_label, is_sum_of_area, is_sum_word};
 
-use super::Problem;
-use super::precinct::Precinct;
+use super::{Precinct, Problem};
 
 /// Smaller numbers can be the sum of several precincts by chance.
 const MIN_SUSPECT_SIZE: u64 = 100;
@@ -32,9 +31,8 @@ struct PrecinctSum {
 impl PrecinctSum {
     fn add(&mut self, precinct: &Precinct) {
         self.precincts = self.precincts.saturating_add(1);
-        self.size = self
-            .size
-            .saturating_add(precinct.delegates_or_voters.unwrap_or(0));
+        let size = precinct.delegates_or_voters.unwrap_or(0);
+        self.size = self.size.saturating_add(size);
     }
 }
 
@@ -89,14 +87,12 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
             size: row.delegates_or_voters,
         }
     });
-    let lines = lines.collect();
-    (lines, precincts.into_iter().cloned().collect())
+    (lines.collect(), precincts.into_iter().cloned().collect())
 }
 
 /// Whether a row is a sum, judged without the other rows.
 pub(super) fn is_sum(row: &Precinct) -> bool {
-    let (sums, _) = split_off_sums(std::slice::from_ref(row));
-    !sums.is_empty()
+    !split_off_sums(std::slice::from_ref(row)).0.is_empty()
 }
 
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {

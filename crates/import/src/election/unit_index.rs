@@ -1,12 +1,14 @@
-//! Finds the precinct of a roster that a row of a list is about.
+//! Finds the precinct of a roster that a row is about, in a list or in a table of figures.
 
 use std::collections::BTreeMap;
 
 use caucus::{Roster, Unit, UnitId, UnitKind};
 use files::text::words;
+use spreadsheet::{Row, Table};
 
 use super::ids::{county_words, possible_ids};
-use super::precinct::Precinct;
+use super::precinct_reader::PrecinctReader;
+use super::{Columns, Precinct, sums};
 
 /// Finds the precincts of an election by any name that a list may use.
 pub(super) struct UnitIndex<'a> {
@@ -35,8 +37,7 @@ impl<'a> UnitIndex<'a> {
 
     /// The units of the row's county with its name. A roster may have the county before the name and the code after it.
     pub(super) fn by_name(&self, precinct: &Precinct) -> Vec<&'a Unit> {
-        let code = &precinct.code;
-        let county = &precinct.county;
+        let Precinct { code, county, .. } = precinct;
         let name = precinct.name_or_code();
         let is_number = !name.contains(char::is_alphabetic);
         let full_name = if is_number {
@@ -116,5 +117,83 @@ impl<'a> UnitIndex<'a> {
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
             || roster_county.is_some_and(|found| county_words(&found.name) == county_words(county))
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum RowSubject {
+    Unit(UnitId),
+    /// Its label says that it adds up other rows.
+    Sum,
+    /// No single unit fits: the cause and the remedy.
+    Unknown(String),
+}
+
+#[derive(derive_more::Debug)]
+#[debug("UnitFinder {{ .. }}")]
+pub struct UnitFinder<'a> {
+    unit_index: UnitIndex<'a>,
+    reader: PrecinctReader<'a>,
+    /// A table with one row for each figure names the same unit many times in a row.
+    last_lookup: Option<(Precinct, RowSubject)>,
+}
+
+impl<'a> UnitFinder<'a> {
+    pub fn new(table: &Table, columns: &'a Columns, roster: &'a Roster) -> Self {
+        Self {
+            unit_index: UnitIndex::new(roster),
+            reader: PrecinctReader::new(table, columns),
+            last_lookup: None,
+        }
+    }
+
+    /// What a row is about. If its id, name and county contradict each other, it is about no unit.
+    pub fn find(&mut self, row: Row<'_>) -> RowSubject {
+        let precinct = Precinct {
+            line: 0,
+            ..self.reader.read(row)
+        };
+        let subject = match self.last_lookup.take() {
+            Some((last, subject)) if last == precinct => subject,
+            Some(_) | None => self.look_up(row, &precinct),
+        };
+        self.last_lookup = Some((precinct, subject.clone()));
+        subject
+    }
+
+    fn look_up(&self, row: Row<'_>, precinct: &Precinct) -> RowSubject {
+        let matched = self.unit_index.find(precinct).or_else(|why| {
+            let mut spellings =
+                std::iter::once(without_prefix(precinct)).chain(self.with_county_id(precinct));
+            let unit = spellings.find_map(|other| self.unit_index.find(&other).ok());
+            unit.ok_or(why)
+        });
+        match matched {
+            Ok(unit) => RowSubject::Unit(unit),
+            Err(_) if sums::is_sum(precinct) => RowSubject::Sum,
+            Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(
+                "no precinct is named; write its name or id in every row".to_owned(),
+            ),
+            Err(why) => RowSubject::Unknown(self.reader.find_mangled_cell(row).unwrap_or(why)),
+        }
+    }
+
+    /// A roster that was made from published releases has the county's id before each code: `19057-BU1T`.
+    fn with_county_id(&self, precinct: &Precinct) -> Option<Precinct> {
+        let mut counties = self.unit_index.roster.counties();
+        let county = counties.find(|county| county.name.eq_ignore_ascii_case(&precinct.county))?;
+        Some(Precinct {
+            code: format!("{}-{}", county.id, precinct.code.replace([' ', '/'], "-")),
+            ..precinct.clone()
+        })
+    }
+}
+
+/// Tally's own tables write `Precinct 1-2` for `1-2`, which a spreadsheet would turn into a date.
+fn without_prefix(precinct: &Precinct) -> Precinct {
+    let name = precinct.name.strip_prefix("Precinct ");
+    Precinct {
+        name: name.unwrap_or(&precinct.name).to_owned(),
+        ..precinct.clone()
     }
 }

@@ -1,18 +1,12 @@
 //! Reads how a contest is won from the cells, the name and the options that say it.
 
 use caucus::{Base, ColumnId, Method, RequiredShare};
-use files::text;
-use files::text::{has_listed_word, is_listed_word, words};
+use files::text::{self, has_listed_word, is_listed_word, words};
 
-const NUMBER_WORDS: [&str; 12] = [
-    "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven",
-    "twelve",
-];
+const NUMBER_WORDS: &str = "one two three four five six seven eight nine ten eleven twelve";
 
 /// Words that may stand between `vote for` and its number.
-const FILLER_WORDS: [&str; 11] = [
-    "up", "to", "no", "not", "more", "than", "any", "at", "most", "only", "hasta",
-];
+const FILLER_WORDS: &str = "up to no not more than any at most only hasta";
 
 /// What was stated about how a contest is won.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -63,11 +57,9 @@ impl Threshold {
 
 impl WinningRule {
     /// Reads the cells of one row, which may be empty.
-    pub(super) fn from_cells([seats, marks, threshold]: [&str; 3]) -> Result<Self, String> {
-        if let Some(refusal) = [seats, marks, threshold]
-            .into_iter()
-            .find_map(unsupported_method_warning)
-        {
+    pub(super) fn from_cells(cells: [&str; 3]) -> Result<Self, String> {
+        let [seats, marks, threshold] = cells;
+        if let Some(refusal) = cells.into_iter().find_map(unsupported_method_warning) {
             return Err(refusal);
         }
         let parse_count = |cell: &str| {
@@ -141,11 +133,7 @@ impl WinningRule {
                 ));
             }
         }
-        if self
-            .threshold
-            .zip(other.threshold)
-            .is_some_and(|it| it.0 != it.1)
-        {
+        if self.threshold.or(other.threshold) != other.threshold.or(self.threshold) {
             let what = "it has two different thresholds; write the same one everywhere";
             return Err(what.to_owned());
         }
@@ -205,7 +193,7 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
     let start = words.windows(verb.len()).position(|run| run == verb)?;
     let rest = words.iter().skip(start).skip(verb.len());
     let mut rest = rest
-        .filter(|word| !FILLER_WORDS.contains(&word.as_str()))
+        .filter(|word| !is_listed_word(word, FILLER_WORDS))
         .map(|word| small_number(word));
     // `1-3` and `1 to 3` allow three marks.
     match (rest.next()??, rest.next().flatten()) {
@@ -215,8 +203,9 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
 }
 
 pub(super) fn small_number(word: &str) -> Option<u8> {
-    let spelled_number = (1..).zip(NUMBER_WORDS).find(|(_, name)| *name == word);
-    let number = spelled_number.map_or_else(|| word.parse().ok(), |(number, _)| Some(number));
+    let mut spellings = (1..).zip(NUMBER_WORDS.split(' '));
+    let spelled_number = spellings.find_map(|(number, name)| (name == word).then_some(number));
+    let number = spelled_number.or_else(|| word.parse().ok());
     number.filter(|number| (1..=64).contains(number))
 }
 
