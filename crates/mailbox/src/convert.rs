@@ -11,14 +11,12 @@ use std::{fs, io};
 use cluster_client::disk::files_with_extension;
 use tempfile::TempDir;
 
-use super::photo::PhotoError;
-
 /// The exit code of `timeout` if there is no such program.
 const NOT_FOUND_CODE: i32 = 127;
 
 const ERROR_FILE: &str = "errors";
 
-/// The most characters of such a message that an item shows.
+/// The most characters of a program's error message that an item shows.
 const MAX_ERROR_CHARS: usize = 120;
 
 /// The first libheif that reads the HDR photographs of iOS 18.
@@ -45,21 +43,6 @@ impl ExternalFormat {
         is_heif.then_some(Self::Heif)
     }
 
-    const fn name(self) -> &'static str {
-        match self {
-            Self::Heif => "a photograph in the format HEIC",
-            Self::Pdf => "a PDF",
-        }
-    }
-
-    /// The Debian package with the program.
-    const fn package(self) -> &'static str {
-        match self {
-            Self::Heif => "libheif-examples",
-            Self::Pdf => "poppler-utils",
-        }
-    }
-
     /// Converts a file to JPEG pictures, at most this many. Gives up after `time_limit`. The error completes a sentence that
     /// begins with the file's name.
     pub(super) fn to_jpegs(
@@ -68,20 +51,24 @@ impl ExternalFormat {
         max_pictures: usize,
         time_limit: Duration,
     ) -> Result<Vec<Vec<u8>>, String> {
-        let unreadable = PhotoError::ConversionFailed(self.name());
-        let folder = private_folder().map_err(|_| unreadable.to_string())?;
+        let (name, package) = match self {
+            Self::Heif => ("a photograph in the format HEIC", "libheif-examples"),
+            Self::Pdf => ("a PDF", "poppler-utils"),
+        };
+        let unreadable = format!("is {name} that cannot be read");
+        let folder = private_folder().map_err(|_| unreadable.clone())?;
         let outcome = self.convert(folder.path(), bytes, max_pictures, time_limit);
-        match outcome.map_err(|_| unreadable.to_string())? {
+        match outcome.map_err(|_| unreadable.clone())? {
             Some(files) if !files.is_empty() => Ok(files),
             Some(_) => {
                 let is_old = self == Self::Heif && heic_problem().is_some();
                 let hint = is_old.then(|| "newer iPhones need libheif 1.18".to_owned());
                 let causes = last_error(folder.path()).into_iter().chain(hint);
-                Err(causes.fold(unreadable.to_string(), |message, cause| {
-                    format!("{message} ({cause})")
-                }))
+                Err(causes.fold(unreadable, |message, cause| format!("{message} ({cause})")))
             }
-            None => Err(PhotoError::NeedsProgram(self.name(), self.package()).to_string()),
+            None => Err(format!(
+                "is {name}; the mailbox program needs the package `{package}` to show it"
+            )),
         }
     }
 
@@ -94,20 +81,27 @@ impl ExternalFormat {
         time_limit: Duration,
     ) -> io::Result<Option<Vec<Vec<u8>>>> {
         let input = folder.join("in");
-        let output = folder.join("out");
         fs::write(&input, bytes)?;
         let max_pages = max_pictures.to_string();
-        let jpeg = folder.join("out.jpg");
-        let errors = folder.join(ERROR_FILE);
-        let run = |program, options: &[&str], output: &Path| {
-            run(program, options, [&input, output], time_limit, &errors)
+        let seconds = time_limit.as_secs().max(1).to_string();
+        // Returns false if the program is not installed. The files that it has written show whether it succeeded.
+        let run = |program: &str, options: &[&str], output: &str| -> io::Result<bool> {
+            let status = Command::new("timeout")
+                .args(["--kill-after=1", &seconds, program])
+                .args(options)
+                .args([&input, &folder.join(output)])
+                .stdin(Stdio::null())
+                .stdout(Stdio::null())
+                .stderr(fs::File::create(folder.join(ERROR_FILE))?)
+                .status()?;
+            Ok(status.code() != Some(NOT_FOUND_CODE))
         };
         let pdf_options = ["-jpeg", "-scale-to", "2600", "-l", &max_pages];
-        let run_heif = |program| run(program, &["-q", "90"], &jpeg);
+        let run_heif = |program: &str| run(program, &["-q", "90"], "out.jpg");
         let is_installed = match self {
             // Newer releases of libheif call it `heif-dec`.
             Self::Heif => run_heif("heif-dec")? || run_heif("heif-convert")?,
-            Self::Pdf => run("pdftoppm", &pdf_options, &output)?,
+            Self::Pdf => run("pdftoppm", &pdf_options, "out")?,
         };
         if !is_installed {
             return Ok(None);
@@ -116,27 +110,6 @@ impl ExternalFormat {
         let files = files.iter().take(max_pictures).map(fs::read);
         files.collect::<io::Result<Vec<_>>>().map(Some)
     }
-}
-
-/// Runs a program for at most this time. Returns false if it is not installed. The files that it has
-/// written show whether it succeeded.
-fn run(
-    program: &str,
-    options: &[&str],
-    files: [&Path; 2],
-    time_limit: Duration,
-    errors: &Path,
-) -> io::Result<bool> {
-    let seconds = time_limit.as_secs().max(1).to_string();
-    let status = Command::new("timeout")
-        .args(["--kill-after=1", &seconds, program])
-        .args(options)
-        .args(files)
-        .stdin(Stdio::null())
-        .stdout(Stdio::null())
-        .stderr(fs::File::create(errors)?)
-        .status()?;
-    Ok(status.code() != Some(NOT_FOUND_CODE))
 }
 
 /// The last error message of a program that worked in this folder.

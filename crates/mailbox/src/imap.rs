@@ -5,16 +5,8 @@
 //! Servers mark messages in two ways. Most store keywords, and the message stays where it is. Exchange
 //! stores none, so a message that was taken is moved to a folder. No search uses a keyword: Exchange
 //! refuses it, and Gmail finds nothing.
-//!
-//! ```text
-//! connection   sends commands and checks each answer
-//! folder_name  names of folders on the wire
-//! marks        which marks belong to this log
-//! token        access tokens for servers that accept no password
-//! ```
 
 mod connection;
-mod folder_name;
 mod marks;
 #[cfg(test)]
 mod tests;
@@ -28,8 +20,7 @@ use rustls_pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use connection::{Connection, RESPONSE_TIMEOUT, Responses, Transport, with_timeout};
-use folder_name::quoted;
+use connection::{Connection, RESPONSE_TIMEOUT, Responses, Transport, quoted, with_timeout};
 pub use marks::TakenMarks;
 pub use token::{TokenError, TokenFile};
 
@@ -112,7 +103,6 @@ impl MailboxError {
     }
 }
 
-/// How a server marks messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum MarkedBy {
     Keyword,
@@ -252,7 +242,6 @@ impl Mailbox {
         }
     }
 
-    /// Marks a message as taken.
     pub async fn mark_taken(&mut self, uid: u32) -> Result<(), MailboxError> {
         match self.marked_by {
             MarkedBy::Keyword => {

@@ -6,10 +6,9 @@ use std::collections::VecDeque;
 use caucus::Roster;
 use headquarters::Mail;
 use mail_parser::decoders::html::html_to_text;
-use mail_parser::{MessageParser, MessagePart, MessageRef, PartKind};
+use mail_parser::{MessageParser, MessageRef, PartKind};
 use tlog::{b64, sha256};
 
-use super::one_line::one_line;
 use super::pictures::Pictures;
 
 const MAX_REMARKS: usize = 12;
@@ -89,7 +88,19 @@ impl ParsedMail {
                 if let Some(forwarded) = part.nested() {
                     messages.push_back((forwarded, depth.saturating_add(1)));
                 }
-                collect_part(&part, &mut pictures, &mut text_budget, search_text);
+                let name = one_line(part.attachment_name().unwrap_or("an attachment"));
+                let text = match part.kind() {
+                    PartKind::Text | PartKind::Html if text_budget == 0 => continue,
+                    PartKind::Text => part.text().unwrap_or_default().into_owned(),
+                    PartKind::Html => html_to_text(&part.text().unwrap_or_default()),
+                    PartKind::Binary | PartKind::InlineBinary => {
+                        pictures.add(&name, &part.decoded());
+                        name
+                    }
+                    PartKind::Message(_) | PartKind::Multipart => continue,
+                };
+                text_budget = text_budget.saturating_sub(text.len());
+                search_text.push(text);
             }
         }
         let (images, remarks) = pictures.select();
@@ -104,28 +115,6 @@ impl ParsedMail {
             self.mail.remarks.push(sentence);
         }
     }
-}
-
-/// Collects the pictures of a message's part, and its words until the limit is reached.
-fn collect_part(
-    part: &MessagePart<'_>,
-    pictures: &mut Pictures,
-    text_budget: &mut usize,
-    search_text: &mut Vec<String>,
-) {
-    let name = one_line(part.attachment_name().unwrap_or("an attachment"));
-    let text = match part.kind() {
-        PartKind::Text | PartKind::Html if *text_budget == 0 => return,
-        PartKind::Text => part.text().unwrap_or_default().into_owned(),
-        PartKind::Html => html_to_text(&part.text().unwrap_or_default()),
-        PartKind::Binary | PartKind::InlineBinary => {
-            pictures.add(&name, &part.decoded());
-            name
-        }
-        PartKind::Message(_) | PartKind::Multipart => return,
-    };
-    *text_budget = text_budget.saturating_sub(text.len());
-    search_text.push(text);
 }
 
 /// The one unit that the text names by its id or its name; `None` if there are several.
@@ -154,6 +143,23 @@ fn uppercase_words(text: &str) -> String {
     let words = text.split(|character: char| !character.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty()).map(str::to_uppercase);
     words.fold(" ".to_owned(), |all, word| all + &word + " ")
+}
+
+/// The longest line, in characters and in bytes: headquarters accepts 200 bytes.
+const MAX_LINE_SIZE: (usize, usize) = (60, 180);
+
+/// Text from other people, on one line.
+pub(super) fn one_line(text: &str) -> String {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let text = words.join(" ");
+    let (characters, bytes) = MAX_LINE_SIZE;
+    let end = text.char_indices().nth(characters);
+    let end = end.map_or(text.len(), |(end, _)| end);
+    let end = end.min(text.floor_char_boundary(bytes));
+    match text.split_at(end) {
+        (_, "") => text,
+        (beginning, _) => format!("{beginning}…"),
+    }
 }
 
 #[cfg(test)]

@@ -38,35 +38,7 @@ pub enum PhotoError {
     TooSmall,
     #[error("is damaged or cut off")]
     Broken,
-    /// The program that converts such files failed.
-    #[error("is {0} that cannot be read")]
-    ConversionFailed(&'static str),
-    /// The program that converts such files is not installed: the kind of file, and Debian's package.
-    #[error("is {0}; the mailbox program needs the package `{1}` to show it")]
-    NeedsProgram(&'static str, &'static str),
 }
-
-const HEIC_DESCRIPTION: &str = "an HEIC picture of an iPhone, which few programs can read";
-
-/// The first bytes of files that people send instead of photographs.
-const OTHER_FILE_SIGNATURES: [(usize, &[u8], &str); 8] = [
-    (0, b"%PDF", "a PDF"),
-    (4, b"ftyphei", HEIC_DESCRIPTION),
-    (4, b"ftypmif1", HEIC_DESCRIPTION),
-    (
-        4,
-        b"ftypavif",
-        "an AVIF picture, which few programs can read",
-    ),
-    (4, b"ftyp", "a video"),
-    (0, b"PK\x03\x04", "a document or an archive"),
-    (
-        0,
-        b"\xd0\xcf\x11\xe0",
-        "an old document of an office program",
-    ),
-    (0, b"<", "a web page"),
-];
 
 /// A picture's width and height according to its header; `None` if the header cannot be read.
 pub(super) fn dimensions(bytes: &[u8]) -> Option<(u32, u32)> {
@@ -93,8 +65,7 @@ pub fn covered_jpeg(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
         }
         let mut pixels = image.into_rgba8();
         for pixel in pixels.pixels_mut() {
-            let Rgba([.., alpha]) = *pixel;
-            if alpha < u8::MAX {
+            if !matches!(*pixel, Rgba([.., u8::MAX])) {
                 *pixel = Rgba([0, 0, 0, u8::MAX]);
             }
         }
@@ -132,9 +103,7 @@ fn to_jpeg(
     let mut limits = Limits::default();
     limits.max_alloc = Some(MAX_BYTES);
     reader.limits(limits);
-    let mut decoder = reader
-        .into_decoder()
-        .map_err(|error| to_photo_error(&error))?;
+    let mut decoder = reader.into_decoder()?;
     let (width, height) = decoder.dimensions();
     if u64::from(width).saturating_mul(u64::from(height)) > MAX_PIXELS {
         return Err(PhotoError::TooLarge);
@@ -145,8 +114,7 @@ fn to_jpeg(
     // If the orientation cannot be read, the picture is not turned; the person who reads the sheet can
     // turn it.
     let orientation = decoder.orientation();
-    let mut image =
-        preprocess(DynamicImage::from_decoder(decoder).map_err(|error| to_photo_error(&error))?);
+    let mut image = preprocess(DynamicImage::from_decoder(decoder)?);
     if width.max(height) > MAX_SIDE {
         image = image.resize(MAX_SIDE, MAX_SIDE, FilterType::Triangle);
     }
@@ -155,31 +123,37 @@ fn to_jpeg(
     }
     let mut jpeg = Vec::new();
     let encoder = JpegEncoder::new_with_quality(&mut jpeg, JPEG_QUALITY);
-    let outcome = image.to_rgb8().write_with_encoder(encoder);
-    outcome.map_err(|error| to_photo_error(&error))?;
+    image.to_rgb8().write_with_encoder(encoder)?;
     Ok(jpeg)
 }
 
-/// The kind of a file that is not a photograph.
+/// The kind of a file that people send instead of a photograph, according to its first bytes.
 pub(super) fn other_file_kind(bytes: &[u8]) -> PhotoError {
-    let matches = |(offset, signature, _): &&(usize, &[u8], &str)| {
-        let rest = bytes.get(*offset..);
-        rest.is_some_and(|rest| rest.starts_with(signature))
-    };
-    let kind = OTHER_FILE_SIGNATURES.iter().find(matches);
-    kind.map_or(PhotoError::Unknown, |(_, _, what)| {
-        PhotoError::OtherKind(what)
+    let brand = bytes.get(4..).and_then(|rest| rest.strip_prefix(b"ftyp"));
+    PhotoError::OtherKind(match brand {
+        _ if bytes.starts_with(b"%PDF") => "a PDF",
+        Some(brand) if brand.starts_with(b"hei") || brand.starts_with(b"mif1") => {
+            "an HEIC picture of an iPhone, which few programs can read"
+        }
+        Some(brand) if brand.starts_with(b"avif") => "an AVIF picture, which few programs can read",
+        Some(_) => "a video",
+        None if bytes.starts_with(b"PK\x03\x04") => "a document or an archive",
+        None if bytes.starts_with(b"\xd0\xcf\x11\xe0") => "an old document of an office program",
+        None if bytes.starts_with(b"<") => "a web page",
+        None => return PhotoError::Unknown,
     })
 }
 
-fn to_photo_error(error: &ImageError) -> PhotoError {
-    match error {
-        ImageError::Limits(_) => PhotoError::TooLarge,
-        ImageError::Unsupported(_) => PhotoError::Unknown,
-        ImageError::Decoding(_)
-        | ImageError::Encoding(_)
-        | ImageError::Parameter(_)
-        | ImageError::IoError(_) => PhotoError::Broken,
+impl From<ImageError> for PhotoError {
+    fn from(error: ImageError) -> Self {
+        match error {
+            ImageError::Limits(_) => Self::TooLarge,
+            ImageError::Unsupported(_) => Self::Unknown,
+            ImageError::Decoding(_)
+            | ImageError::Encoding(_)
+            | ImageError::Parameter(_)
+            | ImageError::IoError(_) => Self::Broken,
+        }
     }
 }
 

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use headquarters::ImageInfo;
 
 use super::convert::ExternalFormat;
-use super::one_line::one_line;
+use super::mail::one_line;
 use super::photo::{
     MEDIA_TYPE, MIN_SHEET_SIDE, PhotoError, dimensions, other_file_kind, upright_with_min_side,
 };
@@ -123,15 +123,10 @@ impl Pictures {
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
     pub(super) fn select(mut self) -> (Vec<(ImageInfo, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.collected)
-            .into_iter()
-            .partition(Picture::is_small);
-        let (eligible, left_out) = if large.is_empty() {
-            (small, Vec::new())
-        } else {
-            (large, small)
-        };
-        self.remark_left_out(&left_out, "they are small");
+        let mut eligible = std::mem::take(&mut self.collected);
+        let has_large = !eligible.iter().all(Picture::is_small);
+        let small = eligible.extract_if(.., |it| has_large && it.is_small());
+        self.remark_left_out(&small.collect::<Vec<_>>(), "they are small");
         // The largest are shown; of equal ones, the first.
         let mut largest: Vec<_> = eligible.into_iter().enumerate().collect();
         largest.sort_by_key(|(_, picture)| Reverse(picture.pixels()));

@@ -42,10 +42,7 @@ struct ReaderOutput {
 
 /// Takes a message apart. If the message ends its reader, the result is an item without photographs and
 /// with a remark.
-///
-/// # Errors
-///
-/// The reader cannot be started, or was told to end. The message can be tried again.
+/// After an error the message can be tried again: the reader could not be started, or was told to end.
 pub async fn parse_mail(raw: &[u8], roster: &Roster) -> io::Result<ParsedMail> {
     let mut reader = Command::new(THIS_PROGRAM);
     reader.args(READER_ARGS);
@@ -64,33 +61,29 @@ async fn run_reader(
         .stderr(Stdio::null())
         .kill_on_drop(true)
         .spawn()?;
-    let mut input = reader.stdin.take();
-    let write_input = async {
-        if let Some(input) = &mut input {
+    let input = reader.stdin.take();
+    let write_input = async move {
+        if let Some(mut input) = input {
             // A reader that has ended does not accept the rest.
             let _ = input.write_all(raw).await;
         }
-        drop(input.take());
     };
     let wait_for_output = async { tokio::join!(write_input, reader.wait_with_output()).1 };
-    let parsed = match timeout(time_limit, wait_for_output).await {
-        Ok(output) => {
-            let output = output?;
-            if was_terminated(output.status) {
-                return Err(io::Error::from(io::ErrorKind::Interrupted));
-            }
-            parse_output(&output.stdout).filter(|_| output.status.success())
+    if let Ok(output) = timeout(time_limit, wait_for_output).await {
+        let output = output?;
+        if was_terminated(output.status) {
+            return Err(io::Error::from(io::ErrorKind::Interrupted));
         }
-        Err(_too_long) => None,
-    };
-    Ok(if let Some((mut parsed, words)) = parsed {
-        parsed.mail.unit = guess_unit(&words, roster);
-        parsed
-    } else {
-        let mut parsed = unreadable(raw);
-        parsed.mail.remarks = vec![CRASH_REMARK.to_owned()];
-        parsed
-    })
+        if output.status.success()
+            && let Some((mut parsed, words)) = parse_output(&output.stdout)
+        {
+            parsed.mail.unit = guess_unit(&words, roster);
+            return Ok(parsed);
+        }
+    }
+    let mut parsed = unreadable(raw);
+    parsed.mail.remarks = vec![CRASH_REMARK.to_owned()];
+    Ok(parsed)
 }
 
 /// Runs the reader: takes the message in `input` apart and writes the result to `output`.

@@ -15,8 +15,10 @@ use async_imap::error::Error;
 use async_imap::imap_proto::{
     AttributeValue, MailboxDatum, Outcome, Response, ResponseCode, Status,
 };
+use async_imap::types::NameAttribute;
 use async_imap::{Authenticator, Client, Session};
 use cluster_client::cause::sanitise;
+use tlog::b64;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
@@ -48,7 +50,6 @@ pub(super) struct Responses {
     pub(super) uid_validity: Option<u32>,
 }
 
-/// A report about a message.
 #[derive(Debug, Default)]
 pub(super) struct FetchedMessage {
     pub(super) uid: Option<u32>,
@@ -127,12 +128,10 @@ impl Connection {
                 } if *tag == own_tag => {
                     return match status {
                         Status::Ok => Ok(responses),
-                        Status::No | Status::Bad | Status::PreAuth | Status::Bye => {
-                            Err(MailboxError::Refused {
-                                command: command.to_owned(),
-                                server_text: text_of(outcome),
-                            })
-                        }
+                        _ => Err(MailboxError::Refused {
+                            command: command.to_owned(),
+                            server_text: text_of(outcome),
+                        }),
                     };
                 }
                 Response::Data {
@@ -151,14 +150,10 @@ impl Responses {
         match answer {
             Response::MailboxData(MailboxDatum::Search(uids)) => self.uids.extend(uids),
             Response::MailboxData(MailboxDatum::List(folder)) => {
-                let is_junk = folder
-                    .name_attributes
-                    .contains(&async_imap::types::NameAttribute::Junk);
+                let is_junk = folder.name_attributes.contains(&NameAttribute::Junk);
                 self.folders.push((folder.name.to_string(), is_junk));
             }
-            Response::Fetch(_, attributes) => self
-                .messages
-                .push(FetchedMessage::from_attributes(attributes)),
+            Response::Fetch(_, attributes) => self.messages.push(FetchedMessage::of(attributes)),
             Response::Data { outcome, .. } => match &outcome.code {
                 Some(ResponseCode::PermanentFlags(flags)) => {
                     self.permanent_flags = Some(to_strings(flags));
@@ -174,7 +169,7 @@ impl Responses {
 }
 
 impl FetchedMessage {
-    fn from_attributes(attributes: &[AttributeValue<'_>]) -> Self {
+    fn of(attributes: &[AttributeValue<'_>]) -> Self {
         let mut message = Self::default();
         for attribute in attributes {
             match attribute {
@@ -226,4 +221,51 @@ pub(super) async fn with_timeout<T>(
     timeout(time_limit, work)
         .await
         .unwrap_or(Err(MailboxError::TimedOut))
+}
+
+/// The name of a folder as IMAP writes it: modified UTF-7 (RFC 3501, section 5.1.3).
+pub(super) fn quoted(name: &str) -> String {
+    let escaped = to_utf7(name).replace('\\', r"\\").replace('"', "\\\"");
+    format!("\"{escaped}\"")
+}
+
+/// Each run of characters that are not printable ASCII becomes base64 of UTF-16 without padding, and with a comma in
+/// place of a slash.
+fn to_utf7(name: &str) -> String {
+    let is_plain = |character: &char| matches!(character, ' '..='~');
+    let characters: Vec<char> = name.chars().collect();
+    let runs = characters.chunk_by(|one, next| is_plain(one) == is_plain(next));
+    let encoded = runs.map(|run| {
+        let text = String::from_iter(run);
+        if run.iter().all(is_plain) {
+            return text.replace('&', "&-");
+        }
+        let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
+        let base64 = b64::encode(bytes).replace('/', ",");
+        format!("&{}-", base64.trim_end_matches('='))
+    });
+    encoded.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_written_as_the_standard_writes_them() {
+        for (name, written) in [
+            ("INBOX", "\"INBOX\""),
+            ("Fotos de hojas", "\"Fotos de hojas\""),
+            (
+                "~peter/mail/台北/日本語",
+                "\"~peter/mail/&U,BTFw-/&ZeVnLIqe-\"",
+            ),
+            ("Entwürfe", "\"Entw&APw-rfe\""),
+            ("R&D", "\"R&-D\""),
+            ("a \"b\" \\c", "\"a \\\"b\\\" \\\\c\""),
+            ("😀", "\"&2D3eAA-\""),
+        ] {
+            assert_eq!(quoted(name), written);
+        }
+    }
 }

@@ -37,10 +37,9 @@ impl TakenMarks {
 
     pub(super) fn after_recovery(mut self, origin: &Origin) -> Self {
         let hash = sha256(origin.as_str().as_bytes()).to_hex();
-        let (suffix, _) = hash.split_at(8.min(hash.len()));
         self.earlier_folders.push(self.folder);
-        self.keyword = format!("{DEFAULT_KEYWORD}-{suffix}");
-        self.folder = format!("{DEFAULT_FOLDER} {suffix}");
+        self.keyword = format!("{DEFAULT_KEYWORD}-{hash:.8}");
+        self.folder = format!("{DEFAULT_FOLDER} {hash:.8}");
         self
     }
 

@@ -102,18 +102,15 @@ impl TokenFile {
         };
         let mut form = self.token_url.clone();
         form.set_query(None);
-        let optional_fields = [
-            ("client_secret", &self.client_secret),
-            ("refresh_token", &self.refresh_token),
-            ("scope", &self.scope),
+        let fields = [
+            ("grant_type", Some(grant)),
+            ("client_id", Some(self.client_id.as_str())),
+            ("client_secret", self.client_secret.as_deref()),
+            ("refresh_token", self.refresh_token.as_deref()),
+            ("scope", self.scope.as_deref()),
         ];
-        let optional_fields = optional_fields
-            .into_iter()
-            .filter_map(|(name, value)| Some((name, value.as_deref()?)));
-        form.query_pairs_mut()
-            .append_pair("grant_type", grant)
-            .append_pair("client_id", &self.client_id)
-            .extend_pairs(optional_fields);
+        let stated = fields.iter().filter_map(|&(name, it)| Some((name, it?)));
+        form.query_pairs_mut().extend_pairs(stated);
         form.query().unwrap_or_default().to_owned()
     }
 }
