@@ -2,7 +2,6 @@
 
 mod dashboard_contents;
 pub mod dashboards;
-mod dependency_limits;
 pub mod manual;
 pub mod openapi;
 mod panels;

@@ -187,27 +187,22 @@ impl Panel {
         if self.kind != PanelKind::Table {
             return Vec::new();
         }
-        let hidden = ["Time", "job", "__name__"].map(|column| {
-            json!({
-                "matcher": { "id": "byName", "options": column },
-                "properties": [{ "id": "custom.hidden", "value": true }],
-            })
+        let by_name = |column: &str, properties: Value| {
+            let matcher = json!({ "id": "byName", "options": column });
+            json!({ "matcher": matcher, "properties": properties })
+        };
+        let hide = json!([{ "id": "custom.hidden", "value": true }]);
+        let hidden = ["Time", "job", "__name__"].map(|column| by_name(column, hide.clone()));
+        let legends = self.queries.iter().map(|query| query.legend);
+        let named = legends.zip('A'..='Z').map(|(legend, ref_id)| {
+            let (name, unit) = legend.split_once('|').unwrap_or((legend, "locale"));
+            let title = json!({ "id": "displayName", "value": name });
+            let unit = json!({ "id": "unit", "value": unit });
+            by_name(&format!("Value #{ref_id}"), json!([title, unit]))
         });
-        let named = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
-            let (name, unit) = query.legend.split_once('|').unwrap_or((query.legend, "locale"));
-            json!({
-                "matcher": { "id": "byName", "options": format!("Value #{ref_id}") },
-                "properties": [{ "id": "displayName", "value": name }, { "id": "unit", "value": unit }],
-            })
-        });
-        let runbook = json!({
-            "matcher": { "id": "byName", "options": "alertname" },
-            "properties": [{ "id": "links", "value": [{
-                "title": "What to do",
-                "url": "http://127.0.0.1:7310/runbooks/${__value.raw}",
-                "targetBlank": true,
-            }] }],
-        });
+        let url = "http://127.0.0.1:7310/runbooks/${__value.raw}";
+        let link = json!({ "title": "What to do", "url": url, "targetBlank": true });
+        let runbook = by_name("alertname", json!([{ "id": "links", "value": [link] }]));
         hidden.into_iter().chain(named).chain([runbook]).collect()
     }
 }
@@ -257,11 +252,11 @@ impl Dashboard {
             "includeAll": true, "allValue": ".+", "current": { "text": "All", "value": "$__all" }, "refresh": 2,
         });
         let mut queries = self.panels.iter().flat_map(|it| &it.queries);
-        let needs_node_selector = queries.any(|it| it.expression.contains("$instance"));
-        [source]
-            .into_iter()
-            .chain(needs_node_selector.then_some(node))
-            .collect()
+        if queries.any(|it| it.expression.contains("$instance")) {
+            vec![source, node]
+        } else {
+            vec![source]
+        }
     }
 }
 

@@ -10,7 +10,6 @@ use serde_json::Value;
 use xshell::{Shell, cmd};
 
 use crate::dashboards::json_array;
-use crate::dependency_limits;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
@@ -21,6 +20,8 @@ const MAX_FILE_LINES: usize = 700;
 
 /// Most files that a submission may pass through from the sheet to the receipt.
 const MAX_SUBMISSION_FILES: usize = 21;
+
+type Dependencies = BTreeMap<String, BTreeSet<String>>;
 
 /// One sentence for each difference; empty if the repository is tidy.
 pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
@@ -44,7 +45,7 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     for path in tracked_files(shell, "*.md")? {
         problems.extend(missing_sources(&path, &shell.read_file(&path)?, &sources));
     }
-    problems.extend(dependency_limits::problems(shell)?);
+    problems.extend(size_problems(shell)?);
     Ok(problems)
 }
 
@@ -78,7 +79,7 @@ fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str>
 }
 
 /// The arrows in the fenced block headed `arrows`: `crate → other other` a line.
-fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
+fn documented_dependencies(document: &str) -> anyhow::Result<Dependencies> {
     let block = fenced_block(document, "arrows")?;
     let mut dependencies = BTreeMap::new();
     for (from, to) in block.lines().filter_map(|line| line.split_once('→')) {
@@ -90,7 +91,7 @@ fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BT
 }
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.
-fn actual_dependencies(shell: &Shell) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
+fn actual_dependencies(shell: &Shell) -> anyhow::Result<Dependencies> {
     let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
     let command = cmd!(
         shell,
@@ -100,10 +101,8 @@ fn actual_dependencies(shell: &Shell) -> anyhow::Result<BTreeMap<String, BTreeSe
     let packages = metadata.get("packages").and_then(Value::as_array);
     let packages = packages.context("no packages")?;
     let members: BTreeSet<String> = packages.iter().map(name).collect();
-    Ok(packages
-        .iter()
-        .map(|package| (name(package), member_dependencies(package, &members)))
-        .collect())
+    let entry = |package| (name(package), member_dependencies(package, &members));
+    Ok(packages.iter().map(entry).collect())
 }
 
 fn name(value: &Value) -> String {
@@ -119,20 +118,16 @@ fn member_dependencies(package: &Value, members: &BTreeSet<String>) -> BTreeSet<
     names.filter(|name| members.contains(name)).collect()
 }
 
-fn compare_dependencies(
-    documented: &BTreeMap<String, BTreeSet<String>>,
-    actual: &BTreeMap<String, BTreeSet<String>>,
-) -> Vec<String> {
+fn compare_dependencies(documented: &Dependencies, actual: &Dependencies) -> Vec<String> {
     let mut problems = Vec::new();
     let names: BTreeSet<_> = documented.keys().chain(actual.keys()).collect();
     for name in names {
-        let (Some(documented), Some(actual)) = (documented.get(name), actual.get(name)) else {
-            let missing = if actual.contains_key(name) {
-                "drawn"
-            } else {
-                "a member"
-            };
-            problems.push(format!("`{name}` is not {missing}"));
+        let Some(actual) = actual.get(name) else {
+            problems.push(format!("`{name}` is not a member"));
+            continue;
+        };
+        let Some(documented) = documented.get(name) else {
+            problems.push(format!("`{name}` is not drawn"));
             continue;
         };
         for extra in actual.difference(documented) {
@@ -166,12 +161,9 @@ fn source_problems(path: &str, text: &str) -> Vec<String> {
 /// Sources that a document names and that do not exist. The document may leave out the folders
 /// above.
 fn missing_sources(path: &str, text: &str, sources: &[String]) -> Vec<String> {
-    let exists = |source_name: &str| {
-        let ends_with_name = |file: &str| {
-            file.strip_suffix(source_name)
-                .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('/'))
-        };
-        sources.iter().any(|file| ends_with_name(file))
+    let exists = |name: &str| {
+        let mut folders = sources.iter().filter_map(|file| file.strip_suffix(name));
+        folders.any(|folder| folder.is_empty() || folder.ends_with('/'))
     };
     let is_source = |word: &&str| Path::new(word).extension().is_some_and(|it| it == "rs");
     text.split('`')
@@ -186,6 +178,44 @@ fn tracked_files(shell: &Shell, pattern: &str) -> anyhow::Result<Vec<String>> {
     let paths = cmd!(shell, "git ls-files {pattern}").read()?;
     let paths = paths.lines().filter(|path| !path.contains("/gen/"));
     Ok(paths.map(str::to_owned).collect())
+}
+
+/// Outsiders build these, so they must stay small: the library that sends reports, and the witness.
+const SMALL_CRATES: [&str; 2] = ["cluster-client", "witness"];
+
+/// The most packages that building one of them may compile.
+const MAX_PACKAGES: usize = 245;
+
+const FORBIDDEN_PACKAGES: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
+
+/// One sentence for each crate that compiles too much.
+fn size_problems(shell: &Shell) -> anyhow::Result<Vec<String>> {
+    let mut problems = Vec::new();
+    for name in SMALL_CRATES {
+        let cargo = cmd!(
+            shell,
+            "cargo tree --locked --edges no-dev --prefix none --package {name}"
+        );
+        problems.extend(tree_problems(name, &cargo.read()?));
+    }
+    Ok(problems)
+}
+
+fn tree_problems(name: &str, tree: &str) -> Vec<String> {
+    let lines = tree.lines().map(|line| line.trim_end_matches(" (*)"));
+    let packages: BTreeSet<&str> = lines.collect();
+    let names = packages.iter().filter_map(|line| line.split(' ').next());
+    let forbidden = names.filter(|package| FORBIDDEN_PACKAGES.contains(package));
+    let mut problems: Vec<String> = forbidden
+        .map(|package| format!("`{name}` must not depend on `{package}`"))
+        .collect();
+    if packages.len() > MAX_PACKAGES {
+        let count = packages.len();
+        problems.push(format!(
+            "`{name}` compiles {count} packages, more than {MAX_PACKAGES}"
+        ));
+    }
+    problems
 }
 
 #[cfg(test)]
@@ -228,6 +258,20 @@ mod tests {
                 "`merkle` is not drawn",
                 "`node` depends on `merkle`, but docs/dev/dependencies.md has no arrow for that",
                 "docs/dev/dependencies.md has an arrow from `node` to `note`, which is not a dependency",
+            ]
+        );
+    }
+
+    #[test]
+    fn tree_problems_counts_each_package_once_and_names_forbidden_ones() {
+        let lines = (0..MAX_PACKAGES).map(|number| format!("p{number} v1\np{number} v1 (*)\n"));
+        let full = lines.collect::<Vec<_>>().concat();
+        assert_eq!(tree_problems("w", &full), [""; 0]);
+        assert_eq!(
+            tree_problems("w", &(full + "image v0.25.1\n")),
+            [
+                "`w` must not depend on `image`",
+                "`w` compiles 246 packages, more than 245"
             ]
         );
     }
