@@ -3,21 +3,25 @@
  * exactly one text. Other texts are refused.
  */
 import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
-import { bytesToHex } from "@noble/hashes/utils.js";
+import { bytesToHex, concatBytes } from "@noble/hashes/utils.js";
 
 export const sha256 = (bytes: Uint8Array): Uint8Array => nobleSha256(bytes);
+
+/** Null if `act` throws. */
+export function attempt<T>(act: () => T): T | null {
+  try {
+    return act();
+  } catch {
+    return null;
+  }
+}
 
 const encoder = new TextEncoder();
 export const utf8 = (text: string): Uint8Array => encoder.encode(text);
 
 /** Decodes UTF-8; null if it is not well-formed. A byte order mark is kept. */
-export function fromUtf8(bytes: Uint8Array): string | null {
-  try {
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return null;
-  }
-}
+export const fromUtf8 = (bytes: Uint8Array): string | null =>
+  attempt(() => new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes));
 
 /**
  * Restores a text file that editors, mail programs or shells have changed: its encoding, its line ends, and blank
@@ -44,15 +48,7 @@ const STEERS = /[\0-\x08\v-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u
 /** Shows control characters and invisible characters as numbers, so that a file cannot affect the terminal or mislead. */
 export const printable = (text: string): string => text.replace(STEERS, (one) => `\\u{${one.charCodeAt(0).toString(16)}}`);
 
-export function concat(...parts: Uint8Array[]): Uint8Array {
-  const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    out.set(part, at);
-    at += part.length;
-  }
-  return out;
-}
+export const concat = (...parts: Uint8Array[]): Uint8Array => concatBytes(...parts);
 
 export function equal(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && a.every((byte, at) => byte === b[at]);
@@ -60,40 +56,13 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
 
 export const hex = (bytes: Uint8Array): string => bytesToHex(bytes);
 
-const BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-
-export function base64(bytes: Uint8Array): string {
-  let out = "";
-  for (let at = 0; at < bytes.length; at += 3) {
-    const group = bytes.subarray(at, at + 3);
-    const bits = ((group[0] ?? 0) << 16) | ((group[1] ?? 0) << 8) | (group[2] ?? 0);
-    for (let symbol = 0; symbol < 4; symbol++) {
-      out += symbol <= group.length ? BASE64.charAt((bits >> (18 - 6 * symbol)) & 63) : "=";
-    }
-  }
-  return out;
-}
+export const base64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 
 /** Decodes base64 (RFC 4648 section 4) with padding and zero pad bits; null for any other text. */
 export function fromBase64(text: string): Uint8Array | null {
-  if (text.length % 4 !== 0) return null;
-  const padding = text.endsWith("==") ? 2 : text.endsWith("=") ? 1 : 0;
-  const out = new Uint8Array((text.length / 4) * 3 - padding);
-  let filled = 0;
-  for (let at = 0; at < text.length; at += 4) {
-    let bits = 0;
-    for (let symbol = 0; symbol < 4; symbol++) {
-      const isPad = at + symbol >= text.length - padding;
-      const value = isPad ? 0 : BASE64.indexOf(text.charAt(at + symbol));
-      if (value < 0) return null;
-      bits = (bits << 6) | value;
-    }
-    for (const byte of [bits >> 16, (bits >> 8) & 255, bits & 255]) {
-      if (filled < out.length) out[filled++] = byte;
-      else if (byte !== 0) return null;
-    }
-  }
-  return out;
+  const bytes = attempt(() => Uint8Array.from(atob(text), (one) => one.charCodeAt(0)));
+  // `atob` also accepts white space, missing padding and other pad bits.
+  return bytes !== null && base64(bytes) === text ? bytes : null;
 }
 
 /** Decodes a hash in signed texts: 44 characters of base64. */

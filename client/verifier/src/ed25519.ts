@@ -16,7 +16,7 @@
 import { ED25519_TORSION_SUBGROUP, ed25519 } from "@noble/curves/ed25519.js";
 import { hexToBytes, numberToBytesLE } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { concat, equal, hex } from "./bytes.js";
+import { attempt, concat, equal, hex } from "./bytes.js";
 
 const { Point } = ed25519;
 type Point = InstanceType<typeof Point>;
@@ -32,12 +32,8 @@ function littleEndian(bytes: Uint8Array): bigint {
 
 /** Decodes a point with a canonical encoding that is not of small order. */
 function sound(bytes: Uint8Array): Point | null {
-  try {
-    const point = Point.fromBytes(bytes);
-    return point.isSmallOrder() ? null : point;
-  } catch {
-    return null;
-  }
+  const point = attempt(() => Point.fromBytes(bytes));
+  return point === null || point.isSmallOrder() ? null : point;
 }
 
 /** Caches results, because receipts with the same checkpoint have the same signature lines. */

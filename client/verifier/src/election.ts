@@ -2,7 +2,7 @@
  * An election for a verifier: a bundle of manifests and files, checked against the fingerprint that was published
  * before the night.
  */
-import { base64, equal, fromHash, fromUtf8, sha256, utf8 } from "./bytes.js";
+import { attempt, base64, equal, fromHash, fromUtf8, sha256, utf8 } from "./bytes.js";
 import { Fingerprint, fingerprintOf, pins } from "./code.js";
 import { Edit } from "./edits.js";
 import { BadFile, Roll, Unit, misfit, parseRoll, parseRoster } from "./files.js";
@@ -98,14 +98,6 @@ function amend(election: Election, receipts: Receipt[]): void {
   for (const { kind, id, text } of election.edits) {
     const unit = kind === "unit" ? latest(election).roster.get(id) : undefined;
     if (unit !== undefined) unit.name = text;
-  }
-}
-
-function attempt<T>(act: () => T): T | null {
-  try {
-    return act();
-  } catch {
-    return null;
   }
 }
 

@@ -109,10 +109,16 @@ type Reader = (lines: Lines, leaf: Leaf) => void;
 
 const by = (role: string, least: number): SignerRule => ({ who: "role", role, least });
 const printable = (text: string): string | null => (text.length <= 200 && text.length > 0 ? text : null);
-const reason = (lines: Lines): void => void lines.value("reason", printable);
 const ofHead = (lines: Lines, leaf: Leaf): void => {
   leaf.unit = lines.value("unit", token);
   lines.value("of", hashText);
+};
+
+/** An act of at least so many people with this role. Its reason follows the lines that `read` takes. */
+const act = (role: string, least: number, read: Reader): Reader => (lines, leaf) => {
+  read(lines, leaf);
+  lines.value("reason", printable);
+  leaf.signers = by(role, least);
 };
 
 const submission: Reader = (lines, leaf) => {
@@ -133,77 +139,56 @@ const attest: Reader = (lines, leaf) => {
   leaf.signers = { who: "operator or secretary" };
 };
 
-const countAgain: Reader = (lines, leaf) => {
+const countAgain = act("reviewer", 2, (lines, leaf) => {
   leaf.unit = lines.value("unit", token);
   leaf.figures = readFigures(lines, false);
   lines.value("adopt", oneOf("yes", "no"));
-  reason(lines);
-  leaf.signers = by("reviewer", 2);
-};
+});
 
-const correction: Reader = (lines, leaf) => {
+const correction = act("reviewer", 2, (lines, leaf) => {
   ofHead(lines, leaf);
   if (readCells(lines, number, "was").length === 0) throw lines.fault("expected `was …`");
   leaf.figures = readFigures(lines, false);
-  reason(lines);
-  leaf.signers = by("reviewer", 2);
-};
+});
 
-const review: Reader = (lines, leaf) => {
+const review = act("reviewer", 1, (lines, leaf) => {
   ofHead(lines, leaf);
   const decision = lines.value("decision", oneOf("accept", "ask", "hold", "take"));
   if (decision === "take") lines.value("takes", hashText);
   lines.list("finding", (code) => (/^[A-Za-z0-9_]{1,64}$/.test(code) ? code : null), (code) => code, 256);
-  reason(lines);
-  leaf.signers = by("reviewer", 1);
-};
+});
 
-const voided: Reader = (lines, leaf) => {
-  ofHead(lines, leaf);
-  reason(lines);
-  leaf.signers = by("registrar", 2);
-};
+const voided = act("registrar", 2, ofHead);
 
-const dispute: Reader = (lines, leaf) => {
+const dispute = act("observer", 1, (lines, leaf) => {
   ofHead(lines, leaf);
   if (readCells(lines, number).length === 0) throw lines.fault("expected `cell …`");
-  reason(lines);
-  leaf.signers = by("observer", 1);
-};
+});
 
-const answer: Reader = (lines, leaf) => {
+const answer = act("reviewer", 1, (lines) => {
   lines.value("to", hashText);
   lines.value("upheld", oneOf("yes", "no"));
-  reason(lines);
-  leaf.signers = by("reviewer", 1);
-};
+});
 
-const gate: Reader = (lines, leaf) => {
+const gate = act("publisher", 2, (lines) => {
   lines.value("scope", (text) => {
     const [kind = "", id = ""] = fields(text, 2) ?? [];
     return text === "all" || (oneOf("county", "unit")(kind) !== null && token(id) !== null) ? text : null;
   });
-  reason(lines);
-  leaf.signers = by("publisher", 2);
-};
+});
 
-const close: Reader = (lines, leaf) => {
-  reason(lines);
-  leaf.signers = by("publisher", 2);
-};
+const close = act("publisher", 2, () => undefined);
 
-const activate: Reader = (lines, leaf) => {
+const activate = act("admin", 2, (lines) => {
   lines.value("manifest", hashText);
-  reason(lines);
-  leaf.signers = by("admin", 2);
-};
+});
 
 const keyReference = (text: string): string | null => {
   const [name = "", id = ""] = fields(text, 2) ?? [];
   return isName(name) && /^[0-9a-f]{8}$/.test(id) ? text : null;
 };
 
-const enrol: Reader = (lines, leaf) => {
+const enrol = act("registrar", 2, (lines, leaf) => {
   let name: string | null = null;
   if (lines.has("unit")) {
     const unit = lines.value("unit", token);
@@ -217,25 +202,19 @@ const enrol: Reader = (lines, leaf) => {
     return key?.type === 1 && (name === null || key.name === name) ? key : null;
   });
   lines.optional("replaces", keyReference);
-  reason(lines);
-  leaf.signers = by("registrar", 2);
-};
+});
 
-const vouchers: Reader = (lines, leaf) => {
+const vouchers = act("registrar", 2, (lines) => {
   lines.value("unit", token);
   if (lines.list("voucher", hashText, (hash) => hash, 16).length === 0) throw lines.fault("expected `voucher …`");
-  reason(lines);
-  leaf.signers = by("registrar", 2);
-};
+});
 
-const revoke: Reader = (lines, leaf) => {
+const revoke = act("registrar", 2, (lines) => {
   lines.value("key", keyReference);
   lines.value("earlier", oneOf("doubt", "stand"));
-  reason(lines);
-  leaf.signers = by("registrar", 2);
-};
+});
 
-const roster: Reader = (lines, leaf) => {
+const roster = act("registrar", 2, (lines) => {
   if (lines.has("add")) {
     lines.value("add unit", readUnit);
   } else if (lines.has("close")) {
@@ -249,15 +228,11 @@ const roster: Reader = (lines, leaf) => {
   } else {
     lines.value("withdraw", token);
   }
-  reason(lines);
-  leaf.signers = by("registrar", 2);
-};
+});
 
-const amend: Reader = (lines, leaf) => {
+const amend = act("authority", 1, (lines, leaf) => {
   leaf.edits = readEdits(lines);
-  reason(lines);
-  leaf.signers = by("authority", 1);
-};
+});
 
 const ACTS: Record<string, Reader | undefined> = Object.assign(Object.create(null), {
   submission, attest, review, dispute, answer, close, activate, enrol, revoke, roster, amend, vouchers, correction,

@@ -4,7 +4,7 @@
  * files from any other source.
  */
 import { BadBundle, Extent } from "./election.js";
-import { fromHash, fromUtf8, hex } from "./bytes.js";
+import { attempt, fromHash, fromUtf8, hex } from "./bytes.js";
 import { MAX_AMENDMENTS } from "./edits.js";
 import { parseEntry } from "./leaf.js";
 import { leafHash } from "./merkle.js";
@@ -42,12 +42,7 @@ export async function bundleFrom(base: string, get: Get, extent: Extent = "whole
 }
 
 function versions(list: Uint8Array): { version: number; amendments: string[] }[] {
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(fromUtf8(list) ?? "");
-  } catch {
-    parsed = null;
-  }
+  const parsed = attempt((): unknown => JSON.parse(fromUtf8(list) ?? ""));
   if (!Array.isArray(parsed) || parsed.length > MOST_VERSIONS) throw new BadBundle("the node's list of manifests is none");
   return parsed.map((one: { version?: unknown; amendments?: unknown } | null) => {
     if (typeof one?.version !== "number") throw new BadBundle("the node's list of manifests is none");

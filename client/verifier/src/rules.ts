@@ -235,20 +235,10 @@ export const telephone = (text: string): string | null => {
 
 /** A day and a time with the offset from UTC. */
 const localTime = (text: string): string | null => {
-  const [, month, day, hours, minutes, zone, rest] = (
-    /^\d{4}-(\d\d)-(\d\d)T(\d\d):(\d\d)[+-](\d\d):(\d\d)$/.exec(text) ?? []
-  ).map(Number);
-  const days = month === 2 ? 29 : [4, 6, 9, 11].includes(month ?? 0) ? 30 : 31;
-  const isWithin = (number: number | undefined, least: number, most: number): boolean =>
-    number !== undefined && number >= least && number <= most;
-  const exists =
-    isWithin(month, 1, 12) &&
-    isWithin(day, 1, days) &&
-    isWithin(hours, 0, 23) &&
-    isWithin(minutes, 0, 59) &&
-    isWithin(zone, 0, 14) &&
-    isWithin(rest, 0, 59);
-  return exists ? text : null;
+  const written = /^\d{4}-(0[1-9]|1[0-2])-(\d\d)T(?:[01]\d|2[0-3]):[0-5]\d[+-](?:0\d|1[0-4]):[0-5]\d$/.exec(text);
+  const [, month = 0, day = 0] = (written ?? []).map(Number);
+  const days = month === 2 ? 29 : [4, 6, 9, 11].includes(month) ? 30 : 31;
+  return day >= 1 && day <= days ? text : null;
 };
 
 export interface Form {

@@ -3,7 +3,7 @@
  * The tree is rebuilt from the entries, so the tiles of hashes are not read. What computers do to a copy is no
  * forgery: line ends are restored, and hidden files and those that no manifest names are passed over.
  */
-import { asWritten, base64, equal, fromUtf8, sha256 } from "../bytes.js";
+import { asWritten, attempt, base64, equal, fromUtf8, sha256 } from "../bytes.js";
 import { type Fingerprint, fingerprintOf, pins } from "../code.js";
 import { BadBundle, type Election, inForce, MissingFile, openBundle, type Version } from "../election.js";
 import { isManifestText } from "../leaf.js";
@@ -66,12 +66,8 @@ export function openArchive(folder: Folder, pinned: Fingerprint): Archive {
 /** Whether a file is named as a manifest or as a receipt of this log, but is none. */
 function isDamaged(name: string, file: Uint8Array, hashes: Uint8Array[]): boolean {
   if (!name.endsWith(".receipt")) return name.endsWith(".note") && !isManifestText(file);
-  try {
-    const { leaf, index } = parseReceipt(file);
-    return !equal(leaf, hashes[Number(index)] ?? new Uint8Array());
-  } catch {
-    return true;
-  }
+  const receipt = attempt(() => parseReceipt(file));
+  return receipt === null || !equal(receipt.leaf, hashes[Number(receipt.index)] ?? new Uint8Array());
 }
 
 function required<T>(path: string, exit: number, read: () => T): T {
@@ -154,12 +150,7 @@ function decode(path: string, file: Uint8Array, width: number): Uint8Array[] {
 
 function hasEntriesAfter(folder: Folder, size: number): boolean {
   for (let width = (size % ENTRIES_IN_FILE) + 1; width <= ENTRIES_IN_FILE; width++) {
-    try {
-      folder.read(entriesPath(Math.floor(size / ENTRIES_IN_FILE), width));
-      return true;
-    } catch {
-      // The archive has no file of this width.
-    }
+    if (attempt(() => folder.read(entriesPath(Math.floor(size / ENTRIES_IN_FILE), width))) !== null) return true;
   }
   return false;
 }

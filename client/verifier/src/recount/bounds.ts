@@ -26,23 +26,17 @@ export function isProvenFinal(precincts: Precincts, part: Part): boolean {
   const { night } = precincts;
   if (night.hasReportAfterRemoval()) return false;
   const ratioOf = delegateWorthByUnit(night, precincts.sheets());
-  const districts = new Map<string | undefined, { unit: Unit; ranges: Range[] }>();
+  const districts = new Map<string | undefined, { unit: Unit; lows: Row[][]; highs: Row[][] }>();
   for (const unit of night.unitsOf(part).filter((one) => !night.isTestLine(one))) {
     const range = rangeOf(precincts, part, unit, ratioOf(unit));
     if (range === null) return false;
-    const district = districts.get(districtOf(night, unit)) ?? { unit, ranges: [] };
-    district.ranges.push(range);
+    const district = districts.get(districtOf(night, unit)) ?? { unit, lows: [], highs: [] };
+    district.lows.push(range.low);
+    district.highs.push(range.high);
     districts.set(districtOf(night, unit), district);
   }
-  const sums = [...districts.values()].map(({ unit, ranges }) => {
-    const sum = (end: keyof Range): Row[] =>
-      sumOf(
-        night.rules,
-        part,
-        ranges.map((range) => range[end]),
-      );
-    return { unit, low: sum("low"), high: sum("high") };
-  });
+  const sum = (units: Row[][]): Row[] => sumOf(night.rules, part, units);
+  const sums = [...districts.values()].map(({ unit, lows, highs }) => ({ unit, low: sum(lows), high: sum(highs) }));
   const prints = new Set<string>();
   const lines = [...part.groups.map(({ id }) => id), ""];
   for (const [loses, gains] of lines.flatMap((one) => lines.map((other) => [one, other]))) {

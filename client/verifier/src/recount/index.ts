@@ -181,6 +181,8 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
   );
   others.push(...night.reportsOfRemovedUnits().map(({ index, unit }) => `leaf ${index} of removed precinct ${unit}`));
   const missing = night.parts.filter((part) => contests.every((contest) => contest.part !== part));
+  const nameOf = ({ id, name }: Part): string => `${id} (${name})`;
+  const open = openClaims(precincts, real).map(({ index, unit }) => `leaf ${index} of ${label(unit)}`);
   const later = night.records.all.slice(night.size);
   const changed = new Set(later.filter(changesFigures).map(({ unit }) => unit));
   const listed = (heading: string, items: string[]): string[] =>
@@ -192,14 +194,8 @@ function remarks(precincts: Precincts, contests: ContestRecount[]): string[] {
       "Reports that do not count, and that their chair has not corrected; `tally trace PRECINCT` says why",
       others,
     ),
-    ...listed(
-      "Among the disputes and counts that are open",
-      openClaims(precincts, real).map(({ index, unit }) => `leaf ${index} of ${label(unit)}`),
-    ),
-    ...listed(
-      "Contests that were not recounted, because no file of them was given",
-      missing.map(({ id, name }) => `${id} (${name})`),
-    ),
+    ...listed("Among the disputes and counts that are open", open),
+    ...listed("Contests that were not recounted, because no file of them was given", missing.map(nameOf)),
     ...(later.length === 0 ? [] : [`${newer} To recount the newest results, fetch them again.`]),
     ...listed("Precincts with newer records", real.filter(({ id }) => changed.has(id)).map(label)),
   ];

@@ -78,10 +78,8 @@ export class Night {
   /** The rest of each line with this keyword above a contest's groups. */
   terms({ id }: Part, keyword: string): string[] {
     const later = this.ruleLines.slice(this.ruleLines.findIndex((line) => line.startsWith(`contest ${id} `)) + 1);
-    const own = later.slice(
-      0,
-      later.findIndex((line) => line.startsWith("group ")),
-    );
+    const firstGroup = later.findIndex((line) => line.startsWith("group "));
+    const own = later.slice(0, firstGroup);
     return own.flatMap((line) => (line.split(" ")[0] === keyword ? line.slice(keyword.length + 1) : []));
   }
 

@@ -86,9 +86,7 @@ export const districtOf = (night: Night, unit: Unit): string | undefined =>
 
 /** Equal for figures that give the same seats and delegates. */
 export function printOfFigures(night: Night, part: Part, units: UnitRows[]): string {
-  const sheets = units.map(({ rows }) => rows);
-  const { print } = decide(night, part, sumOf(night.rules, part, sheets));
-  return `${print} ${printOfParts(delegatesOf(night, part, units) ?? [])}`;
+  return `${decide(night, part, units).print} ${printOfParts(delegatesOf(night, part, units) ?? [])}`;
 }
 
 /** The national delegates that these precincts give. Null if the contest has none. */
@@ -110,17 +108,17 @@ function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
   return rows.map(({ group, worth }) => ({ id: group ?? "", total: (worth.above * scale) / worth.below }));
 }
 
-/** The outcome of these sums, and the seats that it follows from. */
-function decide(night: Night, part: Part, rows: Row[]): Winners & { seats: string; hasWriteIns: boolean } {
+/** The outcome of these precincts, and the seats that it follows from. */
+function decide(night: Night, part: Part, units: UnitRows[]): Winners & { seats: string; hasWriteIns: boolean } {
+  const sheets = units.map(({ rows }) => rows);
+  const rows = sumOf(night.rules, part, sheets);
   const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
   const ranked = all
     .filter((line) => line.id !== "" && canLead(night, part, line.id))
     .sort((a, b) => Number(b.total > a.total) - Number(b.total < a.total));
-  const [seats, needed, question] = [
-    Number(night.method(part, "seats") ?? 1),
-    votesNeeded(night, part, rows),
-    questionOf(night, part),
-  ];
+  const seats = Number(night.method(part, "seats") ?? 1);
+  const needed = votesNeeded(night, part, rows);
+  const question = questionOf(night, part);
   const [first = 0n, last = 0n, next = 0n] = [0, seats - 1, seats].map((at) => ranked[at]?.total);
   if (needed !== null && question?.answer != null) {
     const passed = first === 0n ? null : ranked.some(({ id, total }) => id === question.answer && total >= needed);
@@ -188,18 +186,8 @@ export function winnersOf(precincts: Precincts, part: Part, night = precincts.ni
       ? []
       : { unit, rows: rowsOf(night.rules, part, sheet, ratioOf(unit)) };
   });
-  const outcomeOf = (some: UnitRows[]): ReturnType<typeof decide> =>
-    decide(
-      night,
-      part,
-      sumOf(
-        night.rules,
-        part,
-        some.map(({ rows }) => rows),
-      ),
-    );
   const sound = claim ? units : soundAmong(precincts, part, units);
-  const [all, rest] = [outcomeOf(units), outcomeOf(sound)];
+  const [all, rest] = [decide(night, part, units), decide(night, part, sound)];
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt" };
   const delegates = decidedDelegates(precincts.night, part, units, sound);

@@ -111,10 +111,8 @@ export class Records {
     const key = parseKey(field(record, "vkey") ?? "");
     const [role, unit, slot] = [field(record, "role"), field(record, "unit"), field(record, "slot")];
     if (key === null) return;
-    this.enrolled.set(key.name, [
-      { key, role, unit, slot, since: record.index },
-      ...(this.enrolled.get(key.name) ?? []),
-    ]);
+    const earlier = this.enrolled.get(key.name) ?? [];
+    this.enrolled.set(key.name, [{ key, role, unit, slot, since: record.index }, ...earlier]);
   }
 
   private parse(entry: Uint8Array, index: number): LogRecord {
