@@ -1,5 +1,6 @@
 /** The corrections. Each is a sentence with who made it, the figures before and after, and the reason. */
 
+import { NameLink } from "../shared/elements.tsx";
 import { addressOfUnit, CORRECTIONS, DISPUTES } from "../shared/results/addresses.ts";
 import {
   type Change,
@@ -16,7 +17,6 @@ import { embargoWords } from "../shared/words/embargo.ts";
 import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { day, minute, words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
-import { AllEdits, Edits } from "./edits.tsx";
 import { Loading } from "./loading.tsx";
 
 /** How many corrections the front page shows, and how many cells each names there. */
@@ -78,9 +78,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
               <small>
                 {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
               </small>
-              <a href={addressOfUnit(unit)} translate={false}>
-                {name}
-              </a>{" "}
+              <NameLink href={addressOfUnit(unit)} name={name} />{" "}
               {words.change[what] ?? what}. {figures.join(" ")}
               {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
               {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
@@ -105,3 +103,33 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
 /** Whether a hold in force covers this precinct. A change names the county, but not its id. */
 const mayBeWithheld = ({ withheld }: Totals, unit: string, county: string): boolean =>
   withheld.some(({ scope, name }) => ["all", `unit ${unit}`].includes(scope) || name === county);
+
+export function AllEdits({ totals }: { totals: Totals }) {
+  return <Edits edits={useKnown<Corrections>(pathOf("corrections"), totals)?.edits} />;
+}
+
+/** What has changed since the election was signed: names, the title, the telephone number, candidates. */
+function Edits({ edits = [] }: { edits: Corrections["edits"] | undefined }) {
+  if (edits.length === 0) return null;
+  return (
+    <>
+      <h2>{words.edits}</h2>
+      <ul class="changes">
+        {edits.map(({ leaf, time, kind, id, contest_name: contest, unit_name: unit, before, after, reason }) => (
+          <li key={`${leaf} ${kind} ${id}`}>
+            <small>{`${minute(new Date(1000 * time))}, ${day(new Date(1000 * time))}`}</small>
+            {(contest ?? unit) != null && <span translate={false}>{contest ?? unit} – </span>}
+            {words.edit[kind] ?? kind}: <b translate={false}>{after}</b>
+            {before !== null && (
+              <>
+                {` (${words.formerly} `}
+                <span translate={false}>{before}</span>)
+              </>
+            )}
+            . {reason && <q>{reason}</q>}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { get, Refused } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
+import { submitting, TextField } from "../shared/elements.tsx";
 import { type PrecinctSheet, pathOf, type Totals } from "../shared/results/documents.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { fateOf } from "../shared/story/fate.ts";
@@ -34,23 +35,10 @@ export function FindCode({ linked, totals }: { linked: string; totals: Totals })
       setAnswer(error instanceof Refused && error.status < 500 ? say.unknownCode : words.noAnswer);
     }
   };
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    void find();
-  };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submitting(find)}>
       <h1>{words.checkReceipt}</h1>
-      <p>
-        <label for="code">{say.code}</label>
-        <input
-          id="code"
-          required
-          autocomplete="off"
-          value={typed}
-          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-        />
-      </p>
+      <TextField id="code" label={say.code} required value={typed} change={setTyped} />
       <p role="alert">{answer}</p>
       <button type="submit">{words.checkReceipt}</button>
     </form>

@@ -1,5 +1,6 @@
 /** The table of counties and satellites, the largest first, and the search for a county or a precinct. */
 import { useState } from "preact/hooks";
+import { NameLink } from "../shared/elements.tsx";
 import { addressOfArea } from "../shared/results/addresses.ts";
 import { type Area, type Counties, publishedIn, type Totals } from "../shared/results/documents.ts";
 import { count, margin } from "../shared/results/numbers.ts";
@@ -7,11 +8,10 @@ import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/r
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
-import { UnitList, useFoundUnits } from "./lists.tsx";
+import { SearchHeading, UnitList, useFoundUnits } from "./lists.tsx";
 import { areWriteInsAhead } from "./looks.ts";
 import { CountyNote, shareInCounty, sumForShares } from "./outcome.tsx";
 import { searchFor } from "./search.ts";
-import { SearchHeading } from "./search-heading.tsx";
 
 /** The number of counties that are shown at first, of candidates with a column, and of precincts that a search shows. */
 const [FIRST, COLUMNS, FOUND] = [7, 4, 50];
@@ -116,9 +116,7 @@ function County({
   return (
     <tr class={isFurther ? "further" : ""}>
       <th scope="row">
-        <a href={addressOfArea(area.id)} translate={false}>
-          {area.name}
-        </a>
+        <NameLink href={addressOfArea(area.id)} name={area.name} />
       </th>
       <td class="left">
         {isWrittenIn ? (

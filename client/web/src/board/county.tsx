@@ -1,14 +1,26 @@
 /** One county, or one pool of satellites: its candidates beside its precincts. */
 
-import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
-import { type Area, type Precincts, pathOf, type Totals, useKnown } from "../shared/results/documents.ts";
+import type { JSX } from "preact";
+import { NameLink } from "../shared/elements.tsx";
+import { addressOfArea, addressOfContest, addressOfUnit } from "../shared/results/addresses.ts";
+import {
+  type Area,
+  type ListedUnit,
+  type Precincts,
+  pathOf,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
 import { headline } from "../shared/results/headline.ts";
+import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
+import { colourOf, isAward } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
+import { listed } from "../shared/words/forms.ts";
 import { withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
-import { CountyPrecincts } from "./county-precincts.tsx";
-import { byName } from "./lists.tsx";
+import { label } from "../shared/words/labels.ts";
+import { byName, UnitList, UnitState } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
@@ -42,9 +54,7 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
               <ul class="places">
                 {contests.map(({ id, name }) => (
                   <li key={id}>
-                    <a href={`${addressOfContest(id)}${addressOfArea(area.id)}`} translate={false}>
-                      {name}
-                    </a>
+                    <NameLink href={`${addressOfContest(id)}${addressOfArea(area.id)}`} name={name} />
                   </li>
                 ))}
               </ul>
@@ -57,5 +67,52 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
         </section>
       </div>
     </>
+  );
+}
+
+/** The precincts of one county, each with its state, its leader and the leader's votes. */
+function CountyPrecincts({ totals, units }: { totals: Totals; units: readonly ListedUnit[] }): JSX.Element {
+  const hasLeads = units.some(({ lead }) => lead != null);
+  return (
+    <>
+      {hasLeads ? (
+        <>
+          <p class="notes about-leads">
+            {words.aboutLeads[isAward(totals) ? "people" : totals.question ? "answer" : "votes"]}
+          </p>
+          <ul class="places with-leads">
+            {units.map((unit) => (
+              <li key={unit.id}>
+                <span>
+                  <NameLink href={addressOfUnit(unit.id)} name={unit.name} />
+                  <UnitState unit={unit} />
+                </span>
+                {unit.lead != null && <Lead totals={totals} lead={unit.lead} />}
+              </li>
+            ))}
+          </ul>
+        </>
+      ) : (
+        <UnitList units={units} />
+      )}
+      {units.some(({ impossible }) => impossible) && <p class="notes">† {words.aboutImpossible}</p>}
+    </>
+  );
+}
+
+function Lead({ totals, lead }: { totals: Totals; lead: NonNullable<ListedUnit["lead"]> }): JSX.Element {
+  const leaders = totals.groups.filter(({ id }) => lead.groups.includes(id));
+  const [leader] = leaders;
+  if (leader === undefined) return <span class="soft">{words.nobodyLeads}</span>;
+  const isTie = leaders.length > 1;
+  const names = leaders.map(({ name }) => label(name));
+  return (
+    <span>
+      <span>
+        {isTie ? `${words.tied}: ` : <i class={`dot ${colourOf(leader)}`} />}
+        <span translate={false}>{listed(names, words.and)}</span>
+      </span>
+      <small>{(isAward(totals) ? words.ofPeople : words.ofVotes)(count(lead.value), count(lead.sum), isTie)}</small>
+    </span>
   );
 }

@@ -1,6 +1,7 @@
 /** All disputes with their answers, all decisions of headquarters, and the precincts that wait for one. */
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import { addressOfUnit } from "../shared/results/addresses.ts";
 import {
   type Area,
@@ -25,7 +26,12 @@ type SignedAct = NonNullable<Dispute["answer"]>;
 /** How many entries a list shows at first, so that a reader can reach the next list. */
 const FIRST = 20;
 
-export function DisputesPage({ totals, areas }: { totals: Totals; areas: readonly Area[] }): JSX.Element {
+interface Props {
+  totals: Totals;
+  areas: readonly Area[];
+}
+
+export function DisputesPage({ totals, areas }: Props): JSX.Element {
   const [typed, setTyped] = useState("");
   // A dispute is about a whole sheet, so every contest shows the list of the whole election.
   const found = useKnown<Disputes>(pathOf("disputes", null), totals);
@@ -69,15 +75,7 @@ function Lists({ found, typed, totals }: { found: Disputes; typed: string; total
   );
 }
 
-function UnderReview({
-  totals,
-  areas,
-  typed,
-}: {
-  totals: Totals;
-  areas: readonly Area[];
-  typed: string;
-}): JSX.Element | null {
+function UnderReview({ totals, areas, typed }: Props & { typed: string }): JSX.Element | null {
   const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
   if (totals.embargoed) return <p class="notes">{embargoWords.reviews}</p>;
   if (precincts === null) return null;
@@ -100,9 +98,7 @@ function ShortList({ entries }: { entries: readonly JSX.Element[] }): JSX.Elemen
     <>
       <ul class="changes">{isCut ? entries.slice(0, FIRST) : entries}</ul>
       {isCut && (
-        <button class="plain" type="button" onClick={() => setWhole(true)}>
-          {disputeWords.showAll(count(entries.length))}
-        </button>
+        <Button class="plain" text={disputeWords.showAll(count(entries.length))} onClick={() => setWhole(true)} />
       )}
     </>
   );
@@ -149,15 +145,13 @@ function ReviewEntry({ review }: { review: Review }): JSX.Element {
   );
 }
 
-function Entry({
-  act,
-  tag,
-  children,
-}: {
+interface EntryProps {
   act: Dispute | Review;
   tag: ComponentChildren;
   children: ComponentChildren;
-}): JSX.Element {
+}
+
+function Entry({ act, tag, children }: EntryProps): JSX.Element {
   return (
     <>
       <span translate={false}>

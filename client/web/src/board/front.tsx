@@ -1,23 +1,22 @@
 /** The front page: the headline, the candidates, the map, the counties and the corrections. */
+import type { JSX } from "preact";
+import { TableHead } from "../shared/elements.tsx";
 import { ARCHIVED_AT, type Counties, type Totals } from "../shared/results/documents.ts";
 import { status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
-import { isAward } from "../shared/results/ranking.ts";
+import { isAward, setsOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
-import { NewestChanges } from "./changes.tsx";
+import { AllEdits, NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
-import { Districts } from "./districts.tsx";
-import { AllEdits } from "./edits.tsx";
 import { byName } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
-import { MapOfCounties } from "./map.tsx";
+import { MapOfCounties, useOutlines } from "./map.tsx";
 import { Correction } from "./outcome.tsx";
-import { useOutlines } from "./outlines.ts";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
@@ -54,6 +53,40 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
     </>
   );
 }
+
+/** More lines than these would push the counties far down, so their tables begin folded. */
+const MAX_OPEN_LINES = 8;
+
+/** The votes, shares and national delegates of each district. */
+const Districts = ({
+  totals,
+  districts = [],
+}: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
+  <div class="districts">
+    {districts.map(({ id, seats, lines }) => (
+      <details key={id} open={districts.length * lines.length <= MAX_OPEN_LINES}>
+        <summary>
+          {outcomeWords.district} {id} · {words.national}: {seats}
+        </summary>
+        <table class="counties open">
+          <TableHead titles={[setsOf(totals)[0]?.name ?? "", words.share, outcomeWords.delegates]} hasCorner />
+          <tbody>
+            {lines.map(({ name, total, share, delegates }) => (
+              <tr key={name}>
+                <th scope="row" translate={false}>
+                  {label(name)}
+                </th>
+                <td>{total}</td>
+                <td>{share && `${share}%`}</td>
+                <td>{delegates ?? "–"}</td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </details>
+    ))}
+  </div>
+);
 
 /** The front page while nothing is published. */
 export function Waiting({ totals }: { totals: Totals }) {

@@ -1,5 +1,6 @@
 /** Lists of precincts: those of a county, search results, and those that are missing or in doubt. */
 
+import type { JSX } from "preact";
 import { addressOfArea, addressOfUnit } from "../shared/results/addresses.ts";
 import {
   type Area,
@@ -42,6 +43,32 @@ export const UnitState = ({ unit: { state, impossible } }: { unit: ListedUnit })
     {impossible && "†"}
   </small>
 );
+
+interface SearchProps {
+  title: string;
+  label: string;
+  typed: string;
+  setTyped: (typed: string) => void;
+}
+
+/** The heading of a list, with the field that searches it. */
+export function SearchHeading({ title, label, typed, setTyped }: SearchProps): JSX.Element {
+  return (
+    <div class="heading">
+      <h2>{title}</h2>
+      <input
+        id="find"
+        class="quiet"
+        type="search"
+        autocomplete="off"
+        aria-label={label}
+        placeholder={label}
+        value={typed}
+        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+      />
+    </div>
+  );
+}
 
 /** The precincts that fit the typed words. Null if there are no words, and until the list has arrived. */
 export function useFoundUnits(typed: string, totals: Totals, nameOf: (area: string) => string): ListedUnit[] | null {

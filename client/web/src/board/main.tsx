@@ -36,24 +36,18 @@ const IS_WALL = new URLSearchParams(location.search).has("wall");
 document.documentElement.classList.toggle("wall", IS_WALL);
 if (IS_WALL) keepWallFitting();
 
-const FEEDS = withContest("/feeds", CONTEST);
+type Link = [address: string, name: string];
+
+const CHECK: Link = [ARCHIVED_AT === null ? "/check" : "#check", words.checkReceipt];
+const SOURCE: Link =
+  ARCHIVED_AT === null ? [withContest("/feeds", CONTEST), words.feeds] : ["README.txt", words.checkLog];
 
 /** A table for download has one contest, so the overview offers none. */
 const hasTable = (totals: Totals | null): boolean => totals?.contests === undefined;
 
-function linksOf(totals: Totals | null): [address: string, name: string][] {
-  if (ARCHIVED_AT === null) {
-    return [
-      ["/", words.board],
-      ["/check", words.checkReceipt],
-      [FEEDS, words.feeds],
-    ];
-  }
-  const links: ReturnType<typeof linksOf> = [
-    [CONTEST === null ? "#" : addressOfContest(null), words.board],
-    ["#check", words.checkReceipt],
-    ["README.txt", words.checkLog],
-  ];
+function linksOf(totals: Totals | null): Link[] {
+  if (ARCHIVED_AT === null) return [["/", words.board], CHECK, SOURCE];
+  const links: Link[] = [[CONTEST === null ? "#" : addressOfContest(null), words.board], CHECK, SOURCE];
   return hasTable(totals) ? [...links, [PRESS_FILE, words.download]] : links;
 }
 
@@ -162,17 +156,8 @@ const Footer = ({ totals }: { totals: Totals }) => (
     <p class="quiet">
       <a href={METHOD}>{words.howCounted}</a>
       <a href={DISPUTES}>{disputeWords.title}</a>
-      {ARCHIVED_AT === null ? (
-        <>
-          <a href="/check">{words.checkReceipt}</a>
-          <a href={FEEDS}>{words.feeds}</a>
-        </>
-      ) : (
-        <>
-          <a href="#check">{words.checkReceipt}</a>
-          <a href="README.txt">{words.checkLog}</a>
-        </>
-      )}
+      <a href={CHECK[0]}>{CHECK[1]}</a>
+      <a href={SOURCE[0]}>{SOURCE[1]}</a>
       {!totals.embargoed && hasTable(totals) && (
         <a href={PRESS_FILE} download>
           {words.download}

@@ -1,6 +1,6 @@
 /** The map of counties. The table has the same content as text. */
-import type { CountyMap } from "counties:all";
-import { useState } from "preact/hooks";
+import maps, { type CountyMap } from "counties:all";
+import { useEffect, useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
 import { type Area, type Counties, publishedIn, type Totals } from "../shared/results/documents.ts";
 import { count } from "../shared/results/numbers.ts";
@@ -12,7 +12,6 @@ import { shareInWords } from "../shared/words/method.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { type Look, lookOf, lookOfSupport } from "./looks.ts";
 import { shareInCounty } from "./outcome.tsx";
-import { outlineOf } from "./outlines.ts";
 import { Filled, Swatch, Textures } from "./textures.tsx";
 
 /** The number of large counties that are named, and the distance that their names need, in units of the map. */
@@ -89,6 +88,27 @@ export function MapOfCounties({ totals, map, counties: { counties: areas }, set 
       <Key totals={totals} set={set} ranked={ranked} sides={question?.colours} />
     </figure>
   );
+}
+
+/** The Census Bureau's code of a county. If the nodes name none, the id may be that code. */
+const outlineOf = ({ outline, id }: Area): string => outline ?? id;
+
+/** Loads the outlines of the counties' state. Null if they have no map, or if it cannot be loaded. */
+export function useOutlines(counties: readonly Area[]): CountyMap | "loading" | null {
+  const [loaded, setLoaded] = useState<Partial<Record<string, CountyMap | null>>>({});
+  const codes = counties.map(outlineOf);
+  const state = codes.every((code) => /^\d{5}$/.test(code)) ? (codes[0]?.slice(0, 2) ?? "") : "";
+  const load = maps[state];
+  useEffect(() => {
+    void load?.().then(
+      ({ default: map }) => setLoaded({ [state]: map }),
+      () => setLoaded({ [state]: null }),
+    );
+  }, [state]);
+  if (load === undefined) return null;
+  const map = loaded[state];
+  if (map === undefined) return "loading";
+  return map !== null && codes.every((code) => code in map.paths) ? map : null;
 }
 
 /** For a question with a threshold: the map's title, and the colours below and above the threshold. */

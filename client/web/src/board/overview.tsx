@@ -1,6 +1,7 @@
 /** The front page of an election with several contests: each with its leader, and a search for contests and places. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { NameLink } from "../shared/elements.tsx";
 import { addressOfArea, addressOfContest, OPEN } from "../shared/results/addresses.ts";
 import {
   ARCHIVED_AT,
@@ -21,15 +22,12 @@ import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
-import { NewestChanges } from "./changes.tsx";
-import { AllEdits } from "./edits.tsx";
-import { UnitList, useFoundUnits } from "./lists.tsx";
-import { MapOfCounties } from "./map.tsx";
+import { AllEdits, NewestChanges } from "./changes.tsx";
+import { SearchHeading, UnitList, useFoundUnits } from "./lists.tsx";
+import { MapOfCounties, useOutlines } from "./map.tsx";
 import { Correction, lineUnder, rowsOfSeats, SeatTag, seatsToShow, shareOf, ThresholdMark } from "./outcome.tsx";
-import { useOutlines } from "./outlines.ts";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { searchFor } from "./search.ts";
-import { SearchHeading } from "./search-heading.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 /** The number of candidates that a contest shows here, and of precincts that a search shows. */
@@ -140,9 +138,7 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
   return (
     <li>
       <h3>
-        <a href={addressOfContest(id)} translate={false}>
-          {name}
-        </a>
+        <NameLink href={addressOfContest(id)} name={name} />
       </h3>
       <p class="leads">{published === 0 ? words.nonePublished : title}</p>
       <Correction sentences={correction} />
@@ -177,13 +173,10 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
   );
 }
 
+type PlacesProps = Omit<Props, "contests"> & { typed: string; isAlone: boolean };
+
 /** The counties and precincts that a search finds. `isAlone` is true if it has found no contest. */
-function Places({
-  totals,
-  areas,
-  typed,
-  isAlone,
-}: Omit<Props, "contests"> & { typed: string; isAlone: boolean }): JSX.Element | null {
+function Places({ totals, areas, typed, isAlone }: PlacesProps): JSX.Element | null {
   const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
   const counties = searchFor(typed, areas, ({ name }) => name);
   const units = useFoundUnits(typed, totals, nameOf);
@@ -195,9 +188,7 @@ function Places({
       <ul class="places">
         {counties.map(({ id, name }) => (
           <li key={id}>
-            <a href={addressOfArea(id)} translate={false}>
-              {name}
-            </a>
+            <NameLink href={addressOfArea(id)} name={name} />
             <small>{words.county}</small>
           </li>
         ))}

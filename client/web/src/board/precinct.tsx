@@ -2,9 +2,19 @@
 import { Fragment } from "preact";
 import { useEffect } from "preact/hooks";
 import { hexOf } from "../shared/api.ts";
-import { alignmentsOf, isAgainstChance, toElect } from "../shared/caucus/award.ts";
+import { type Alignments, alignmentsOf, isAgainstChance, toElect } from "../shared/caucus/award.ts";
 import { hasContests, ownNumbers, partsOf, rowName, wholeCell, wholeGroup } from "../shared/caucus/contests.ts";
-import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../shared/caucus/rules.ts";
+import {
+  type AwardRules,
+  type Group,
+  nameOf,
+  parseRules,
+  type Rules,
+  sheetFrom,
+  tiesIn,
+} from "../shared/caucus/rules.ts";
+import { type Mixed, worked } from "../shared/caucus/worked.ts";
+import { List, NameLink, TableHead } from "../shared/elements.tsx";
 import { kindForPeople, valueIn } from "../shared/lines.ts";
 import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
 import {
@@ -16,13 +26,13 @@ import {
   useDocument,
 } from "../shared/results/documents.ts";
 import { count, oneDecimal } from "../shared/results/numbers.ts";
-import { Events } from "../shared/story/events.tsx";
+import { TitledEvents } from "../shared/story/events.tsx";
 import { contestWords } from "../shared/words/contests.ts";
 import { findings as meanings } from "../shared/words/findings.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { storyWords } from "../shared/words/story.ts";
-import { Award } from "./award.tsx";
+import { aloud } from "../shared/words/worked.ts";
 import { FateOfCode } from "./codes.tsx";
 import { Loading } from "./loading.tsx";
 import { PaperOfPrecinct } from "./paper.tsx";
@@ -46,9 +56,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
         {name}
       </h1>
       <p class="status">
-        <a href={addressOfArea(area)} translate={false}>
-          {county}
-        </a>{" "}
+        <NameLink href={addressOfArea(area)} name={county} />{" "}
         <i class={`dot ${state}`} />
         {terms.join(" · ")}
       </p>
@@ -71,12 +79,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
       )}
       {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
-      {sheet?.story !== undefined && (
-        <>
-          <h2>{storyWords.title}</h2>
-          <Events story={sheet.story} rules={parseRules(sheet.rules)} own={own} />
-        </>
-      )}
+      {sheet?.story !== undefined && <TitledEvents story={sheet.story} rules={parseRules(sheet.rules)} own={own} />}
       {sheet !== null && ARCHIVED_AT === null && (
         <p>
           <a class="button second" href={`/check#leaf=${leaf}`}>
@@ -117,9 +120,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
         <Fragment key={part.contest?.id}>
           {part.contest !== null && (
             <h2>
-              <a href={addressOfContest(part.contest.id)} translate={false}>
-                {part.contest.name}
-              </a>
+              <NameLink href={addressOfContest(part.contest.id)} name={part.contest.name} />
             </h2>
           )}
           <Figures rules={part} sheet={sheet} totals={totals} />
@@ -215,6 +216,63 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
   );
 }
 
+/** Two decimals, cut off, so that 4.499 does not read as a half. */
+const decimals = ({ whole, rest, below }: Mixed): string =>
+  `${whole}.${String(Math.floor((100 * rest) / below)).padStart(2, "0")}`;
+
+/** Stands for the table among the sentences. */
+const TABLE = "table";
+
+/** How a precinct's delegates follow from its count: a table of rounded shares, and a sentence for each other step. */
+function Award({ rules, groups, sheet }: { rules: AwardRules; groups: readonly Group[]; sheet: Alignments }) {
+  const rows: { name: string; people: number; share: string }[] = [];
+  const steps = worked(
+    rules,
+    sheet,
+    {
+      ...aloud,
+      needed: (share, people, _exact, needed) => words.needs(needed, share, people),
+      rounded: (name, people, _elect, share, to, why) => {
+        rows.push({
+          name,
+          people,
+          share: (why === "at least" ? words.raisedTo : words.roundedTo)(decimals(share), to),
+        });
+        return TABLE;
+      },
+      reduced: (name, _part, _below, to) => words.givesOneUp(name, to),
+      raised: (name, _part, _below, to) => words.getsOneMore(name, to),
+    },
+    (group) => label(groups.find(({ id }) => id === group)?.name ?? group),
+  );
+  return (
+    <details class="award">
+      <summary>{words.workedAward}</summary>
+      {[...new Set(steps)].map((step) =>
+        step !== TABLE ? (
+          <p key={step}>
+            {step.charAt(0).toUpperCase()}
+            {step.slice(1)}.
+          </p>
+        ) : (
+          <table key={step}>
+            <TableHead titles={[words.candidate, words.people, words.shareOfDelegates]} />
+            <tbody>
+              {rows.map(({ name, people, share }) => (
+                <tr key={name}>
+                  <th scope="row">{name}</th>
+                  <td>{people}</td>
+                  <td>{share}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        ),
+      )}
+    </details>
+  );
+}
+
 /** The findings, and the reviews that have accepted them. */
 function Checks({ rules, sheet: { findings, notes } }: { rules: Rules; sheet: PrecinctSheet }) {
   const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
@@ -243,11 +301,7 @@ function Checks({ rules, sheet: { findings, notes } }: { rules: Rules; sheet: Pr
       {open.length > 0 && (
         <div class="again findings">
           <b>! {words.isOpen}</b>
-          <ul>
-            {open.map((sentence) => (
-              <li key={sentence}>{sentence}</li>
-            ))}
-          </ul>
+          <List items={open} />
         </div>
       )}
       {[...new Map(found)].map(([sentence, look]) => (

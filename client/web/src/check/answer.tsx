@@ -8,9 +8,10 @@ import { Calling } from "../shared/calling.tsx";
 import { ownNumbers, partGroup, wholeGroup } from "../shared/caucus/contests.ts";
 import { type Column, type Rules, tiesIn } from "../shared/caucus/rules.ts";
 import { upheldIn } from "../shared/disputes.ts";
-import { Says } from "../shared/frame.tsx";
+import { Button, Notice, TableHead } from "../shared/elements.tsx";
+import { Says, SHAPES } from "../shared/frame.tsx";
 import { Games } from "../shared/games.tsx";
-import { ChangedNumbers, Events } from "../shared/story/events.tsx";
+import { ChangedNumbers, Events, TitledEvents } from "../shared/story/events.tsx";
 import { type Fate, fateOf, isChange, type Story } from "../shared/story/fate.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, day, time } from "../shared/words/language.ts";
@@ -34,7 +35,6 @@ import {
 import { say } from "./words.ts";
 
 type Look = keyof typeof SHAPES;
-const SHAPES = { done: "✓", again: "!", wrong: "✕", wait: "…" };
 
 /** The answer as a heading and a sentence. The heading gets the focus, so that screen readers read it first. */
 function Panel({ look, told: [title, sentence, advice] }: { look: Look; told: Told }) {
@@ -71,9 +71,7 @@ export function Problem({
       <>
         <Panel look="again" told={[say.slipTitle, sentence, ""]} />
         <p class="row">
-          <button type="button" onClick={() => check(code)}>
-            {say.checkRight}
-          </button>
+          <Button text={say.checkRight} onClick={() => check(code)} />
         </p>
       </>
     );
@@ -187,10 +185,10 @@ export function Answer({ judgement }: { judgement: Checked }) {
   return (
     <>
       <Panel look={panelLook} told={panelText} />
-      {presence === "unchecked" && <Notice>{say.unchecked}</Notice>}
-      {isConfirmed === false && presence === "kept" && <Notice>{say.unconfirmed}</Notice>}
-      {traced !== null && hasSameNumbers && upheldIn(traced).length > 0 && <Notice>{say.upheld}</Notice>}
-      {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
+      {presence === "unchecked" && <Notice text={say.unchecked} />}
+      {isConfirmed === false && presence === "kept" && <Notice text={say.unconfirmed} />}
+      {traced !== null && hasSameNumbers && upheldIn(traced).length > 0 && <Notice text={say.upheld} />}
+      {mayBeEmbargoed && <Notice text={say.embargo.doNotShare} />}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
       {fate !== null && !isBlind && <ChangedNumbers fate={fate} rules={opened.rules} />}
       {isGood && unit !== null && name !== null && !isBlind && (
@@ -202,12 +200,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
           now={mayCount && (presence === "kept" || typeof now === "string") ? now : null}
         />
       )}
-      {story !== null && !isBlind && (
-        <>
-          <h2>{storyWords.title}</h2>
-          <Events story={story} rules={opened.rules} own={own?.leaf_index} />
-        </>
-      )}
+      {story !== null && !isBlind && <TitledEvents story={story} rules={opened.rules} own={own?.leaf_index} />}
       {fate !== null && !hasSameNumbers && (
         <p>
           <Calling text={storyWords.ifWrong} telephone={opened.rules.telephone} />
@@ -348,16 +341,7 @@ function Groups({
   return (
     <>
       <table class={`numbers ${columns.length > 3 ? "many" : ""}`}>
-        <thead>
-          <tr>
-            <th scope="col">{rowsHeading(part)}</th>
-            {columns.map((column) => (
-              <th key={column.id} scope="col">
-                {nameOf(column)}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={[rowsHeading(part), ...columns.map(nameOf)]} />
         <tbody>
           {rows.map(({ id, name }) => (
             <tr key={id}>
@@ -399,18 +383,14 @@ function Now({
     </p>
   );
   if (now === null || typeof now === "string") return see;
-  if ("current" in now)
-    return (
-      <section>
-        <h2>{say.now}</h2>
-        <p>{standingUnderEmbargo(now, name, judgement)}</p>
-        {see}
-      </section>
-    );
   return (
     <section>
       <h2>{say.now}</h2>
-      <Standing unit={now} name={name} hash={judgement.leaf} hasSameNumbers={hasSameNumbers} />
+      {"current" in now ? (
+        <p>{standingUnderEmbargo(now, name, judgement)}</p>
+      ) : (
+        <Standing unit={now} name={name} hash={judgement.leaf} hasSameNumbers={hasSameNumbers} />
+      )}
       {see}
     </section>
   );
@@ -435,7 +415,7 @@ function Standing({
   hasSameNumbers: boolean;
 }) {
   const [{ head, result }, counting] = [unit, countingIn(unit)];
-  if (head === null) return <Notice>{say.nothingCounts(name)}</Notice>;
+  if (head === null) return <Notice text={say.nothingCounts(name)} />;
   if (counting !== hash && !hasSameNumbers)
     return (
       <p>
@@ -445,17 +425,11 @@ function Standing({
   const sentence = say.standing[result.standing];
   return (
     <>
-      {result.standing === "held" ? <Notice>{sentence}</Notice> : <p>{sentence}</p>}
+      {result.standing === "held" ? <Notice text={sentence} /> : <p>{sentence}</p>}
       {!result.released && <p>{say.notReleased}</p>}
     </>
   );
 }
-
-const Notice = ({ children }: { children: ComponentChildren }) => (
-  <p class="again">
-    <b>!</b> {children}
-  </p>
-);
 
 /** A step of the verification. Names and keys are between backticks. */
 function Step({ mark, sentence }: { mark: string; sentence: string }) {

@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
+import { List, TableHead } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { label } from "../shared/words/labels.ts";
 import { rowsHeading } from "../shared/words/report/index.ts";
@@ -20,11 +21,7 @@ export function Certified({ keys, totals, index }: Certification): JSX.Element {
     <>
       <Since index={index} />
       <h2>{say.certification.keys}</h2>
-      <ul class="signers" translate={false}>
-        {keys.map((name) => (
-          <li key={name}>{name}</li>
-        ))}
-      </ul>
+      <List class="signers" translate={false} items={keys} />
       <h2>{say.certification.totals}</h2>
       {judgement === null ? (
         <p role="status">{say.checking}</p>
@@ -100,15 +97,7 @@ function Table({ rows, rules, index }: { rows: readonly GroupTotals[]; rules: Ru
   return (
     <>
       <table class={stands && award !== null ? "numbers many" : "numbers"}>
-        <thead>
-          <tr>
-            {[...headings, ...more].map((heading) => (
-              <th key={heading} scope="col">
-                {heading}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={[...headings, ...more]} />
         <tbody>
           {lines
             .sort((one, other) => (stands ? one.place - other.place : 0))

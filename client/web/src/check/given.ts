@@ -1,5 +1,5 @@
 /** Recognises what a reader enters: a receipt, the text of a square code, or a code that people read to each other. */
-import { asWritten, fromUtf8, utf8, wasReceipt } from "../../../verifier/src/bytes.ts";
+import { asWritten, attempt, fromUtf8, utf8, wasReceipt } from "../../../verifier/src/bytes.ts";
 import { parseCode, plain } from "../../../verifier/src/code.ts";
 import { type SheetCode, parseSheetCode } from "../shared/sheet/code.ts";
 
@@ -38,20 +38,12 @@ export function readGiven(given: Uint8Array): Given {
   const sheet = parseSheetCode(text);
   if (sheet !== null) return { kind: "sheet", code: sheet };
   const linked = /[#&](?:code|leaf|receipt)=([^&\s]+)/.exec(text)?.[1];
-  if (linked !== undefined) return readGiven(utf8(unescaped(linked)));
+  if (linked !== undefined) return readGiven(utf8(attempt(() => decodeURIComponent(linked)) ?? linked));
   if (text.startsWith("PT1:")) return { kind: "qr", text };
   if (wasReceipt(bytes)) return { kind: "receipt", bytes };
   if (/^[0-9a-f]{64}$/.test(text)) return { kind: "handle", handle: text };
   for (const code of [text, PRINTED.exec(text)?.[0] ?? ""]) if (parseCode(code) !== null) return { kind: "handle", handle: code };
   return readCode(PRINTED.exec(text)?.[0] ?? text);
-}
-
-function unescaped(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
 }
 
 /** The telephone alphabet, whose words begin with their letters, and the digits in English and Spanish. */

@@ -10,7 +10,7 @@ import { type SheetCode, isOfElection } from "../shared/sheet/code.ts";
 import { type Certification, certificationIn } from "./certified.ts";
 import { Embargoed, type Opened, Pending, fetched, openElection } from "./election.ts";
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";
-import { proof } from "./proof.ts";
+import { proof } from "./words.ts";
 
 export interface Checked { kind: "checked"; found: Verification; opened: Opened; leaf: string; link: string | null; certification: Certification | null }
 

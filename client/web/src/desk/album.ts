@@ -2,8 +2,8 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Expected } from "../shared/sheet/code.ts";
 import type { CurrentItem } from "./current-item.ts";
+import type { Row } from "./figures.ts";
 import { PENDING, type Photograph, photographFor, usePhotographs } from "./printed/photographs.ts";
-import type { Row } from "./rows.ts";
 import type { Image, Shown } from "./session.ts";
 
 /** Pictures, the index of the visible one, and its settings. */
@@ -30,36 +30,21 @@ export function useAlbum(
   const { turn, zoom, brightness, contrast, rows } = adjusted[at] ??
     images[at] ?? { turn: "none", zoom: "whole", brightness: 0, contrast: 0, rows: null };
   const shown: Shown = { turn, zoom, brightness, contrast, rows };
-  return {
-    images,
-    photographs,
-    expected,
-    at,
-    shown,
-    show,
-    change: (part) => {
-      const changed = { ...shown, ...part };
-      setAdjusted({ ...adjusted, [at]: changed });
-      keep(at, changed);
-    },
+  const change = (part: Partial<Shown>): void => {
+    const changed = { ...shown, ...part };
+    setAdjusted({ ...adjusted, [at]: changed });
+    keep(at, changed);
   };
+  return { images, photographs, expected, at, shown, show, change };
 }
 
 /** The pictures of the current item. */
-export const useAlbumOf = ({
-  item: {
-    id,
-    unit,
-    matter: { photo, review },
-  },
-  desk: { genesis },
-  does,
-}: CurrentItem): Album =>
-  useAlbum(
-    photo?.images ?? review?.images ?? [],
-    { genesis, unit },
-    (image, shown) => void does({ adjust: { item: id, image, ...shown } }, () => undefined),
-  );
+export function useAlbumOf({ item, desk, does }: CurrentItem): Album {
+  const { photo, review } = item.matter;
+  const keep = (image: number, shown: Shown): void =>
+    void does({ adjust: { item: item.id, image, ...shown } }, () => undefined);
+  return useAlbum(photo?.images ?? review?.images ?? [], { genesis: desk.genesis, unit: item.unit }, keep);
+}
 
 /**
  * Shows the picture that has `row`, unless a person has turned to one that the codes rule out. Returns the function

@@ -1,16 +1,23 @@
 /** What an operator says in each step of a call. */
+import type { SheetOfUnit } from "../shared/api.ts";
 import { ownNumbers, partOfRow, partsOf, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
+import { Button } from "../shared/elements.tsx";
+import { Says } from "../shared/frame.tsx";
+import { typeOf, valueIn } from "../shared/lines.ts";
 import { nameInNote } from "../shared/report/note.ts";
+import type { Reported } from "../shared/report/reported.ts";
+import { ActButton } from "./button.tsx";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
 import { AskNumber, CallLater } from "./ends.tsx";
 import { type Cells, type Figure, figuresOn, numberIn, titleOf } from "./figures.ts";
 import { NothingLeft } from "./nothing-left.tsx";
+import type { Item } from "./session.ts";
 import { BeforeSigning } from "./sign-button.tsx";
 import { say } from "./words.ts";
 
-const STEPS = ["dial", "code", "figures", "back", "done"] as const;
+export const STEPS = ["dial", "code", "figures", "back", "done"] as const;
 
 /** The second operator has the code of the first call. */
 export const Steps = ({ at, isSecond = false }: { at: (typeof STEPS)[number]; isSecond?: boolean }) => (
@@ -23,18 +30,15 @@ export const Steps = ({ at, isSecond = false }: { at: (typeof STEPS)[number]; is
   </ol>
 );
 
-/** `hasSent`: the chair has sent a report herself since the call came in. */
-export function Greeting({
-  current,
-  answered,
-  isFirst,
-  hasSent = false,
-}: {
+interface GreetingProps {
   current: CurrentItem;
   answered: () => void;
   isFirst: boolean;
   hasSent?: boolean;
-}) {
+}
+
+/** `hasSent`: the chair has sent a report herself since the call came in. */
+export function Greeting({ current, answered, isFirst, hasSent = false }: GreetingProps) {
   const secondReason = hasSent ? say.ownReport.ask : say.secondReason;
   const { chair, matter, asked = [] } = current.item;
   // Without a number of her own, it is headquarters that wants this call.
@@ -137,16 +141,14 @@ function ReadBackPart({ rules, part, cells }: { rules: Rules; part: Rules; cells
   );
 }
 
-/** The end of a call whose figures need another operator's signature. The caller does not wait for that. */
-export function Done({
-  current: { item, does, told },
-  isSecond,
-  edit,
-}: {
+interface DoneProps {
   current: CurrentItem;
   isSecond: boolean;
   edit: () => void;
-}) {
+}
+
+/** The end of a call whose figures need another operator's signature. The caller does not wait for that. */
+export function Done({ current: { item, does, told }, isSecond, edit }: DoneProps) {
   const leave = async (): Promise<void> => {
     if ((await does({ later: { item: item.id, minutes: 0 } })) !== null)
       told(isSecond ? say.otherSigns : say.secondCalls);
@@ -155,13 +157,11 @@ export function Done({
     return (
       <>
         <AskNumber item={item} does={does} />
-        <button
+        <Button
           class="plain"
-          type="button"
+          text={say.noNumberLeft}
           onClick={() => void does({ hand_over: { item: item.id, why: say.noNumberLeft } })}
-        >
-          {say.noNumberLeft}
-        </button>
+        />
       </>
     );
   }
@@ -169,13 +169,30 @@ export function Done({
     <>
       <p class="say">{isSecond ? say.saySettled : say.sayCallBack}</p>
       <div class="row">
-        <button type="button" data-next="" onClick={() => void leave()}>
-          {say.endCall}
-        </button>
-        <button class="second" type="button" onClick={edit}>
-          {say.changeFigure}
-        </button>
+        <Button text={say.endCall} data-next="" onClick={() => void leave()} />
+        <Button class="second" text={say.changeFigure} onClick={edit} />
       </div>
     </>
   );
 }
+
+/** Whether the current report is the chair's own, and the operator who signed first did not know it. */
+export const isSentSince = ({ matter, corrects }: Item, { head }: SheetOfUnit, { note }: Reported): boolean =>
+  matter.call !== undefined &&
+  corrects != null &&
+  corrects !== head?.leaf_hash &&
+  typeOf(note) === "submission" &&
+  valueIn(note, "channel") === undefined;
+
+/**
+ * For a chair who tired of waiting for the second call, and has sent her report from her page. The call may have
+ * corrected this very report, so she decides. Closing can be undone.
+ */
+export const OwnReport = ({ current: { item, does }, at }: { current: CurrentItem; at: string }) => (
+  <div class="own-report">
+    <Says what="again">{say.ownReport.sent(at)}</Says>
+    <ActButton does={does} act={{ end: { item: item.id, ending: "settled" } }}>
+      {say.ownReport.end}
+    </ActButton>
+  </div>
+);

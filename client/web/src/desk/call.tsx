@@ -6,12 +6,13 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import { isAgainstChance, withFittingTies } from "../shared/caucus/award.ts";
+import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/index.ts";
 import { ActButton } from "./button.tsx";
 import { useNote } from "./call-notes.tsx";
-import { Asking, Done, Greeting, ReadBack, Steps } from "./call-steps.tsx";
+import { Asking, Done, Greeting, isSentSince, OwnReport, ReadBack, STEPS, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
 import { type CurrentItem, hasSignature, numbersOf, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
@@ -23,7 +24,6 @@ import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
 import { figuresOf, reportText, supersededBy } from "./notes.ts";
-import { isSentSince, OwnReport } from "./own-report.tsx";
 import { FindPlace } from "./place.tsx";
 import { askedIn, Question } from "./questions.tsx";
 import { Referral } from "./review/referral.tsx";
@@ -183,9 +183,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     setProgress("new");
   };
   const startAgain = isChange && unit.isOvertaken && !item.read && (
-    <button class="second" type="button" onClick={clear}>
-      {say.startAgain}
-    </button>
+    <Button class="second" text={say.startAgain} onClick={clear} />
   );
 
   const isOvertaken =
@@ -217,9 +215,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       <>
         <p class="say">{say.referral.passedOn}</p>
         <Referral current={current} place={unit} figures={typedChanges.map(inWords)} isNext>
-          <button class="second" type="button" onClick={() => setDialling(true)}>
-            {say.referral.callMyself}
-          </button>
+          <Button class="second" text={say.referral.callMyself} onClick={() => setDialling(true)} />
         </Referral>
       </>
     ),
@@ -240,12 +236,8 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
         <>
           <p class="say">{say.askPurpose(reported.at)}</p>
           <div class="row">
-            <button type="button" data-next="" onClick={changeSome}>
-              {say.changesSome}
-            </button>
-            <button class="second" type="button" onClick={edit}>
-              {say.dictatesAll}
-            </button>
+            <Button text={say.changesSome} data-next="" onClick={changeSome} />
+            <Button class="second" text={say.dictatesAll} onClick={edit} />
           </div>
         </>
       ),
@@ -291,9 +283,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
               {say.settled}
             </ActButton>
           )}
-          <button class="second" type="button" onClick={edit}>
-            {say.changeFigure}
-          </button>
+          <Button class="second" text={say.changeFigure} onClick={edit} />
           {startAgain}
         </div>
         {isShown && <SigningKeys />}
@@ -327,6 +317,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
     ),
     done: () => <Done current={current} isSecond={isSecond} edit={edit} />,
   };
+  const shownStep = step === "refer" ? "dial" : step === "purpose" ? "figures" : step;
   const isTyping = step === "figures";
   const typingTask = isSecond ? say.tasks.secondCall : say.tasks.call;
   const lockedTask = settled.length > 0 ? say.tasks.settled : say.tasks.locked;
@@ -335,18 +326,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
       {...head}
       source={
         <div class="talk">
-          <Steps
-            at={
-              step === "dial" || step === "code" || step === "done"
-                ? step
-                : step === "purpose" || isTyping
-                  ? "figures"
-                  : step === "refer"
-                    ? "dial"
-                    : "back"
-            }
-            isSecond={isSecond}
-          />
+          <Steps at={STEPS.find((one) => one === shownStep) ?? "back"} isSecond={isSecond} />
           <Questions current={current} />
           {talks[step]()}
           {hasSent && step !== "done" && !entry.isSent && <OwnReport current={current} at={reported.at} />}
@@ -376,9 +356,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
         isTyping ? (
           <>
             <Keys isKept={entry.isKept} hasUnread={false} />
-            <button type="button" onClick={finish}>
-              {isSecond ? say.compare : say.readBack}
-            </button>
+            <Button text={isSecond ? say.compare : say.readBack} onClick={finish} />
           </>
         ) : undefined
       }

@@ -4,16 +4,14 @@ import { numbersOf } from "./current-item.ts";
 import type { Item } from "./session.ts";
 import { say } from "./words.ts";
 
-/** `reason` is what the operator says after the word. */
-export function Dial({
-  item,
-  reason,
-  withoutNumber = say.noNumber,
-}: {
+interface Props {
   item: Item;
   reason: string;
   withoutNumber?: string;
-}) {
+}
+
+/** `reason` is what the operator says after the word. */
+export function Dial({ item, reason, withoutNumber = say.noNumber }: Props) {
   const [first, ...others] = numbersOf(item);
   return (
     <div class="dial">

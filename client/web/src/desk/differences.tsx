@@ -1,5 +1,6 @@
 /** Figures that two people have entered differently. Nothing is recorded until both entries agree. */
 import { useEffect, useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import type { Entry } from "./entry.tsx";
 import { labelIn } from "./figures.ts";
 import { useNext } from "./focus.ts";
@@ -28,6 +29,8 @@ export function Differences({ differences, entry: { rules, cells, change }, see,
   }, [name, see]);
   if (open === undefined || name === undefined) return null;
   const [own, other] = [open.own ?? "0", open.other ?? "0"];
+  const ownText = (see === undefined ? say.ownFigure : say.sheetSays)(own);
+  const otherText = say.figureOf(other, open.by);
   const choose = (figure: string): void => {
     if (figure !== cells[name]) change({ ...cells, [name]: figure });
     setChosen([...chosen, name]);
@@ -39,15 +42,9 @@ export function Differences({ differences, entry: { rules, cells, change }, see,
         {(see === undefined ? say.askAgain : say.lookAgain)(labelIn(rules, name), own, other)}
       </p>
       <div class="row">
-        <button key={`${name} own`} class="second" type="button" onClick={() => choose(own)}>
-          {(see === undefined ? say.ownFigure : say.sheetSays)(own)}
-        </button>
-        <button key={`${name} other`} class="second" type="button" onClick={() => choose(other)}>
-          {say.figureOf(other, open.by)}
-        </button>
-        <button class="second" type="button" onClick={() => retype(name)}>
-          {say.neither}
-        </button>
+        <Button key={`${name} own`} class="second" text={ownText} onClick={() => choose(own)} />
+        <Button key={`${name} other`} class="second" text={otherText} onClick={() => choose(other)} />
+        <Button class="second" text={say.neither} onClick={() => retype(name)} />
         <small>
           {chosen.length + 1} / {differences.length}
         </small>

@@ -1,12 +1,11 @@
 /** The ways to leave an item without a report. They are in one menu, and those that discard work ask first. */
-import { useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Button, submitting, TextField } from "../shared/elements.tsx";
 import { ActButton } from "./button.tsx";
 import { type CurrentItem, hasSignature, numbersOf } from "./current-item.ts";
-import { Menu } from "./menu.tsx";
 import { Problem } from "./problem.tsx";
-import type { Ending } from "./session.ts";
 import { Dialog, SureButton } from "./sure.tsx";
-import { TextField } from "./text-field.tsx";
 import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
@@ -17,17 +16,8 @@ export function Ends({ current }: { current: CurrentItem }) {
   const { desk, item, does } = current;
   const { call, review } = item.matter;
   const isSigned = hasSignature(item);
-  const endings: [string, Ending][] =
-    call === undefined
-      ? [
-          [say.settled, "settled"],
-          [say.junkPhoto, "junk"],
-        ]
-      : [
-          [say.settled, "settled"],
-          [say.press, "press"],
-          [say.junk, "junk"],
-        ];
+  const endings = call === undefined ? (["settled", "junk"] as const) : (["settled", "press", "junk"] as const);
+  const labels = { settled: say.settled, press: say.press, junk: call === undefined ? say.junkPhoto : say.junk };
   // Only a supervisor may discard what another person has entered.
   const mayClose = review === undefined && (!isSigned || desk.me?.role === "supervisor");
   return (
@@ -45,17 +35,40 @@ export function Ends({ current }: { current: CurrentItem }) {
         </ActButton>
       )}
       {mayClose &&
-        endings.map(([label, ending]) => (
+        endings.map((ending) => (
           <SureButton
-            key={label}
+            key={ending}
             kind="plain"
-            question={`${label}? ${isSigned ? say.discardsSigned : say.recordsNothing} ${item.asked?.length ? say.dropsQuestion : ""}`.trim()}
+            question={`${labels[ending]}? ${isSigned ? say.discardsSigned : say.recordsNothing} ${item.asked?.length ? say.dropsQuestion : ""}`.trim()}
             work={() => does({ end: { item: item.id, ending } })}
           >
-            {label}
+            {labels[ending]}
           </SureButton>
         ))}
     </Menu>
+  );
+}
+
+/** A menu of buttons. Escape or a click elsewhere closes it. */
+function Menu({ name, children }: { name: ComponentChildren; children: ComponentChildren }) {
+  const menu = useRef<HTMLDetailsElement>(null);
+  useEffect(() => {
+    const close = (event: Event): void => {
+      const { current } = menu;
+      const isLeft =
+        event instanceof KeyboardEvent ? event.key === "Escape" : current?.contains(event.target as Node) === false;
+      if (current !== null && isLeft && current.querySelector("dialog") === null) current.open = false;
+    };
+    for (const kind of ["pointerdown", "keydown"]) addEventListener(kind, close);
+    return () => {
+      for (const kind of ["pointerdown", "keydown"]) removeEventListener(kind, close);
+    };
+  }, []);
+  return (
+    <details class="menu" ref={menu}>
+      <summary>{name}</summary>
+      <div>{children}</div>
+    </details>
   );
 }
 
@@ -71,15 +84,11 @@ export function CallLater({ current: { item, does }, kind }: { current: CurrentI
     );
   return (
     <>
-      <button class={kind} type="button" onClick={() => setAsking(true)}>
-        {say.later}
-      </button>
+      <Button class={kind} text={say.later} onClick={() => setAsking(true)} />
       {isAsking && (
         <Dialog title={say.later} close={() => setAsking(false)}>
           <AskNumber item={item} does={does} next={() => does(later)} />
-          <button class="plain" type="button" onClick={() => setAsking(false)}>
-            {say.cancel}
-          </button>
+          <Button class="plain" text={say.cancel} onClick={() => setAsking(false)} />
         </Dialog>
       )}
     </>
@@ -89,14 +98,13 @@ export function CallLater({ current: { item, does }, kind }: { current: CurrentI
 export function AskNumber({ item, does, next }: Pick<CurrentItem, "item" | "does"> & { next?: () => unknown }) {
   const [phone, setPhone] = useTyped(`${item.id} phone`, "");
   const [problem, setProblem] = useState<string | null>(null);
-  const reach = async (event: Event): Promise<void> => {
-    event.preventDefault();
+  const reach = async (): Promise<void> => {
     if (!/\d/.test(phone)) return setProblem(say.numberMissing);
     const contact = { phone, caller: item.matter.call?.caller ?? "" };
     if ((await does({ reach: { item: item.id, contact } }, setProblem)) !== null) next?.();
   };
   return (
-    <form onSubmit={reach}>
+    <form onSubmit={submitting(reach)}>
       <p class="say">{say.askNumber}</p>
       <TextField id="phone" label={say.phone} inputmode="tel" value={phone} change={setPhone} isNext />
       <Problem text={problem} />
@@ -112,9 +120,7 @@ export const WrongPrecinct = ({ current: { item }, change }: { current: CurrentI
       {say.elsewhere}
     </SureButton>
   ) : (
-    <button class="second" type="button" onClick={change}>
-      {say.elsewhere}
-    </button>
+    <Button class="second" text={say.elsewhere} onClick={change} />
   );
 
 /** People's remarks about an item. */

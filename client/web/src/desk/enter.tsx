@@ -4,7 +4,6 @@ import { Refused, reasonOf } from "../shared/api.ts";
 import { Says } from "../shared/frame.tsx";
 import { secret } from "../shared/secret.ts";
 import { forgetKeys } from "./keys.ts";
-import { isTrivial } from "./pin.ts";
 import { Problem } from "./problem.tsx";
 import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNumber, nameStation, signIn, station } from "./session.ts";
 import { hasKeys, touchIn } from "./touch.ts";
@@ -110,4 +109,15 @@ function Forget() {
   if (isDone) return <p role="status">{say.forgotten}</p>;
   if (station() === "") return null;
   return <p><button class="plain" type="button" onBlur={() => setSure(false)} onClick={() => { if (isSure) void forget(); else setSure(true); }}>{isSure ? say.reallyForget : say.forget}</button></p>;
+}
+
+/**
+ * Whether the digits repeat, rise or fall evenly, or are the number on the card. `pin.rs` in crate `headquarters` has
+ * the same rule. The nodes cannot apply it to cards with a key, because they never see these cards' PINs.
+ */
+function isTrivial(pin: string, number: number | null): boolean {
+  const digits = Array.from(pin, Number);
+  const steps = digits.slice(1).map((digit, at) => (digit - (digits[at] ?? 0) + 10) % 10);
+  const repeats = digits.some((_, at) => at > 0 && pin === pin.slice(0, at).repeat(pin.length / at));
+  return new Set(steps).size <= 1 || repeats || Number(pin) === number;
 }

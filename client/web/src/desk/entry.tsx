@@ -7,6 +7,7 @@ import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules, type Rules, type Sheet } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
+import { useWarningOnLeave } from "../shared/renewal.ts";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { type Cells, onSheet, sheetOf } from "./figures.ts";
 import { alsoSigned, type SigningKey } from "./keys.ts";
@@ -86,16 +87,7 @@ export function useEntry(
     };
   }, [cells, isKept]);
 
-  useEffect(() => {
-    if (isKept || isSent) return;
-    const warn = (event: BeforeUnloadEvent): void => {
-      event.preventDefault();
-      // Chrome before version 119 asks only if this is set.
-      event.returnValue = true;
-    };
-    addEventListener("beforeunload", warn);
-    return () => removeEventListener("beforeunload", warn);
-  }, [isKept, isSent]);
+  useWarningOnLeave(!isKept && !isSent);
 
   const hand = async (note: string): Promise<void> => {
     // A draft that arrived after the end of its item would be refused.

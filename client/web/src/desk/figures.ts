@@ -1,6 +1,5 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../shared/api.ts";
-import { changedCells } from "../shared/caucus/changes.ts";
 import {
   type Cell,
   type Column,
@@ -13,7 +12,7 @@ import {
 } from "../shared/caucus/rules.ts";
 import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
-import { rowTitle, titled } from "../shared/row-title.ts";
+import { rowTitle, titled } from "../shared/titles.ts";
 import { label } from "../shared/words/labels.ts";
 import { say } from "./words.ts";
 
@@ -79,11 +78,21 @@ export const cellsFrom = (rules: Rules, { numbers }: Sheet): Cells =>
   Object.fromEntries(figuresOn(rules).map(({ name, cell }) => [name, String(numbers.get(nameOf(cell)) ?? 0)]));
 
 /** The typed figures that differ, with their labels. */
-export function changesOf(rules: Rules, before: Cells, after: Cells): (Figure & { was: number; is: number })[] {
-  const sheet = (cells: Cells): Sheet => sheetFrom(rules, null, [], (cell) => numberIn(cells, nameInNote(rules, cell)));
-  const figures = new Map(figuresOn(rules).map((figure) => [nameOf(figure.cell), figure]));
-  return changedCells(rules, sheet(before), sheet(after)).flatMap((change) => {
-    const figure = figures.get(nameOf(change.cell));
-    return figure === undefined ? [] : [{ ...change, ...figure }];
-  });
+export const changesOf = (rules: Rules, before: Cells, after: Cells): (Figure & { was: number; is: number })[] =>
+  figuresOn(rules)
+    .map((figure) => ({ ...figure, was: numberIn(before, figure.name), is: numberIn(after, figure.name) }))
+    .filter(({ was, is }) => was !== is);
+
+/** The row of the paper sheet that contains a figure. */
+export interface Row {
+  rules: Rules;
+  cell: Cell;
+  /** Null for figures of the whole room, which are outside the table. */
+  at: number | null;
+}
+
+export function rowOf(rules: Rules, name: string | null): Row | null {
+  const cell = figuresOn(rules).find((figure) => figure.name === name)?.cell;
+  if (cell === undefined) return null;
+  return { rules, cell, at: cell.group === null ? null : rules.groups.findIndex(({ id }) => id === cell.group) };
 }

@@ -4,12 +4,13 @@
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hasContests, ownNumbers, wholeGroup } from "../shared/caucus/contests.ts";
-import { type Group, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { type Group, ofGroup, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { TableHead } from "../shared/elements.tsx";
 import { mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { label } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
-import { type Cells, figuresOn, numberIn, singleTitle, titleOf, UNREAD } from "./figures.ts";
+import { type Cells, figuresOn, singleTitle, titleOf, UNREAD } from "./figures.ts";
 import { departsFrom } from "./review/by-rules.ts";
 import { TotalCells, totalsOf, totalsTitle } from "./totals.tsx";
 import { say } from "./words.ts";
@@ -142,37 +143,19 @@ export function Grid({ rules, cells, change, only, first, marked, changed = [], 
     );
   };
   const {
-    form: { room, columns, checks },
+    form: { room, columns, checks, result },
     groups,
   } = rules;
   const half = groups.length > MOST_ROWS && !hasContests(rules) ? Math.ceil(groups.length / 2) : groups.length;
   const current = isEditable ? figures.find(({ name }) => name === at)?.cell.group : undefined;
-  const head = (
-    <thead>
-      <tr>
-        <td />
-        {columns.map((column) => (
-          <th key={column.id} scope="col">
-            {titleOf(column)}
-          </th>
-        ))}
-        {byRules !== undefined && <th scope="col">{say.byRules}</th>}
-      </tr>
-    </thead>
-  );
+  const head = <TableHead titles={[...columns.map(titleOf), ...(byRules ? [say.byRules] : [])]} hasCorner />;
   const row = ({ id, name }: Group) => (
     <tr key={id} class={id === current ? "current" : ""}>
       <th scope="row">{label(name)}</th>
       {columns.map((column) => (
         <td key={column.id}>{field(column.id, id)}</td>
       ))}
-      {byRules !== undefined && (
-        <ByRules
-          given={byRules.get(id) ?? "0"}
-          typed={rules.form.result.reduce(
-            (all, column) => all + numberIn(cells, nameInNote(rules, { column, group: id })),
-            0,
-          )}
+      {byRules !== undefined && <ByRules given={byRules.get(id) ?? "0"} typed={ofGroup(sheet, result, id)} />}
         />
       )}
     </tr>

@@ -1,6 +1,7 @@
 /** The card that this desk has made for a person without one. It is shown until she has written it down. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import { heldCard, holdCard } from "./held-card.ts";
 import { say } from "./words.ts";
 
@@ -17,9 +18,7 @@ export function NewCard({ written }: { written?: () => void }): JSX.Element | nu
     <div class="panel again" role="status">
       <p>{say.writeDownCard(card.number)}</p>
       <p class="code new-card">{card.code}</p>
-      <button class="second" type="button" onClick={confirm}>
-        {say.writtenDown}
-      </button>
+      <Button class="second" text={say.writtenDown} onClick={confirm} />
     </div>
   );
 }

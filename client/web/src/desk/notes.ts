@@ -4,11 +4,10 @@ import { hexOf, type SheetOfUnit, type Unit } from "../shared/api.ts";
 import type { Cell, Rules, Sheet } from "../shared/caucus/rules.ts";
 import { bytesOfHex } from "../shared/hex.ts";
 import { linesNamed, valueIn } from "../shared/lines.ts";
-import { entryText, headerLines as header, text } from "../shared/report/note.ts";
+import { entryText, headerLines, type Taken, text } from "../shared/report/note.ts";
+import type { Place } from "./proof.ts";
 
 export type Figures = Record<string, string>;
-
-export { header };
 
 /** The first words of the lines with figures. */
 const FIGURES = ["attendees", "votes", "delegates", "cell"];
@@ -44,21 +43,22 @@ export const evidence = (images: readonly { hash: string; media_type: string; by
   images.map(({ hash, media_type, bytes }) => `evidence ${hash} ${media_type} ${bytes}`).sort();
 
 /** A report that operators enter for a chair. Two operators sign it. */
-export const reportText = (
-  unit: SheetOfUnit,
-  rules: Rules,
-  sheet: Sheet,
-  taken: { channel: "phone" | "photo"; voucher: string | null; evidence: string[] },
-): string =>
-  text(
-    { election: unit.election, genesis: unit.genesis, unit: unit.unit, rules, sheet, head: unit.head, taken },
-    crypto.getRandomValues(new Uint8Array(16)),
-    Math.floor(Date.now() / 1000),
-  );
+export const reportText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, taken: Taken): string =>
+  text({ ...unit, rules, sheet, taken }, crypto.getRandomValues(new Uint8Array(16)), Math.floor(Date.now() / 1000));
 
 /** A second entry of a sheet. One operator signs it. */
 export const recordText = (unit: SheetOfUnit, rules: Rules, sheet: Sheet, images: string[]): string =>
   entryText({ ...unit, rules, sheet }, "photo", images);
+
+/** The text of an act: its type, the header, these lines and its reason. */
+export const reasonedText = (kind: string, place: Place, lines: readonly string[], reason: string): string =>
+  [`precinct-tally/${kind}/v1`, ...headerLines(place), ...lines, `reason ${plain(reason)}`, ""].join("\n");
+
+/** The text of an act about a unit's current report. */
+function headText(kind: string, unit: Unit, genesis: string, lines: readonly string[], reason: string): string {
+  const head = [`unit ${unit.result.unit}`, `of ${base64OfHex(unit.head?.leaf_hash ?? "")}`];
+  return reasonedText(kind, { election: unit.election, genesis }, [...head, ...lines], reason);
+}
 
 /** A whole sheet with which two reviewers replace the current figures, or which they leave uncounted. */
 export const countText = (
@@ -67,16 +67,7 @@ export const countText = (
   figures: string[],
   reason: string,
   adopt: "yes" | "no",
-): string =>
-  [
-    `precinct-tally/${kind}/v1`,
-    ...header(unit),
-    `unit ${unit.unit}`,
-    ...figures,
-    `adopt ${adopt}`,
-    `reason ${plain(reason)}`,
-    "",
-  ].join("\n");
+): string => reasonedText(kind, unit, [`unit ${unit.unit}`, ...figures, `adopt ${adopt}`], reason);
 
 /** A change of single cells. `was` has each of them with its number before, and `figures` the sheet afterwards. */
 export function correctionText(
@@ -87,16 +78,7 @@ export function correctionText(
   reason: string,
 ): string {
   const cells = was.map(([{ column, group }, number]) => `was ${column} ${group ?? "-"} ${number}`).sort();
-  return [
-    "precinct-tally/correction/v1",
-    ...header({ election: unit.election, genesis }),
-    `unit ${unit.result.unit}`,
-    `of ${base64OfHex(unit.head?.leaf_hash ?? "")}`,
-    ...cells,
-    ...figures,
-    `reason ${plain(reason)}`,
-    "",
-  ].join("\n");
+  return headText("correction", unit, genesis, [...cells, ...figures], reason);
 }
 
 export type Decision = "accept" | "ask" | "hold" | { take: string };
@@ -109,36 +91,15 @@ export function reviewText(
   findings: readonly string[],
   reason: string,
 ): string {
-  const of = base64OfHex(unit.head?.leaf_hash ?? "");
   const decided =
     typeof decision === "string" ? [`decision ${decision}`] : ["decision take", `takes ${base64OfHex(decision.take)}`];
-  return [
-    "precinct-tally/review/v1",
-    ...header({ election: unit.election, genesis }),
-    `unit ${unit.result.unit}`,
-    `of ${of}`,
-    ...decided,
-    ...[...new Set(findings)].sort().map((code) => `finding ${code}`),
-    `reason ${plain(reason)}`,
-    "",
-  ].join("\n");
+  const settled = [...new Set(findings)].sort().map((code) => `finding ${code}`);
+  return headText("review", unit, genesis, [...decided, ...settled], reason);
 }
 
 /** A reviewer's answer to the dispute with this hash. */
-export const answerText = (
-  place: { election: string; genesis: string },
-  dispute: string,
-  isUpheld: boolean,
-  reason: string,
-): string =>
-  [
-    "precinct-tally/answer/v1",
-    ...header(place),
-    `to ${base64OfHex(dispute)}`,
-    `upheld ${isUpheld ? "yes" : "no"}`,
-    `reason ${plain(reason)}`,
-    "",
-  ].join("\n");
+export const answerText = (place: Place, dispute: string, isUpheld: boolean, reason: string): string =>
+  reasonedText("answer", place, [`to ${base64OfHex(dispute)}`, `upheld ${isUpheld ? "yes" : "no"}`], reason);
 
 const base64OfHex = (hash: string): string => base64(bytesOfHex(hash));
 

@@ -1,6 +1,7 @@
 /** Photographs of a sheet. Two people enter the figures. Neither sees the other's before both have finished. */
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { type Reported, useReported } from "../shared/report/reported.ts";
 import { time } from "../shared/words/index.ts";
@@ -10,7 +11,18 @@ import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./curre
 import { Differences } from "./differences.tsx";
 import { Ends, Remarks, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { type Cells, cellsFrom, changesOf, figuresOn, isEmpty, labelIn, UNREAD, unfinished } from "./figures.ts";
+import {
+  type Cells,
+  cellsFrom,
+  changesOf,
+  figuresOn,
+  isEmpty,
+  labelIn,
+  type Row,
+  rowOf,
+  UNREAD,
+  unfinished,
+} from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -20,7 +32,6 @@ import { Pictures } from "./pictures.tsx";
 import { FindPlace } from "./place.tsx";
 import { useOtherPrecincts } from "./printed/codes.tsx";
 import { Referral } from "./review/referral.tsx";
-import { type Row, rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
 import { Keys, Station } from "./station.tsx";
@@ -214,12 +225,8 @@ function Read({
       <div role="group" aria-label={say.differences}>
         <Says what="again">{say.manyDiffer(open.length, unit.name)}</Says>
         <div class="row">
-          <button class="second" type="button" onClick={() => void check()}>
-            {say.sheetSaysAll}
-          </button>
-          <button class="second" type="button" onClick={() => retype()}>
-            {say.changeFigure}
-          </button>
+          <Button class="second" text={say.sheetSaysAll} onClick={() => void check()} />
+          <Button class="second" text={say.changeFigure} onClick={() => retype()} />
         </div>
       </div>
     ) : (
@@ -282,16 +289,12 @@ function Read({
         <>
           <BeforeSigning>{unit.isOvertaken && !entry.isSent ? say.photoOvertaken : outcome}</BeforeSigning>
           <SignButton sign={sign}>{say.signAndSend}</SignButton>
-          <button class="second" type="button" onClick={() => retype()}>
-            {say.changeFigure}
-          </button>
+          <Button class="second" text={say.changeFigure} onClick={() => retype()} />
         </>
       ) : step === "typing" ? (
         <>
           <Keys isKept={entry.isKept} hasUnread />
-          <button type="button" onClick={() => void check()}>
-            {say.photoDone}
-          </button>
+          <Button text={say.photoDone} onClick={() => void check()} />
         </>
       ) : undefined,
     },

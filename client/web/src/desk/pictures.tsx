@@ -2,15 +2,16 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hasContests } from "../shared/caucus/contests.ts";
+import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { isOfElection } from "../shared/sheet/code.ts";
 import { boxesOf } from "../shared/sheet/layout.ts";
 import { type Album, usePaging } from "./album.ts";
+import type { Row } from "./figures.ts";
 import { CodeWarnings } from "./printed/codes.tsx";
 import { PENDING, sheetToShow } from "./printed/photographs.ts";
 import { StraightSheet } from "./printed/straight.tsx";
 import { say as printed } from "./printed/words.ts";
-import type { Row } from "./rows.ts";
 import type { Shown } from "./session.ts";
 import { say } from "./words.ts";
 
@@ -100,11 +101,7 @@ export function Pictures({ album, row, children }: Props) {
               )}
             <Adjustments album={album} canTurn={isPlain} />
             {canMark && tool("rows", say.markRows, marking.start)}
-            {photographs.length > 1 && (
-              <button type="button" onClick={next}>
-                {name}
-              </button>
-            )}
+            {photographs.length > 1 && <Button text={name} onClick={next} />}
             {children}
           </>
         )}

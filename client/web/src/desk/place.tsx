@@ -1,6 +1,7 @@
 /** Finds a precinct by number, name or county. */
 import { useEffect, useId, useState } from "preact/hooks";
 import { get, reasonOf, type UnitRow } from "../shared/api.ts";
+import { submitting } from "../shared/elements.tsx";
 import { labelOf, type Precinct } from "./printed/codes.tsx";
 import { say as printed } from "./printed/words.ts";
 import { Problem } from "./problem.tsx";
@@ -62,12 +63,7 @@ export function FindPlace({
     else if (first !== undefined) choose(first.unit);
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        void take();
-      }}
-    >
+    <form onSubmit={submitting(take)}>
       <label for={id}>{scanner?.label ?? say.precinct}</label>
       <input
         id={id}

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { reasonOf } from "../shared/api.ts";
+import { Button } from "../shared/elements.tsx";
 import { effectOf } from "./act-effect.ts";
 import { sentenceOf } from "./act-warnings/sentence.ts";
 import type { Does } from "./current-item.ts";
@@ -43,9 +44,7 @@ export function useReasonCheck(reason: string, unit: string | null, does: Does):
           {saved === refused ? (
             say.savedAsComment
           ) : (
-            <button class="second" type="button" onClick={() => void save(unit, refused)}>
-              {say.saveAsComment}
-            </button>
+            <Button class="second" text={say.saveAsComment} onClick={() => void save(unit, refused)} />
           )}
         </p>
       )}

@@ -2,19 +2,18 @@
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
+import { submitting, TextField } from "../shared/elements.tsx";
 import { mostIn, readCount } from "../shared/report/count.ts";
 import { useAlbum } from "./album.ts";
 import { messageNote } from "./chairs/compose.tsx";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
-import { figuresOn } from "./figures.ts";
+import { labelIn, rowOf } from "./figures.ts";
 import { selectAll, selectOnPress } from "./grid.tsx";
 import { Pictures } from "./pictures.tsx";
 import { Problem } from "./problem.tsx";
-import { rowOf } from "./rows.ts";
 import type { Item } from "./session.ts";
 import { Station } from "./station.tsx";
-import { TextField } from "./text-field.tsx";
 import { useTyped } from "./typed.ts";
 import { say } from "./words.ts";
 
@@ -43,8 +42,8 @@ export function Question({
   const hasWritten = (item.asked ?? []).length > 0;
   const [problem, setProblem] = useState<string | null>(null);
   const rules = parseRules(unit.rules);
-  const labelOf = (name: string): string => figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
   const answer = async (): Promise<void> => {
+    setProblem(null);
     const figures = Object.fromEntries(
       cells.flatMap((name) => {
         const read = readCount(answers[name] ?? "", mostIn(rules));
@@ -75,14 +74,7 @@ export function Question({
         </>
       }
       sheet={
-        <form
-          class="talk"
-          onSubmit={(event) => {
-            event.preventDefault();
-            setProblem(null);
-            void answer();
-          }}
-        >
+        <form class="talk" onSubmit={submitting(answer)}>
           {cells.length === 0 && (
             <p class="say">
               “{text}” <small>{by}</small>
@@ -96,7 +88,7 @@ export function Question({
           {cells.map((name, place) => (
             <div key={name}>
               <p class="say">
-                <label for={`answer-${place}`}>{say.asksCell(labelOf(name))}</label>
+                <label for={`answer-${place}`}>{say.asksCell(labelIn(rules, name))}</label>
               </p>
               <p>
                 <input

@@ -95,3 +95,13 @@ export function useRead<T>(ask: () => Promise<T> | null, on: readonly unknown[] 
   useFollowed(read, on, pace);
   return answer?.document ?? null;
 }
+
+/** Asks once, and again when a value of `on` changes. Null until the new answer arrives. Failures are ignored. */
+export function useFetched<T>(ask: () => Promise<T> | null, on: readonly unknown[] = []): T | null {
+  const [answer, setAnswer] = useState<T | null>(null);
+  useEffect(() => {
+    setAnswer(null);
+    ask()?.then(setAnswer, () => undefined);
+  }, on);
+  return answer;
+}

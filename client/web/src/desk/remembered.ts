@@ -2,6 +2,8 @@
  * What this desk stores about the people who work at it. If the browser refuses to store it, it lasts until the page is
  * closed.
  */
+import { attempt } from "../../../verifier/src/bytes.ts";
+
 export class Remembered {
   private readonly here = new Map<string, string>();
 
@@ -9,26 +11,18 @@ export class Remembered {
   constructor(private readonly storage: () => Storage) {}
 
   read(name: string): string | null {
-    return this.here.get(name) ?? this.attempt((storage) => storage.getItem(name)) ?? null;
+    return this.here.get(name) ?? attempt(() => this.storage().getItem(name));
   }
 
   write(name: string, text: string): void {
-    const isKept = this.attempt((storage) => { storage.setItem(name, text); return true; });
+    const isKept = attempt(() => { this.storage().setItem(name, text); return true; });
     if (isKept === null) this.here.set(name, text);
     else this.here.delete(name);
   }
 
   forget(name: string): void {
     this.here.delete(name);
-    this.attempt((storage) => storage.removeItem(name));
-  }
-
-  private attempt<T>(work: (storage: Storage) => T): T | null {
-    try {
-      return work(this.storage());
-    } catch {
-      return null;
-    }
+    attempt(() => this.storage().removeItem(name));
   }
 }
 

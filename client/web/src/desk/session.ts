@@ -10,7 +10,6 @@ import { type Signer, signed } from "../shared/report/note.ts";
 import { codeOf } from "../../../verifier/src/code.ts";
 import { dropCard, heldCard, holdCard, prolongCard } from "./held-card.ts";
 import { type Card, actNote, cardOf, sessionHash, sessionKey, sessionText } from "./proof.ts";
-import { refusedBecause } from "./refusals.ts";
 import { onDevice } from "./remembered.ts";
 import { isDrawable } from "../shared/dimensions.ts";
 import { say } from "./words.ts";
@@ -91,6 +90,20 @@ async function asking(path: string, asked: Parameters<typeof ask>[1]): Promise<R
     if (!(error instanceof Refused)) throw error;
     throw new Refused(error.status, refusedBecause(error.refusal) ?? error.message, error.refusal);
   }
+}
+
+type Details = Partial<{ left: number; seconds: number; by: string }>;
+
+/** The translated sentence for a refusal. Nodes send its name, and sometimes details. Null if there is none. */
+function refusedBecause(refusal: unknown): string | null {
+  const [name, details] = typeof refusal === "string" ? [refusal, {}] : (Object.entries(refusal ?? {})[0] ?? ["", {}]);
+  const { left = 0, seconds = 0, by = "" } = details as Details;
+  const sentences: Record<string, string> = {
+    signed_out: say.refused.signedOut, unknown_card: say.refused.unknownCard, wrong_pin: left === 0 ? say.refused.lockedForGood : say.refused.wrongPin(left), locked: say.refused.locked(seconds),
+    trivial_pin: say.trivialPin, sign_in_again: say.refused.signInAgain, dismissed: say.refused.dismissed, not_yours: say.refused.notYours,
+    taken: say.refused.taken(by), empties_queue: say.refused.emptiesQueue, not_for_them: say.refused.notForThem, no_item: say.refused.noItem, no_door: say.refused.noDoor,
+  };
+  return sentences[name] ?? null;
 }
 
 /** The last answer of a node. */

@@ -3,17 +3,14 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { say } from "./words.ts";
 
-export function SignButton({
-  sign,
-  disabled = false,
-  kind = "",
-  children,
-}: {
+interface Props {
   sign: () => unknown;
   disabled?: boolean;
   kind?: "" | "second";
   children: ComponentChildren;
-}) {
+}
+
+export function SignButton({ sign, disabled = false, kind = "", children }: Props) {
   const [wasEnter, setEnter] = useState(false);
   const pressed = (event: KeyboardEvent): void => {
     if (event.key !== "Enter") return;

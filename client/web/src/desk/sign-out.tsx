@@ -1,5 +1,6 @@
 /** The button that ends a session. A person who has an item is asked first, and the item is passed on with its figures. */
 import { useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
 import { heldCard } from "./held-card.ts";
 import { NewCard } from "./new-card.tsx";
@@ -23,9 +24,7 @@ export function SignOut({ current, leave }: { current: CurrentItem | null; leave
   };
   return (
     <>
-      <button class="plain" type="button" onClick={press}>
-        {say.signOut}
-      </button>
+      <Button class="plain" text={say.signOut} onClick={press} />
       {needsCard && (
         <Dialog title={say.cardFirst} close={() => setNeedsCard(false)}>
           <NewCard written={press} />
@@ -51,9 +50,7 @@ function PassOn({ current, leave, close }: { current: CurrentItem; leave: () => 
       <p>{isHandedOver ? say.leaving.toSupervisor : say.leaving.toQueue}</p>
       <Problem text={problem} />
       <div class="row">
-        <button type="button" onClick={close}>
-          {say.keepIt}
-        </button>
+        <Button text={say.keepIt} onClick={close} />
         <button class="second" type="button" onClick={problem === null ? passOn : leave}>
           {problem === null ? say.leaving.passOn : say.leaving.anyway}
         </button>

@@ -1,6 +1,7 @@
 /** A button that asks before it discards work. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useId, useRef, useState } from "preact/hooks";
+import { Button } from "../shared/elements.tsx";
 import { say } from "./words.ts";
 
 interface Props {
@@ -20,19 +21,13 @@ export function SureButton({ question, work, kind = "second", disabled = false, 
   };
   return (
     <>
-      <button class={kind} type="button" disabled={disabled} onClick={() => setAsking(true)}>
-        {children}
-      </button>
+      <Button class={kind} text={children} disabled={disabled} onClick={() => setAsking(true)} />
       {isAsking && (
         <Dialog title={question} close={() => setAsking(false)}>
           {/* The first button gets the focus, so a second click or Enter discards nothing. */}
           <div class="row">
-            <button type="button" onClick={() => setAsking(false)}>
-              {say.keepIt}
-            </button>
-            <button class="second" type="button" onClick={confirm}>
-              {say.yesDoIt}
-            </button>
+            <Button text={say.keepIt} onClick={() => setAsking(false)} />
+            <Button class="second" text={say.yesDoIt} onClick={confirm} />
           </div>
         </Dialog>
       )}

@@ -1,14 +1,15 @@
 /** The code that a caller reads aloud. It is checked while it is typed, and identifies her precinct. */
+import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nearCodes, plain } from "../../../verifier/src/code.ts";
 import { reasonOf } from "../shared/api.ts";
 import { words } from "../shared/words/index.ts";
 import { Says } from "../shared/frame.tsx";
 import { isCardKey } from "../shared/report/card.ts";
+import { ActButton } from "./button.tsx";
 import type { CurrentItem } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
 import { type FoundCode, findCode } from "./session.ts";
-import { WithoutCode } from "./without-code.tsx";
 import { say } from "./words.ts";
 
 /** The fewest letters and digits that can identify a code. Crate `receipt` has the same limit. */
@@ -85,5 +86,23 @@ export function AskCode({ current, name, later, laterLabel }: { current: Current
       </div>
       <WithoutCode current={current} />
     </form>
+  );
+}
+
+/** What an operator does about a caller who has no code. Only a call back shows that she is the chair. */
+function WithoutCode({ current: { desk, item, does } }: { current: CurrentItem }): JSX.Element {
+  const { noCode } = say;
+  if (item.unit === null) return <p class="soft">{noCode.findFirst}</p>;
+  return (
+    <details>
+      <summary>{noCode.open}</summary>
+      <p class="say">{noCode.say}</p>
+      <p>{noCode.hint}</p>
+      {desk.me?.role !== "supervisor" && (
+        <ActButton does={does} act={{ hand_over: { item: item.id, why: noCode.remark } }}>
+          {noCode.pass}
+        </ActButton>
+      )}
+    </details>
   );
 }

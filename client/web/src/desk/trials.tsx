@@ -1,4 +1,5 @@
 /** What desks say about trials. If real reports arrive as trials, the election's date is wrong. */
+import { Button } from "../shared/elements.tsx";
 import { language } from "../shared/words/index.ts";
 import type { Warning } from "./act-effect.ts";
 import { sentenceOf } from "./act-warnings/sentence.ts";
@@ -24,8 +25,6 @@ export const aboutTrials = language === "es" ? es : en;
 export const Trials = ({ warning, open }: { warning: Warning; open: () => void }) => (
   <div class="signature-request again">
     <p>{sentenceOf(warning)}</p>
-    <button class="second" type="button" onClick={open}>
-      {aboutTrials.open}
-    </button>
+    <Button class="second" text={aboutTrials.open} onClick={open} />
   </div>
 );

@@ -3,7 +3,7 @@ import { type Alignments, alignmentsOf, award, isAgainstChance, openAward, thres
 import { type AwardRules, type Column, type Tie, type TieKind, nameOf } from "../shared/caucus/rules.ts";
 import { worked } from "../shared/caucus/worked.ts";
 import { Says } from "../shared/frame.tsx";
-import { rowTitle } from "../shared/row-title.ts";
+import { rowTitle } from "../shared/titles.ts";
 import { count, words } from "../shared/words/report/index.ts";
 import { aloud, listed } from "../shared/words/worked.ts";
 import { isOfColumn } from "./causes.ts";

@@ -2,14 +2,10 @@
 import { base64, utf8 } from "../../../verifier/src/bytes.ts";
 import type { components } from "../schema.d.ts";
 import { ask } from "../shared/api.ts";
-import { signed, textOf } from "../shared/report/note.ts";
+import { type Content, signed, textOf } from "../shared/report/note.ts";
 import type { Held } from "../shared/report/storage.ts";
 
-export interface Place {
-  election: string;
-  genesis: string;
-  unit: string;
-}
+export type Place = Pick<Content, "election" | "genesis" | "unit">;
 export type Call = components["schemas"]["Call"];
 export type Wish = components["schemas"]["Wish"];
 

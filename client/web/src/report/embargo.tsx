@@ -2,6 +2,7 @@
 import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext, useLayoutEffect, useState } from "preact/hooks";
 import { ask } from "../shared/api.ts";
+import { Notice } from "../shared/elements.tsx";
 import { readAs } from "../shared/embargo.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import { say } from "./headquarters-words.ts";
@@ -13,13 +14,8 @@ import { readerOf } from "./reader.ts";
 const Embargoed = createContext(false);
 
 /** Lets its children read with this card. */
-export function WithCard({
-  card: { held, unit, form, readForm },
-  children,
-}: {
-  card: OpenedCard;
-  children: ComponentChildren;
-}): JSX.Element {
+export function WithCard({ card, children }: { card: OpenedCard; children: ComponentChildren }): JSX.Element {
+  const { held, unit, form, readForm } = card;
   const isEmbargoed = form.embargoed === true;
   useFollowed(async () => void (isEmbargoed && !document.hidden && readForm()), [isEmbargoed, unit.unit]);
   // Children read in their layout effects, which run before those of a parent and after those of an earlier sibling.
@@ -39,13 +35,7 @@ function CardReader({ held, unit }: Pick<OpenedCard, "held" | "unit">): null {
   return null;
 }
 
-export function DoNotShare(): JSX.Element | null {
-  return useContext(Embargoed) ? (
-    <p class="again">
-      <b>!</b> {say.doNotShare}
-    </p>
-  ) : null;
-}
+export const DoNotShare = (): JSX.Element | null => (useContext(Embargoed) ? <Notice text={say.doNotShare} /> : null);
 
 /** The time between two attempts to fetch a receipt. */
 const AGAIN_MS = 4_000;

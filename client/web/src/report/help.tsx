@@ -3,11 +3,10 @@ import { useState } from "preact/hooks";
 import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
 import { words } from "../shared/words/report/index.ts";
-import { CallWord } from "./call-word.tsx";
 import { say } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { Asked, Messages } from "./messages.tsx";
-import { Telephone } from "./telephone.tsx";
+import { CallWord, Telephone } from "./telephone.tsx";
 
 /** Headquarters' telephone number, and the forms for a call or a question. */
 export function Headquarters({ line, label, telephone }: { line: Line; label: string; telephone: string | null }) {

@@ -4,10 +4,13 @@ import { hex } from "../../../verifier/src/bytes.ts";
 import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
+import { keep, kept } from "../shared/kept.ts";
 import { useRenewal } from "../shared/renewal.ts";
 import { isSecretary, isSpare } from "../shared/report/card.ts";
 import { sign } from "../shared/report/note.ts";
 import { reportedIn, useReported } from "../shared/report/reported.ts";
+import { learnNodes } from "../shared/submission/nodes.ts";
+import { showTimesIn } from "../shared/words/language.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, useAddress } from "./address.ts";
@@ -30,12 +33,11 @@ import { Questions, stepAt } from "./questions.tsx";
 import { isSignedBy, sameReport } from "./recorded.tsx";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
-import { receiptOf, saysAlready, situationOf } from "./situation.ts";
+import { isWaiting, receiptOf, saysAlready, situationOf } from "./situation.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import { whySettled } from "./story.tsx";
 import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
 import { Typed } from "./unsent.tsx";
-import { useElectionZone } from "./zone.ts";
 
 const say = words.report;
 
@@ -53,6 +55,28 @@ export function Night(card: OpenedCard) {
       )}
     </WithCard>
   );
+}
+
+const ZONE = "tally.zone";
+
+/** Shows times in the election's time zone, which this phone keeps for visits without a network. */
+function useElectionZone(): void {
+  const [, setZone] = useState(() => applied(kept<string>(ZONE)));
+  useEffect(() => {
+    void learnNodes().then(
+      (node) => {
+        if (node === null) return;
+        keep(ZONE, node.time_zone ?? null);
+        setZone(applied(node.time_zone ?? null));
+      },
+      () => undefined,
+    );
+  }, []);
+}
+
+function applied(zone: string | null): string | null {
+  showTimesIn(zone);
+  return zone;
 }
 
 function Chair(card: OpenedCard) {
@@ -93,14 +117,7 @@ function Chair(card: OpenedCard) {
       location.hash = "";
       return;
     }
-    const content = {
-      election: unit.election,
-      genesis: unit.genesis,
-      unit: unit.unit,
-      rules,
-      sheet: sheetOf(room),
-      head: (await headBeside(newest)) ?? head,
-    };
+    const content = { ...unit, rules, sheet: sheetOf(room), head: (await headBeside(newest)) ?? head };
     const report =
       (newest === undefined ? sameReport(reported, content, held) : null) ??
       (await sign(content, held, crypto.getRandomValues(new Uint8Array(16)), signingTime(card)));
@@ -116,15 +133,7 @@ function Chair(card: OpenedCard) {
   const needsReviewers = isReplacing ? whySettled(trace, form.certified) : own.afterCertification;
   const reported = useReported(step?.asks === "check" && isReplacing ? unit : null);
   const camera = usePhotograph(held, place, trace);
-  useRenewal(
-    () =>
-      step === null &&
-      !isSigning &&
-      isKept &&
-      areKept &&
-      !camera.isBegun &&
-      all.every(({ sent }) => sent.state !== "waiting"),
-  );
+  useRenewal(() => step === null && !isSigning && isKept && areKept && !camera.isBegun && !all.some(isWaiting));
   const isCallLater = useIsCallLater(line, newest);
   const entered = isCallOpen(line) || line.call?.entered?.leaf_hash === corrected ? null : line.call?.entered;
   // Above a question, only a report that operators have recorded meanwhile is news.

@@ -1,8 +1,8 @@
 /** What the pages of the chair and of the secretary share: the state of this phone, and the screens around the sheet. */
-import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { hasContests } from "../shared/caucus/contests.ts";
+import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { isOf } from "../shared/report/prove.ts";
 import { type Held, keys, reports } from "../shared/report/storage.ts";
@@ -60,34 +60,6 @@ export function practiceOf({ rules }: Room): string {
   return rules.award === null ? "?practice=count" : "?practice";
 }
 
-/** The first question. If there is a warning that the night has not begun, "Yes" is not the primary button. */
-export function IsThisYours({
-  card: { unit, leave },
-  room,
-  early,
-}: {
-  card: OpenedCard;
-  room: Room;
-  early: ComponentChildren;
-}) {
-  return (
-    <>
-      <p>{say.isThisYours}</p>
-      <h1 translate={false}>{unit.name}</h1>
-      {!unit.name.includes(unit.county) && <p translate={false}>{unit.county}</p>}
-      {early}
-      <div class="row">
-        <Begin room={room} look={early === false ? "button" : "button second"}>
-          {say.yes}
-        </Begin>
-        <button class="second" type="button" onClick={leave}>
-          {say.no}
-        </button>
-      </div>
-    </>
-  );
-}
-
 /** The link to the first question. */
 export function Begin({ room, look = "", children }: { room: Room; look?: string; children: string }) {
   const first = firstOf(room);
@@ -114,18 +86,14 @@ export const PlaceLine = ({ name, isKept, isOffline }: { name: string; isKept: b
 export const OtherElection = ({ card: { unit, leave } }: { card: OpenedCard }) => (
   <>
     <Says what="wrong">{say.otherElection(unit.rehearsal)}</Says>
-    <button class="second" type="button" onClick={leave}>
-      {own.anotherCard}
-    </button>
+    <Button class="second" text={own.anotherCard} onClick={leave} />
   </>
 );
 
 /** Hides the figures before the phone is handed on. It also leads to a spare card or a replacement. */
 export const AnotherCard = ({ card: { leave } }: { card: OpenedCard }) => (
   <p class="quiet">
-    <button class="plain" type="button" onClick={leave}>
-      {own.anotherCard}
-    </button>
+    <Button class="plain" text={own.anotherCard} onClick={leave} />
   </p>
 );
 

@@ -49,12 +49,7 @@ export const isBehind = (report: Report, all: readonly Report[]): boolean =>
 
 /** The highest leaf for which this phone has a receipt. A report that is refused now comes after it. */
 export const lastLeaf = (reports: readonly Report[]): number =>
-  Math.max(
-    -1,
-    ...reports.map(({ sent }) =>
-      sent.state === "received" || sent.state === "verified" ? (sent.index ?? indexIn(sent.receipt)) : -1,
-    ),
-  );
+  Math.max(-1, ...reports.filter(({ sent }) => "receipt" in sent).map(position));
 
 /**
  * The report that the next one must correct: the last one from this phone, or the report that counts in its place.

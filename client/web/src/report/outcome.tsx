@@ -1,8 +1,9 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, JSX } from "preact";
 import { useContext, useState } from "preact/hooks";
 import { encode } from "uqr";
 import { Calling } from "../shared/calling.tsx";
+import { Button, Notice } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { sheetIn } from "../shared/report/note.ts";
 import { checkedLeaves, type Report, type Sent } from "../shared/report/storage.ts";
@@ -11,10 +12,10 @@ import { StartCorrection } from "./correction.tsx";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { SendAgain } from "./lost.tsx";
 import { OtherWays } from "./other-ways.tsx";
 import { BegunPhotograph, Camera, PhotographSection } from "./photograph.tsx";
 import { useReview } from "./review.tsx";
+import { sendAgain } from "./send.ts";
 import { receiptOf, type Situation } from "./situation.ts";
 import type { Room } from "./steps.tsx";
 import { OwnStory } from "./story.tsx";
@@ -155,14 +156,30 @@ export function AfterReceipt({ report, telephone }: { report: Report; telephone:
   return receipt && <Checked isUnchecked={receipt.isUnchecked === true} />;
 }
 
-export const Checked = ({ isUnchecked }: { isUnchecked: boolean }) =>
-  isUnchecked ? (
-    <p class="again">
-      <b>!</b> {own.unchecked}
-    </p>
-  ) : (
-    <p class="soft">{own.mayLag}</p>
+/** The offer to send reports again that the log has lost. */
+function SendAgain({ report, telephone }: { report: Report; telephone: string | null }): JSX.Element {
+  const [step, setStep] = useState<"offered" | "sending" | "sent" | "failed">("offered");
+  const send = async (): Promise<void> => {
+    setStep("sending");
+    setStep((await sendAgain(report).catch(() => false)) ? "sent" : "failed");
+  };
+  return (
+    <>
+      <p>
+        <Button text={own.sendAgain} disabled={step === "sending"} onClick={() => void send()} />
+      </p>
+      {step === "sent" && <p role="status">{own.sentAgain}</p>}
+      {step === "failed" && (
+        <Says what="again">
+          <Calling text={own.notSentAgain} telephone={telephone} />
+        </Says>
+      )}
+    </>
   );
+}
+
+export const Checked = ({ isUnchecked }: { isUnchecked: boolean }) =>
+  isUnchecked ? <Notice text={own.unchecked} /> : <p class="soft">{own.mayLag}</p>;
 
 export const isRevoked = (sent: Sent): boolean => sent.state === "refused" && sent.code === "revoked_key";
 
@@ -245,15 +262,9 @@ function Keep({ receipt, name, code }: { receipt: string; name: string; code: st
   return (
     <>
       <div class="row">
-        <button class="plain" type="button" onClick={() => print()}>
-          {say.print}
-        </button>
-        <button class="plain" type="button" onClick={save}>
-          {say.save}
-        </button>
-        <button class="plain" type="button" onClick={draw}>
-          {say.showCode}
-        </button>
+        <Button class="plain" text={say.print} onClick={() => print()} />
+        <Button class="plain" text={say.save} onClick={save} />
+        <Button class="plain" text={say.showCode} onClick={draw} />
       </div>
       {drawn !== null && <img src={drawn} alt={code} width="264" height="264" />}
     </>

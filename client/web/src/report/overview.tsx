@@ -9,12 +9,12 @@ import { useReported } from "../shared/report/reported.ts";
 import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { StartCorrection } from "./correction.tsx";
-import { isEarly, PractiseFirst } from "./early.tsx";
+import { IsThisYours, PractiseLater } from "./early.tsx";
 import { Entered } from "./entered.tsx";
 import { say } from "./headquarters-words.ts";
 import { ExpectedCall } from "./help.tsx";
 import type { Line } from "./line.ts";
-import { AnotherCard, IsThisYours, type OpenedCard, practiceOf } from "./opened-card.tsx";
+import { AnotherCard, type OpenedCard, practiceOf } from "./opened-card.tsx";
 import { LOOK, Outcome, OwnFigures, Panel, stateOf } from "./outcome.tsx";
 import { BegunPhotograph } from "./photograph.tsx";
 import { Recorded } from "./recorded.tsx";
@@ -46,19 +46,14 @@ function OpenCall({ line }: { line: Line }): JSX.Element {
 
 /** The precinct has no report. */
 export function Start({ card, room, line, isSettled }: Props): JSX.Element {
-  const practice = practiceOf(room);
   return (
     <>
       {isCallOpen(line) && <Says what="again">{say.callOrPage}</Says>}
       <ExpectedCall line={line} />
-      <IsThisYours card={card} room={room} early={isEarly(card) && <PractiseFirst card={card} practice={practice} />} />
+      <IsThisYours card={card} room={room} />
       <p>{words.report.lede}</p>
       {isSettled && <Says what="again">{say.afterCertification}</Says>}
-      {!isEarly(card) && (
-        <p>
-          <a href={practice}>{words.report.practise}</a>
-        </p>
-      )}
+      <PractiseLater card={card} room={room} />
       <BegunPhotograph />
     </>
   );

@@ -2,6 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { hex } from "../../../verifier/src/bytes.ts";
 import type { SheetOfUnit } from "../shared/api.ts";
+import { useWarningOnLeave } from "../shared/renewal.ts";
 import { isSecretary } from "../shared/report/card.ts";
 import { newestFirst } from "./order.ts";
 import { keepSending } from "./send.ts";
@@ -59,16 +60,7 @@ export function useReports(held: Held, { unit, genesis }: SheetOfUnit): Reports 
   };
   useEffect(() => keepSending(held, show), [held, unit, reports.length]);
   const isPartnerWaiting = ofUnit().some(({ entry, sent }) => sent.state === "waiting" && (entry === undefined) === isSecretary(held));
-  const isLost = !areKept && (reports[0]?.sent.state === "waiting" || isPartnerWaiting);
-  useEffect(() => {
-    if (!isLost) return;
-    const ask = (event: BeforeUnloadEvent): void => {
-      event.preventDefault();
-      event.returnValue = true;
-    };
-    addEventListener("beforeunload", ask);
-    return () => removeEventListener("beforeunload", ask);
-  }, [isLost]);
+  useWarningOnLeave(!areKept && (reports[0]?.sent.state === "waiting" || isPartnerWaiting));
   return {
     reports, areRead, areKept, isPartnerWaiting,
     latest: async () => {

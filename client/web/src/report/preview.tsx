@@ -1,6 +1,7 @@
 /** Shows a chair her photograph before it is sent, with a warning for each flaw. She can always send it. */
 import { useEffect, useState } from "preact/hooks";
-import { Says } from "../shared/frame.tsx";
+import { Button } from "../shared/elements.tsx";
+import { Says, Warnings } from "../shared/frame.tsx";
 import type { Photograph } from "../shared/report/storage.ts";
 import { type Expected, mismatchOf, missingPages, type SheetCode } from "../shared/sheet/code.ts";
 import { readImage } from "../shared/sheet/image.ts";
@@ -63,9 +64,7 @@ export function Preview({ pages, send, discard }: Props) {
         <button class={hasWarning ? "second" : ""} type="button" onClick={() => send(missing)}>
           {hasWarning ? say.sendAnyway : say.sendPhotograph}
         </button>
-        <button class="plain" type="button" onClick={discard}>
-          {say.discardPhotograph}
-        </button>
+        <Button class="plain" text={say.discardPhotograph} onClick={discard} />
       </div>
     </>
   );
@@ -78,11 +77,7 @@ function Page({ page, name, warnings }: { page: Photograph; name: string; warnin
   return (
     <div role={warnings.length > 0 ? "alert" : undefined}>
       <img class="chosen" src={address} alt={name} />
-      {warnings.map((warning) => (
-        <Says key={warning} what="again">
-          {warning}
-        </Says>
-      ))}
+      <Warnings sentences={warnings} />
     </div>
   );
 }

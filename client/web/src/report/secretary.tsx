@@ -7,6 +7,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Calling } from "../shared/calling.tsx";
 import { partOf } from "../shared/caucus/contests.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
+import { Button } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
 import { signEntry } from "../shared/report/note.ts";
@@ -14,25 +15,16 @@ import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
-import { isEarly, PractiseFirst, SendEarly } from "./early.tsx";
+import { IsThisYours, isEarly, PractiseLater, SendEarly } from "./early.tsx";
 import { say as shared } from "./headquarters-words.ts";
 import { useNews } from "./news.ts";
-import {
-  AnotherCard,
-  IsThisYours,
-  type OpenedCard,
-  OtherElection,
-  PlaceLine,
-  practiceOf,
-  useReadiness,
-  WeakerKey,
-} from "./opened-card.tsx";
+import { AnotherCard, type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
 import { nextEntry } from "./order.ts";
 import { AfterReceipt, isRevoked, LOOK, OwnFigures, Panel, stateOf, Unrecorded } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
-import { receiptOf, situationOf } from "./situation.ts";
+import { isWaiting, receiptOf, situationOf } from "./situation.ts";
 import { type Room, sheetOf } from "./steps.tsx";
 import { isTrial, signingTime, Trial, useTrial } from "./trials.tsx";
 import { Typed } from "./unsent.tsx";
@@ -54,18 +46,12 @@ export function Secretary(card: OpenedCard) {
   useEffect(() => {
     document.title = `${unit.name} – ${say.title}`;
   }, [unit.name]);
-  useRenewal(
-    () => step === null && !isSigning && isKept && areKept && all.every(({ sent }) => sent.state !== "waiting"),
-  );
+  useRenewal(() => step === null && !isSigning && isKept && areKept && !all.some(isWaiting));
 
   const send = async (): Promise<void> => {
     setSigning(true);
-    const entry = await signEntry(
-      { ...unit, rules, sheet: sheetOf(room) },
-      held,
-      nextEntry(await latest()),
-      signingTime(card),
-    );
+    const content = { ...unit, rules, sheet: sheetOf(room) };
+    const entry = await signEntry(content, held, nextEntry(await latest()), signingTime(card));
     add({ ...entry, sent: { state: "waiting", isUntried: !navigator.onLine } });
     location.hash = "";
   };
@@ -130,18 +116,10 @@ export function Secretary(card: OpenedCard) {
 function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; isReadyOffline: boolean }) {
   return (
     <>
-      <IsThisYours
-        card={card}
-        room={room}
-        early={isEarly(card) && <PractiseFirst card={card} practice={practiceOf(room)} sentence={say.notOpen} />}
-      />
+      <IsThisYours card={card} room={room} sentence={say.notOpen} />
       <p>{say.lede}</p>
       <p>{words.report.lede}</p>
-      {!isEarly(card) && (
-        <p>
-          <a href={practiceOf(room)}>{words.report.practise}</a>
-        </p>
-      )}
+      <PractiseLater card={card} room={room} />
       {isReadyOffline && <p class="soft">{shared.readyOffline}</p>}
       <WeakerKey held={card.held} />
     </>
@@ -151,17 +129,14 @@ function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; i
 /** An entry that waits for the chair's report is in order. One that differs, or may differ, is not. */
 const ENTRY_LOOK = { ...LOOK, unknown: LOOK.sending, none: LOOK.unknown, rival: LOOK.declined };
 
-function EntryOutcome({
-  entry,
-  isKept,
-  isNewCode,
-  room,
-}: {
+interface EntryProps {
   entry: Report;
   isKept: boolean;
   isNewCode: boolean;
   room: Room;
-}) {
+}
+
+function EntryOutcome({ entry, isKept, isNewCode, room }: EntryProps) {
   const [state, receipt] = [stateOf(entry), receiptOf(entry)];
   const [title, next = ""] = isRevoked(entry.sent) ? say.revoked : { ...words.report.states, ...say.states }[state];
   const { telephone } = room.rules;
@@ -184,9 +159,7 @@ function EntryOutcome({
       <OwnFigures report={entry} room={room}>
         {!isRevoked(entry.sent) && state !== "lost" && (
           <p>
-            <button class="second" type="button" onClick={() => go(addressOf("check"))}>
-              {say.correct}
-            </button>
+            <Button class="second" text={say.correct} onClick={() => go(addressOf("check"))} />
           </p>
         )}
       </OwnFigures>

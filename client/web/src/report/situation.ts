@@ -1,7 +1,6 @@
 /** The two things that a chair always sees: what counts now, and what she has not sent. */
 import { fromBase64, hex } from "../../../verifier/src/bytes.ts";
-import { changedCells } from "../shared/caucus/changes.ts";
-import { type Cell, nameOf, type Rules, type Sheet } from "../shared/caucus/rules.ts";
+import { type Cell, changedCells, nameOf, type Rules, type Sheet } from "../shared/caucus/rules.ts";
 import { valueIn } from "../shared/lines.ts";
 import { codeOfHex } from "../shared/receipt-code.ts";
 import { type Content, figureLines, sheetIn } from "../shared/report/note.ts";
@@ -63,6 +62,8 @@ const COUNTING: Record<Standing, Counting["kind"]> = {
 };
 
 export const receiptOf = ({ sent }: Report): Received | null => ("receipt" in sent ? sent : null);
+
+export const isWaiting = ({ sent }: Report): boolean => sent.state === "waiting";
 
 export function situationOf(phone: Phone, told: Told): Situation {
   const [newest] = phone.reports;

@@ -3,9 +3,8 @@ import type { JSX } from "preact";
 import { useContext } from "preact/hooks";
 import type { Unit } from "../shared/api.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
-import { ChangedNumbers, Events, Reason } from "../shared/story/events.tsx";
+import { ChangedNumbers, Reason, TitledEvents } from "../shared/story/events.tsx";
 import { type Fate, fateOf, lastReportIn } from "../shared/story/fate.ts";
-import { storyWords } from "../shared/words/story.ts";
 import { say } from "./headquarters-words.ts";
 import { Trace } from "./news.ts";
 
@@ -35,12 +34,8 @@ export function Overruled({ leaf, rules }: { leaf: string; rules: Rules }): JSX.
 export function OwnStory({ leaf, rules }: { leaf?: string; rules: Rules }): JSX.Element | null {
   const story = useContext(Trace)?.story;
   if (story == null || story.events.length === 0) return null;
-  return (
-    <>
-      <h2>{storyWords.title}</h2>
-      <Events story={story} rules={rules} own={story.events.find((it) => it.leaf_hash === leaf)?.leaf_index} />
-    </>
-  );
+  const own = story.events.find((it) => it.leaf_hash === leaf)?.leaf_index;
+  return <TitledEvents story={story} rules={rules} own={own} />;
 }
 
 /** Why a correction waits for reviewers. */

@@ -1,11 +1,11 @@
 /** Forms with which a chair asks for a call or sends a question. What she types stays until headquarters has it. */
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import { Button, submitting } from "../shared/elements.tsx";
 import { Says } from "../shared/frame.tsx";
 import { useRepeated } from "../shared/repeated.ts";
 import { words } from "../shared/words/report/index.ts";
 import type { Call } from "./call.ts";
-import { CallWord } from "./call-word.tsx";
 import { say as own } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { Asked } from "./messages.tsx";
@@ -51,6 +51,18 @@ export function Telephone({ line }: { line: Line }): JSX.Element {
   );
 }
 
+/** The word by which she recognises a call from headquarters. */
+export const CallWord = ({ word }: { word: Call["word"] | undefined }) =>
+  typeof word !== "string" ? null : (
+    <p>
+      {say.callWord}{" "}
+      <strong class="spoken" translate={false}>
+        {word}
+      </strong>
+      . {say.noCallWord}
+    </p>
+  );
+
 function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
   return (
     <>
@@ -61,9 +73,7 @@ function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
       {call.signatures <= 1 && <p>{call.signatures === 1 ? own.secondCall : own.callSteps}</p>}
       {call.signatures <= 1 && navigator.onLine && <p>{say.pageIsFaster}</p>}
       {call.signatures === 0 && call.ahead !== null && (
-        <button class="plain" type="button" onClick={() => line.wishes.send("no_call")}>
-          {say.noCall}
-        </button>
+        <Button class="plain" text={say.noCall} onClick={() => line.wishes.send("no_call")} />
       )}
     </>
   );
@@ -71,12 +81,8 @@ function Queued({ call, line }: { call: Call; line: Line }): JSX.Element {
 
 function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
   const { phone, caller } = wishes.typed;
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    wishes.send({ call: { phone, caller } });
-  };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submitting(() => wishes.send({ call: { phone, caller } }))}>
       {navigator.onLine && <p>{say.pageIsFaster}</p>}
       <p>
         <label for="phone">{say.phone}</label>
@@ -107,12 +113,8 @@ function CallForm({ line: { wishes } }: { line: Line }): JSX.Element {
 /** A form for a question, or for the answer to one from headquarters. A reply appears on this page. */
 function Question({ line: { wishes }, isAnswer }: { line: Line; isAnswer: boolean }): JSX.Element {
   const { question } = wishes.typed;
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    wishes.send({ answer: { question: question.trim() } });
-  };
   return (
-    <form onSubmit={submit}>
+    <form onSubmit={submitting(() => wishes.send({ answer: { question: question.trim() } }))}>
       <p>
         <label for="question">{isAnswer ? own.answer : own.question}</label>
         <textarea

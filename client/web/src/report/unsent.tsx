@@ -1,6 +1,7 @@
 /** What counts while a report has no receipt, and what a chair has typed and not signed. */
 import type { JSX } from "preact";
 import { nameOf, type Sheet } from "../shared/caucus/rules.ts";
+import { Button } from "../shared/elements.tsx";
 import { sheetIn } from "../shared/report/note.ts";
 import { cellTitle } from "../shared/titles.ts";
 import { count } from "../shared/words/report/index.ts";
@@ -57,12 +58,8 @@ export function Typed({ unsent, room }: { unsent: Unsent; room: Room }): JSX.Ele
           <p key={nameOf(cell)}>{say.typedInstead(cellTitle(room.rules, cell), count(was), count(is))}</p>
         ))}
       <div class="row">
-        <button type="button" onClick={() => (known === null ? go(firstOf(room)) : correct(room, known))}>
-          {say.lookAtTyped}
-        </button>
-        <button class="plain" type="button" onClick={() => confirm(say.reallyDiscard) && discard()}>
-          {say.discardTyped}
-        </button>
+        <Button text={say.lookAtTyped} onClick={() => (known === null ? go(firstOf(room)) : correct(room, known))} />
+        <Button class="plain" text={say.discardTyped} onClick={() => confirm(say.reallyDiscard) && discard()} />
       </div>
     </section>
   );

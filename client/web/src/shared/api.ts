@@ -1,4 +1,5 @@
 /** Requests to nodes. The types come from the nodes' own API description. */
+import { attempt } from "../../../verifier/src/bytes.ts";
 import type { components } from "../schema.d.ts";
 import { type Asked, askAnyNode } from "./anywhere.ts";
 import { sendAsReader } from "./embargo.ts";
@@ -32,13 +33,7 @@ export function sentenceIn(said: string): string {
   }
 }
 
-function refusalIn(said: string): unknown {
-  try {
-    return (JSON.parse(said) as { refusal?: unknown }).refusal ?? null;
-  } catch {
-    return null;
-  }
-}
+const refusalIn = (said: string): unknown => attempt(() => (JSON.parse(said) as { refusal?: unknown }).refusal) ?? null;
 
 /** Statuses by which a node or a proxy says that it cannot serve a request now, whatever the request is. */
 const isUnavailable = ({ status, refusal }: Refused): boolean => refusal === null && (status >= 500 || [408, 410, 429].includes(status));

@@ -108,7 +108,7 @@ export function OtherLanguage() {
   );
 }
 
-const SHAPES = { done: "✓", again: "!", wrong: "✕", wait: "…" };
+export const SHAPES = { done: "✓", again: "!", wrong: "✕", wait: "…" };
 
 /** A sentence whose meaning is also shown by a colour, a shape and a word. A missing answer is nobody's mistake. */
 export function Says({ what, children }: { what: keyof typeof SHAPES; children: ComponentChildren }) {
@@ -124,3 +124,10 @@ export function Says({ what, children }: { what: keyof typeof SHAPES; children: 
     </p>
   );
 }
+
+export const Warnings = ({ sentences }: { sentences: readonly string[] }) =>
+  sentences.map((sentence) => (
+    <Says key={sentence} what="again">
+      {sentence}
+    </Says>
+  ));

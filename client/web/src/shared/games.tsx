@@ -1,7 +1,7 @@
 /** The games of chance that a sheet records. */
 import type { JSX } from "preact";
 import type { Rules, Tie } from "./caucus/rules.ts";
-import { rowTitle } from "./row-title.ts";
+import { rowTitle } from "./titles.ts";
 import { words } from "./words/report/index.ts";
 
 export const Games = ({ rules, ties }: { rules: Rules; ties: readonly Tie[] }): JSX.Element => (

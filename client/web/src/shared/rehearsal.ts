@@ -4,6 +4,7 @@
  * has one address (`hasOneAddress`), because one node's word must not delete a live report.
  */
 
+import { attempt } from "../../../verifier/src/bytes.ts";
 import { keep, kept } from "./kept.ts";
 import { photographs, reports } from "./report/storage.ts";
 import { hasOneAddress, learnNodes } from "./submission/nodes.ts";
@@ -39,7 +40,8 @@ export function watchRehearsal(): Restart | null {
   look();
   setInterval(look, LOOKS_MS);
   document.addEventListener("visibilitychange", look);
-  return withStorage(() => {
+  // A browser may refuse access to its storage.
+  return attempt(() => {
     const restart = sessionStorage.getItem(RESTART) as Restart | null;
     sessionStorage.removeItem(RESTART);
     return restart;
@@ -78,13 +80,13 @@ async function startAgain(run: Run, restart: Restart): Promise<never> {
   // If another tab has done this, the stored reports already belong to the new log.
   if (restartBetween(kept<Run>(RUN), run) !== null) {
     await Promise.all([reports.clear(), photographs.clear()]);
-    withStorage(() => {
+    attempt(() => {
       const names = Object.keys(localStorage).filter((name) => name.startsWith("tally.") && !LASTING.includes(name));
       for (const name of names) localStorage.removeItem(name);
     });
     keep(RUN, run);
   }
-  withStorage(() => {
+  attempt(() => {
     sessionStorage.clear();
     sessionStorage.setItem(RESTART, restart);
     // The card that has just opened this page is meant for the new log: see `secret.ts`.
@@ -94,13 +96,4 @@ async function startAgain(run: Run, restart: Restart): Promise<never> {
   if (location.pathname === "/report") history.replaceState(null, "", location.pathname + location.search);
   location.reload();
   return new Promise(() => undefined);
-}
-
-/** Null if the browser refuses access to its storage. */
-function withStorage<T>(work: () => T): T | null {
-  try {
-    return work();
-  } catch {
-    return null;
-  }
 }

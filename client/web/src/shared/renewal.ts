@@ -73,3 +73,17 @@ export function useRenewal(mayLeave: () => boolean): void {
     };
   }, []);
 }
+
+/** Has the browser ask before the page is closed or reloaded, while that would lose something. */
+export function useWarningOnLeave(wouldLose: boolean): void {
+  useEffect(() => {
+    if (!wouldLose) return;
+    const warn = (event: BeforeUnloadEvent): void => {
+      event.preventDefault();
+      // Chrome before version 119 asks only if this is set.
+      event.returnValue = true;
+    };
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [wouldLose]);
+}

@@ -1,8 +1,20 @@
-/** The names of a sheet's columns and cells, in the reader's language. They are for the screen only. */
+/** The names of a sheet's rows, columns and cells, in the reader's language. They are for the screen only. */
+import { partGroup, partOfRow } from "./caucus/contests.ts";
 import type { Cell, Column, Rules } from "./caucus/rules.ts";
-import { rowTitle } from "./row-title.ts";
 import { label } from "./words/labels.ts";
 import { words } from "./words/report/index.ts";
+
+/** `Ash`, `Levy: Yes`, or `Levy` for the row of a contest. */
+export function rowTitle(rules: Rules, row: string): string {
+  const part = partOfRow(rules, row);
+  const group = part?.groups.find(({ id }) => id === partGroup(part, row));
+  const contest = part?.contest?.name;
+  return group === undefined ? (contest ?? row) : titled(contest ?? "", label(group.name));
+}
+
+/** A text after the name of its subject, such as `Governor: Ash`. A name that ends in a mark gets no colon. */
+export const titled = (name: string, text: string): string =>
+  name === "" ? text : `${name}${/[?.:]$/.test(name) ? "" : ":"} ${text}`;
 
 /** A column's title. Those of Iowa 2020 have places where a word may be divided. */
 export const titleOf = ({ id, name }: Column): string =>

@@ -1,11 +1,11 @@
 /** Finds the precinct of a paper sheet: by a hand scanner, a camera, a picture, or its name. */
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { Button } from "../../shared/elements.tsx";
 import { isOfElection, parseSheetCode, type SheetCode } from "../../shared/sheet/code.ts";
 import { codeOnImage } from "../../shared/sheet/image.ts";
 import { useFocus, useNext } from "../focus.ts";
 import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";
-import { Camera, mayUseCamera } from "./camera.tsx";
 import { type Outcome, type Precinct, readPrecinct, whyUnread } from "./precinct.ts";
 import { say } from "./words.ts";
 
@@ -38,6 +38,7 @@ export function FindSheet({ genesis, last = null, open }: Props) {
     else if (code.unit === null) tell(say.spare);
     else choose(code.unit);
   };
+  const film = (): void => setFilming(!isFilming);
   const pick = async (field: HTMLInputElement): Promise<void> => {
     const file = field.files?.[0];
     if (file === undefined) return;
@@ -62,11 +63,7 @@ export function FindSheet({ genesis, last = null, open }: Props) {
       />
       <Problem text={problem} what={problem === say.spare ? "again" : "wrong"} />
       <div class="row">
-        {mayUseCamera() && (
-          <button class="second" type="button" onClick={() => setFilming(!isFilming)}>
-            {isFilming ? say.stopCamera : say.useCamera}
-          </button>
-        )}
+        {mayUseCamera() && <Button class="second" text={isFilming ? say.stopCamera : say.useCamera} onClick={film} />}
         <label class="button second pick">
           {say.usePicture}
           <input type="file" accept="image/*" onChange={({ currentTarget }) => void pick(currentTarget)} />
@@ -75,4 +72,38 @@ export function FindSheet({ genesis, last = null, open }: Props) {
       {isFilming && <Camera found={(code) => take(code, say.noSheetCode)} failed={() => take(null, say.noCamera)} />}
     </>
   );
+}
+
+/** The pause between two searches, in which the page answers to keys and clicks. */
+const PAUSE_MS = 300;
+
+/** Browsers offer cameras only in a secure context. */
+const mayUseCamera = (): boolean => "mediaDevices" in navigator;
+
+/** Looks for a sheet's code with this device's camera. No picture leaves the page. */
+function Camera({ found, failed }: { found: (code: SheetCode) => void; failed: () => void }) {
+  const video = useRef<HTMLVideoElement>(null);
+  useEffect(() => {
+    const opening = navigator.mediaDevices.getUserMedia({ video: { facingMode: "environment", width: 1920 } });
+    const search = async (stream: MediaStream): Promise<void> => {
+      if (video.current !== null) video.current.srcObject = stream;
+      while (video.current !== null) {
+        const code = video.current.videoWidth === 0 ? null : await codeOnImage(video.current);
+        if (code !== null && video.current !== null) return found(code);
+        await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+      }
+    };
+    void opening.then(search, failed);
+    return () => void opening.then(stop, () => undefined);
+  }, []);
+  return (
+    <>
+      <p role="status">{say.holdCode}</p>
+      <video class="camera" ref={video} autoplay muted playsInline />
+    </>
+  );
+}
+
+function stop(stream: MediaStream): void {
+  for (const track of stream.getTracks()) track.stop();
 }

@@ -1,15 +1,16 @@
 /** The paper desk. The sheet in the hand is the work item, so there is no queue. */
 import { useState } from "preact/hooks";
+import { Button } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import type { AtDesk } from "../current-item.ts";
-import { TIMED, useFollowed } from "../reader.ts";
+import { LONG_LIST, TIMED, useFollowed, useRead } from "../reader.ts";
+import { read, type SheetRow } from "../session.ts";
 import { say as atDesk } from "../words.ts";
 import { draftAt, forgetDraft } from "./draft.ts";
 import { FindSheet } from "./find.tsx";
-import { Pile } from "./pile.tsx";
-import { type Outcome, type Precinct, readPrecinct } from "./precinct.ts";
+import { nameOf, type Outcome, type Precinct, readPrecinct } from "./precinct.ts";
 import { PaperSheet } from "./sheet.tsx";
-import { say } from "./words.ts";
+import { say, stateName } from "./words.ts";
 
 export function Paper(props: AtDesk) {
   const { item, me } = props.desk;
@@ -44,6 +45,29 @@ function TypeSheets(props: AtDesk) {
     <div class="view idle">
       <h1 tabIndex={-1}>{say.title}</h1>
       <FindSheet genesis={desk.genesis} last={outcome} open={setPrecinct} />
+    </div>
+  );
+}
+
+/** The reviewers' pile of paper sheets. A sheet's code opens the review of its precinct. */
+function Pile({ desk, does }: AtDesk) {
+  const rows = useRead(() => read<SheetRow[]>("/v1/headquarters/sheets"), [], LONG_LIST) ?? [];
+  const waiting = rows.filter(({ paper }) => paper === "differs" || paper === "only-paper");
+  const review = (unit: string): void => void does({ review: { unit } });
+  return (
+    <div class="view idle">
+      <h1 tabIndex={-1}>{say.pile}</h1>
+      <p>{say.pileLede}</p>
+      <FindSheet genesis={desk.genesis} open={({ place }) => review(place.unit)} />
+      {waiting.length > 0 && <h2>{say.waiting}</h2>}
+      <ol class="places reviews">
+        {waiting.map((row) => (
+          <li key={row.unit}>
+            <Button class="plain" text={nameOf(row)} onClick={() => review(row.unit)} />
+            <small>{stateName(row.paper)}</small>
+          </li>
+        ))}
+      </ol>
     </div>
   );
 }

@@ -1,5 +1,6 @@
 /** The screen for one paper sheet. It never shows a figure of the report. */
 import { isCountedOnce } from "../../shared/caucus/award.ts";
+import { Button } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import { date, time } from "../../shared/words/index.ts";
 import { figuresOn, sheetOf } from "../figures.ts";
@@ -41,9 +42,7 @@ export function PaperSheet(paper: OpenPaper) {
       </SureButton>
     </>
   ) : (
-    <button class="second" type="button" onClick={() => close(null)}>
-      {say.another}
-    </button>
+    <Button class="second" text={say.another} onClick={() => close(null)} />
   );
   const source = (
     <div class="talk">
@@ -82,12 +81,8 @@ const Signatures = ({ yes, no }: { yes: () => void; no: () => void }) => (
   <>
     <BeforeSigning>{say.areSigned}</BeforeSigning>
     <div class="row">
-      <button type="button" onClick={yes}>
-        {say.bothSigned}
-      </button>
-      <button class="second" type="button" onClick={no}>
-        {say.notSigned}
-      </button>
+      <Button text={say.bothSigned} onClick={yes} />
+      <Button class="second" text={say.notSigned} onClick={no} />
     </div>
   </>
 );
@@ -137,17 +132,12 @@ function Figures({ entry: { precinct, step, typed, problem, change, check } }: {
 }
 
 function Footer({ entry: { precinct, step, typed, edit, check, sign } }: { entry: PaperEntry }) {
-  const back = (
-    <button class="second" type="button" disabled={step === "sending" || step === "comparing"} onClick={edit}>
-      {atDesk.changeFigure}
-    </button>
-  );
+  const isBusy = step === "sending" || step === "comparing";
+  const back = <Button class="second" text={atDesk.changeFigure} disabled={isBusy} onClick={edit} />;
   if (step === "typing" || step === "comparing")
     return (
       <>
-        <button type="button" disabled={step === "comparing"} onClick={() => void check()}>
-          {atDesk.photoDone}
-        </button>
+        <Button text={atDesk.photoDone} disabled={step === "comparing"} onClick={() => void check()} />
         {typed.asked.length > 0 && back}
       </>
     );

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { formOf, type SheetOfUnit } from "../../shared/api.ts";
 import type { Rules } from "../../shared/caucus/rules.ts";
-import { Says } from "../../shared/frame.tsx";
+import { Warnings } from "../../shared/frame.tsx";
 import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../shared/sheet/code.ts";
 import { printedGroups } from "../../shared/sheet/layout.ts";
 import type { Album } from "../album.ts";
@@ -52,11 +52,7 @@ export function CodeWarnings({ album, rules }: { album: Album; rules: Rules | un
   ].filter((warning) => warning !== false);
   return (
     <div class="codes" aria-live="polite">
-      {warnings.map((warning) => (
-        <Says key={warning} what="again">
-          {warning}
-        </Says>
-      ))}
+      <Warnings sentences={warnings} />
     </div>
   );
 }

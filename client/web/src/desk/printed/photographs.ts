@@ -5,7 +5,7 @@ import { type Expected, mismatchOf } from "../../shared/sheet/code.ts";
 import { readImage } from "../../shared/sheet/image.ts";
 import { boxesOf } from "../../shared/sheet/layout.ts";
 import type { FoundSheet, Reading } from "../../shared/sheet/read.ts";
-import type { Row } from "../rows.ts";
+import type { Row } from "../figures.ts";
 import { type Image, picture } from "../session.ts";
 
 export interface Photograph extends Omit<Reading, "flaws"> {

@@ -1,6 +1,6 @@
 /** The texts that publishers sign. The head of crate `receipt` defines their format. */
 import { kindForPeople, typeOf, valueIn } from "../../shared/lines.ts";
-import { header, plain } from "../notes.ts";
+import { reasonedText } from "../notes.ts";
 import type { Place } from "../proof.ts";
 
 export type Kind = "publish" | "hold" | "close" | "certify";
@@ -26,13 +26,7 @@ export const hasScope = (kind: Kind): boolean => kind === "publish" || kind === 
 
 /** The text of an act. Results are certified by a `close` whose reason names their totals: `totalsReason`. */
 export const actText = (place: Pick<Place, "election" | "genesis">, { kind, scope }: Act, reason: string): string =>
-  [
-    `precinct-tally/${kind === "certify" ? "close" : kind}/v1`,
-    ...header(place),
-    ...(hasScope(kind) ? [`scope ${written(scope)}`] : []),
-    `reason ${plain(reason)}`,
-    "",
-  ].join("\n");
+  reasonedText(kind === "certify" ? "close" : kind, place, hasScope(kind) ? [`scope ${written(scope)}`] : [], reason);
 
 export const totalsReason = ({ index, hash }: { index: number; hash: string }): string =>
   `certified totals ${index} ${hash}`;

@@ -1,15 +1,17 @@
 /** The page of a first signature: what the act concerns, its figures, each point to confirm, and the button. */
 import { useMemo, useRef, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
+import { Button, TextField } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
+import type { Area } from "../../shared/results/documents.ts";
 import { words } from "../../shared/words/index.ts";
 import { type Effect, effectOf, leafToName, naming, stopIn, useEffectOf } from "../act-effect.ts";
 import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
+import { FindPlace } from "../place.tsx";
 import { Problem } from "../problem.tsx";
 import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
-import { TextField } from "../text-field.tsx";
 import { aboutTrials, OPENING_REASON } from "../trials.tsx";
 import { useTyped } from "../typed.ts";
 import { actText, hasScope, type Scope, scopeIn, written } from "./act.ts";
@@ -19,7 +21,6 @@ import { SigningPage } from "./page.tsx";
 import { usePoints } from "./points.tsx";
 import { Preview } from "./preview.tsx";
 import { type NewAct, type Publisher, sentenceOf, useName } from "./publisher.tsx";
-import { ScopeFields } from "./scope.tsx";
 import { say } from "./words.ts";
 
 export function Choose({ start, publisher }: { start: NewAct; publisher: Publisher }) {
@@ -105,9 +106,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       {why === OUTDATED && (
         <>
           <Says what="again">{say.closeFirst}</Says>
-          <button type="button" onClick={() => open({ kind: "close" })}>
-            {say.begin.close}
-          </button>
+          <Button text={say.begin.close} onClick={() => open({ kind: "close" })} />
         </>
       )}
       {why !== OUTDATED && scope !== null && <Preview kind={kind} effect={effect} now={now} figures={figures} />}
@@ -128,5 +127,59 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
         </div>
       )}
     </SigningPage>
+  );
+}
+
+const SCOPES = ["all", "county", "unit"] as const satisfies readonly Scope["of"][];
+
+interface ScopeProps {
+  /** Null while no county or precinct is chosen. */
+  scope: Scope | null;
+  name: string;
+  counties: readonly Area[];
+  choose: (scope: Scope | null) => void;
+}
+
+/** The fields that choose what a publish or hold concerns. */
+function ScopeFields({ scope, name, counties, choose }: ScopeProps) {
+  const [of, setOf] = useState<Scope["of"]>(scope?.of ?? "county");
+  const change = (next: Scope["of"]): void => {
+    setOf(next);
+    choose(next === "all" ? { of: next } : null);
+  };
+  return (
+    <div class="scope-fields">
+      <fieldset class="choices">
+        <legend>{say.where}</legend>
+        {SCOPES.map((one) => (
+          <label key={one}>
+            <input type="radio" name="scope" checked={of === one} onChange={() => change(one)} /> {say.scopes[one]}
+          </label>
+        ))}
+      </fieldset>
+      {of === "county" && (
+        <select
+          aria-label={say.county}
+          required
+          value={scope?.of === "county" ? scope.id : ""}
+          onChange={({ currentTarget: { value: id } }) => choose(id === "" ? null : { of, id })}
+        >
+          <option value="">{say.choose}</option>
+          {[...counties]
+            .sort((one, other) => one.name.localeCompare(other.name))
+            .map(({ id, name: called }) => (
+              <option key={id} value={id}>
+                {called}
+              </option>
+            ))}
+        </select>
+      )}
+      {of === "unit" && scope === null && <FindPlace choose={(id) => choose({ of, id })} />}
+      {of === "unit" && scope !== null && (
+        <p>
+          <strong>{name}</strong> <Button class="plain" text={say.another} onClick={() => choose(null)} />
+        </p>
+      )}
+    </div>
   );
 }

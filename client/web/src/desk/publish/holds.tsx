@@ -1,4 +1,5 @@
 /** Every hold with the button that proposes to end it, and the buttons for a new hold or publication. */
+import { Button } from "../../shared/elements.tsx";
 import { hasResults } from "../../shared/results/documents.ts";
 import { count } from "../../shared/results/numbers.ts";
 import { actIn, scopeIn, written } from "./act.ts";
@@ -17,11 +18,7 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
         const act = actIn(note);
         return act?.kind === "publish" && written(act.scope) === scope;
       })?.number;
-  const show = (
-    <button class="second" type="button" onClick={() => open({ kind: "publish" })}>
-      {say.begin.publish}
-    </button>
-  );
+  const show = <Button class="second" text={say.begin.publish} onClick={() => open({ kind: "publish" })} />;
   const isAllShown = unpublished === 0 && missing === 0;
   return (
     <section>
@@ -46,14 +43,12 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
                 <span class="tag waits">{signer === desk.me?.number ? say.waiting : say.waitsForYou}</span>
               )}
               {signer === undefined && !now.all_or_nothing && (
-                <button
+                <Button
                   class="second"
-                  type="button"
+                  text={say.release}
                   aria-label={`${say.release} ${place}`}
                   onClick={() => open({ kind: "publish", scope: scopeIn(scope) })}
-                >
-                  {say.release}
-                </button>
+                />
               )}
             </li>
           );
@@ -61,9 +56,7 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
         {unreleased > 0 && <li>{say.neverPublished(count(unreleased))}</li>}
       </ul>
       <div class="row">
-        <button class="second" type="button" onClick={() => open({ kind: "hold" })}>
-          {say.begin.hold}
-        </button>
+        <Button class="second" text={say.begin.hold} onClick={() => open({ kind: "hold" })} />
         {hasResults(now) && !isAllShown && show}
       </div>
       <p class="soft">{now.log_closed ? say.embargo.holdsLater : say.notSecret}</p>

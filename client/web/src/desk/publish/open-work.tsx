@@ -1,21 +1,21 @@
 /** "Before you close": the work that is unfinished, and the buttons that close and certify. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { reasonOf } from "../../shared/api.ts";
+import { Button } from "../../shared/elements.tsx";
 import { sentenceOf } from "../act-warnings/sentence.ts";
+import { Problem } from "../problem.tsx";
+import { readFile } from "../session.ts";
 import { pointOf } from "./effect.tsx";
 import type { NightProgress } from "./night.ts";
 import type { Publisher } from "./publisher.tsx";
-import { Statement } from "./statement.tsx";
 import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
 
 const ACCEPTED_BY_CERTIFYING = ["late_reports", "early_reports"];
 
-export function OpenWork({
-  night,
-  publisher: { now, proposals, open },
-}: {
-  night: NightProgress;
-  publisher: Publisher;
-}) {
+export function OpenWork({ night, publisher }: { night: NightProgress; publisher: Publisher }) {
+  const { now, proposals, open } = publisher;
   const { isClosed, isOutdated, isCertified, underReview, next, forKeyHolders } = night;
   const missing = now.whole.progress.not_reported;
   const warned = night.openWork.filter(({ code }) => !(isCertified && ACCEPTED_BY_CERTIFYING.includes(code)));
@@ -27,9 +27,7 @@ export function OpenWork({
   const isDecided = !warned.some(({ code }) => code === "outcomes_open");
   const isPrimary = proposals.length === 0 && (isClosed || work.length === 0);
   const begin = (kind: "close" | "certify", label: string) => (
-    <button class={isPrimary && next === kind ? "" : "second"} type="button" onClick={() => open({ kind })}>
-      {label}
-    </button>
+    <Button class={isPrimary && next === kind ? "" : "second"} text={label} onClick={() => open({ kind })} />
   );
   return (
     <section>
@@ -71,6 +69,29 @@ function withBoldCount(sentence: string) {
     <>
       <b>{number}</b>
       {rest}
+    </>
+  );
+}
+
+/** The button that saves the statement of the certified result. */
+function Statement(): JSX.Element {
+  const [isWaiting, setWaiting] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const save = async (): Promise<void> => {
+    setWaiting(true);
+    setProblem(null);
+    try {
+      const href = URL.createObjectURL(await readFile("/v1/headquarters/statement"));
+      Object.assign(document.createElement("a"), { href, download: "statement.pdf" }).click();
+    } catch (error) {
+      setProblem(reasonOf(error));
+    }
+    setWaiting(false);
+  };
+  return (
+    <>
+      <Button text={say.statement} disabled={isWaiting} onClick={() => void save()} />
+      <Problem text={problem} />
     </>
   );
 }

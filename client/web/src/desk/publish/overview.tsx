@@ -1,8 +1,10 @@
 /** The publisher's first screen: the state in one sentence, the steps of the night, and what needs her. */
 import type { ComponentChildren } from "preact";
+import { Button } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import { CORRECTIONS } from "../../shared/results/addresses.ts";
 import { hasResults, publishedIn, type Totals } from "../../shared/results/documents.ts";
+import { momentOf } from "../../shared/results/headline.ts";
 import { count } from "../../shared/results/numbers.ts";
 import { embargoStatus } from "../../shared/words/embargo.ts";
 import { time, words } from "../../shared/words/index.ts";
@@ -11,12 +13,11 @@ import { Trials } from "../trials.tsx";
 import { actIn } from "./act.ts";
 import { Doubts, headlineOf, partsOf } from "./contests.tsx";
 import { Holds } from "./holds.tsx";
-import { useNight } from "./night.ts";
+import { type NightProgress, useNight } from "./night.ts";
 import { OpenWork } from "./open-work.tsx";
 import { Title } from "./page.tsx";
 import { type Proposed, type Publisher, sentenceOf, useName } from "./publisher.tsx";
 import { useScans } from "./scans.tsx";
-import { Steps } from "./steps.tsx";
 import { say } from "./words.ts";
 
 /** `children` are the messages about the last act. */
@@ -27,20 +28,15 @@ export function Overview({ publisher, children }: { publisher: Publisher; childr
   const own = proposals.filter((one) => !others.includes(one));
   const isPublished = night?.isPublished ?? hasResults(now);
   const isStopped = !hasResults(now) && now.withheld.some(({ scope }) => scope === "all");
+  const look = proposals.length > 0 ? "second" : "";
+  const show = (): void => open({ kind: "publish" });
+  const stop = (): void => open({ kind: "hold", scope: { of: "all" } });
   return (
     <div class="publish publisher-overview">
       <div class="night-state">
         <State totals={now} isPublished={isPublished} at={new Date(desk.time ?? Date.now())} />
-        {!isPublished && (
-          <button class={proposals.length > 0 ? "second" : ""} type="button" onClick={() => open({ kind: "publish" })}>
-            {say.begin.publish}
-          </button>
-        )}
-        {!isStopped && (
-          <button class="second stop" type="button" onClick={() => open({ kind: "hold", scope: { of: "all" } })}>
-            {say.withholdAll}
-          </button>
-        )}
+        {!isPublished && <Button class={look} text={say.begin.publish} onClick={show} />}
+        {!isStopped && <Button class="second stop" text={say.withholdAll} onClick={stop} />}
       </div>
       {night !== null && <Steps night={night} totals={now} />}
       {[...others, ...own].map((one) => (
@@ -107,6 +103,41 @@ function State({ totals, isPublished, at }: { totals: Totals; isPublished: boole
   );
 }
 
+/** The four steps of the night, each with its state in words. */
+function Steps({ night, totals }: { night: NightProgress; totals: Totals }) {
+  const { whole, paper, certified } = totals;
+  const { unpublished, not_reported: missing } = whole.progress;
+  const { steps } = say;
+  const shown = unpublished > 0 ? steps.notShown(count(unpublished)) : steps.allShown;
+  const open = missing > 0 ? steps.missing(count(missing)) : steps.allReported;
+  // A hold also writes the totals into the log, and then no second close is needed.
+  const closed = totals.official === "corrected" ? steps.closedWithChanges : steps.closed;
+  const signers = night.forKeyHolders === undefined ? steps.needsTwo : steps.needsKeyHolders;
+  const uncertified = totals.official === "corrected" ? steps.changed : signers;
+  const published = publishedIn(whole.progress) + unpublished === 0 ? steps.nothingShown : shown;
+  const closing = night.isOutdated ? steps.changed : night.isClosed ? closed : open;
+  const checked = paper == null ? steps.noPaper : steps.checked(count(paper.checked), count(paper.units));
+  const certifying = night.isCertified ? (certified === null ? "" : momentOf(certified.time)) : uncertified;
+  const step = (number: number, id: string, name: string, isDone: boolean, state: string) => (
+    <li class={isDone ? "finished" : ""} aria-current={id === night.next ? "step" : undefined}>
+      <i>{isDone ? "✓" : number}</i>
+      <span>
+        <b>{name}</b>
+        <br />
+        <small>{state}</small>
+      </span>
+    </li>
+  );
+  return (
+    <ol class="night-steps" aria-label={steps.title}>
+      {step(1, "publish", say.kinds.publish, night.isPublished, published)}
+      {step(2, "close", say.kinds.close, night.isClosed && !night.isOutdated, closing)}
+      {step(3, "paper", steps.paper, paper != null && paper.checked === paper.units, checked)}
+      {step(4, "certify", steps.certify, night.isCertified, certifying)}
+    </ol>
+  );
+}
+
 /** A proposal that waits. It is signed only on its own page. */
 function Request({ proposed, isNext, publisher }: { proposed: Proposed; isNext: boolean; publisher: Publisher }) {
   const { first, named } = proposed;
@@ -160,9 +191,7 @@ function ScansEntry({ open }: { open: () => void }) {
   const waiting = useScans().scans?.filter(({ state }) => state === "waiting").length ?? 0;
   return (
     <p class="row scans-entry">
-      <button class="second" type="button" onClick={open}>
-        {say.scans}
-      </button>
+      <Button class="second" text={say.scans} onClick={open} />
       {waiting > 0 && <span class="tag waits">{say.scansWaiting(waiting)}</span>}
     </p>
   );

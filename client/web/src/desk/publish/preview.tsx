@@ -1,16 +1,16 @@
 /** All figures of an act, for every contest. A publish or hold has the current figures next to the new ones. */
 
 import { answeringHost } from "../../shared/anywhere.ts";
-import { get } from "../../shared/api.ts";
+import { type Canvass, get } from "../../shared/api.ts";
 import { Says } from "../../shared/frame.tsx";
 import { hasResults, type Precincts, publishedIn, type Totals } from "../../shared/results/documents.ts";
 import { count } from "../../shared/results/numbers.ts";
 import { type DataSet, rankingOf, setsOf } from "../../shared/results/ranking.ts";
 import { words } from "../../shared/words/index.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
-import { useFetched } from "../fetched.ts";
+import { say as ofPaper } from "../paper/words.ts";
+import { useFetched, useRead } from "../reader.ts";
 import { hasScope, type Kind } from "./act.ts";
-import { CanvassLines } from "./canvass.tsx";
 import { Headline, labelOf, partsOf } from "./contests.tsx";
 import { exceptionsIn, namesOf, warningIn } from "./effect.tsx";
 import { say } from "./words.ts";
@@ -190,5 +190,30 @@ function Impossible({ units }: { units: number }) {
     <Says what="again">
       {words.includesImpossible(units)} {names.length === units ? `${names.join(" · ")}.` : say.reviewersKnow}
     </Says>
+  );
+}
+
+/**
+ * How far the results were checked against paper. It prevents no certification: the party's rules decide. Withheld
+ * precincts are certified too, so the lines include them.
+ */
+function CanvassLines() {
+  const canvass = useRead(() => get<Canvass>("/v1/canvass?unreleased=true", "no-cache"));
+  if (canvass === null) return <p role="status">{ofPaper.readingCanvass}</p>;
+  return (
+    <p class={canvass.counts.checked === canvass.counts.units ? "done" : "again"}>
+      <b>{ofPaper.summary(canvass)}</b>
+      {canvass.contests?.map((contest) => (
+        <span key={contest.contest}>
+          <br />
+          <b>{contest.contest_name}</b> – {ofPaper.outlook({ ...canvass, ...contest })}
+        </span>
+      )) ?? (
+        <>
+          <br />
+          {ofPaper.outlook(canvass)}
+        </>
+      )}
+    </p>
   );
 }

@@ -9,7 +9,7 @@ import type { Counties } from "../../shared/results/documents.ts";
 import { time, words } from "../../shared/words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
 import type { AtDesk } from "../current-item.ts";
-import { useFetched } from "../fetched.ts";
+import { useFetched } from "../reader.ts";
 import { actIn, together } from "./act.ts";
 import { Choose } from "./choose.tsx";
 import { stateOf } from "./effect.tsx";

@@ -3,7 +3,7 @@ import { formOf } from "../../shared/api.ts";
 import type { Area, Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
 import type { AtDesk } from "../current-item.ts";
-import { useFetched } from "../fetched.ts";
+import { useFetched } from "../reader.ts";
 import type { Desk } from "../session.ts";
 import type { Kind, Scope } from "./act.ts";
 import { exceptionsIn, namesOf } from "./effect.tsx";

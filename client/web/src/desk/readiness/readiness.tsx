@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
+import { Button } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import { count, words } from "../../shared/words/index.ts";
 import { TIMED, useFollowed } from "../reader.ts";
@@ -108,9 +109,7 @@ function Counties({ counties, showChairs }: { counties: readonly County[]; showC
       <h2>{say.byCounty}</h2>
       <p>
         <span>{say.behind(counties.filter(isBehind).length, counties.length)}</span>{" "}
-        <button class="plain" type="button" onClick={showChairs}>
-          {say.showChairs}
-        </button>
+        <Button class="plain" text={say.showChairs} onClick={showChairs} />
       </p>
       <Sorted
         label={say.byCounty}

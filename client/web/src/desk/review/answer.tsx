@@ -1,14 +1,14 @@
 /** A reviewer's answer to a dispute, after she has chosen it: her reason, then its effect, then her signature. */
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
-import { Says } from "../../shared/frame.tsx";
+import { TextField } from "../../shared/elements.tsx";
+import { Warnings } from "../../shared/frame.tsx";
 import { words } from "../../shared/words/index.ts";
 import { useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { answerText, plain } from "../notes.ts";
 import { useReasonCheck } from "../public-reason.tsx";
 import { SignButton } from "../sign-button.tsx";
-import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
 import type { Reviewed } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
@@ -38,6 +38,7 @@ export function Answer({ reviewed, dispute, isUpheld, reason, setReason, back }:
     if (plain(reason) !== "" && !(await reasonCheck.passes(text))) return;
     if (await reviewed.answer(dispute, isUpheld, reason)) back();
   };
+  const warnings = effect?.warnings.filter(({ code }) => code !== "claim_decides") ?? [];
   const { title, question, outcome, button } = isUpheld ? say.verdicts.uphold : say.verdicts.reject;
   return (
     <Step reviewed={reviewed} title={title} back={back}>
@@ -49,13 +50,7 @@ export function Answer({ reviewed, dispute, isUpheld, reason, setReason, back }:
           <b>{outcome}</b> {say.answerIsFinal}
         </p>
         {effect === null && <p role="status">{words.waitingForNode}</p>}
-        {effect?.warnings
-          .filter(({ code }) => code !== "claim_decides")
-          .map((one) => (
-            <Says key={one.text} what="again">
-              {sentenceOf(one)}
-            </Says>
-          ))}
+        <Warnings sentences={warnings.map(sentenceOf)} />
       </section>
       <div class="row">
         <SignButton sign={sign} disabled={effect === null}>

@@ -11,7 +11,7 @@ import {
   total,
 } from "../../shared/caucus/rules.ts";
 import { nameInNote } from "../../shared/report/note.ts";
-import { rowTitle, titled } from "../../shared/row-title.ts";
+import { rowTitle, titled } from "../../shared/titles.ts";
 import { findings as meanings } from "../../shared/words/findings.ts";
 import { count, sayFinding } from "../../shared/words/index.ts";
 import { singleTitle, titleOf } from "../figures.ts";

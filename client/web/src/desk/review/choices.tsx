@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { openDisputesIn, upheldIn } from "../../shared/disputes.ts";
+import { Button } from "../../shared/elements.tsx";
 import { isCallWithoutCode } from "../../shared/report/reported.ts";
 import { stopIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
@@ -126,18 +127,13 @@ export function Supervise({ reviewed }: { reviewed: Reviewed }): JSX.Element {
 }
 
 const button = (name: string, press: () => void, isPrimary = false): JSX.Element => (
-  <button class={isPrimary ? "" : "second"} type="button" data-next={isPrimary ? "" : undefined} onClick={press}>
-    {name}
-  </button>
+  <Button class={isPrimary ? "" : "second"} text={name} data-next={isPrimary ? "" : undefined} onClick={press} />
 );
 
 /** Ends a review that somebody has opened although the ledger asks for none. */
 function CloseReview(reviewed: Reviewed): JSX.Element | null {
-  const {
-    current: { item, does },
-    unit,
-    requests,
-  } = reviewed;
+  const { unit, requests } = reviewed;
+  const { item, does } = reviewed.current;
   if (awaitsDecision(reviewed) || hasSignature(item)) return null;
   const act: Act = { end: { item: item.id, ending: "settled" } };
   const label = unit.head === null ? ofPaper.leaveOut : atDesk.nothingToCorrect;

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
 import { partOfRow } from "../../shared/caucus/contests.ts";
+import { Button, List } from "../../shared/elements.tsx";
 import { Says } from "../../shared/frame.tsx";
 import { type Cells, type Figure, figuresOn, isEmpty } from "../figures.ts";
 import { Grid } from "../grid.tsx";
@@ -54,9 +55,7 @@ export function Correction({ reviewed, shown, change, done, cancel, isCall }: Pr
       <button ref={button} type="button" disabled={refusal !== null || isUnchanged} onClick={done}>
         {say.seeEffect}
       </button>
-      <button class="second" type="button" onClick={cancel}>
-        {atDesk.cancel}
-      </button>
+      <Button class="second" text={atDesk.cancel} onClick={cancel} />
       <small role="status">{isUnchanged && atDesk.correctHint}</small>
     </>
   );
@@ -81,11 +80,7 @@ export function Correction({ reviewed, shown, change, done, cancel, isCall }: Pr
         see={see}
         done={() => button.current?.focus()}
       />
-      <ul class="plainly soft">
-        {differencesIn(rules, records).map((sentence) => (
-          <li key={sentence}>{sentence}</li>
-        ))}
-      </ul>
+      <List class="plainly soft" items={differencesIn(rules, records)} />
     </Step>
   );
 }

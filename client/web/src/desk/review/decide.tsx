@@ -4,6 +4,7 @@ import { useMemo } from "preact/hooks";
 import { withFittingTies } from "../../shared/caucus/award.ts";
 import type { Cell } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
+import { Button, TextField } from "../../shared/elements.tsx";
 import { valueIn } from "../../shared/lines.ts";
 import { figureLines } from "../../shared/report/note.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
@@ -11,7 +12,6 @@ import { type Cells, changesOf, figuresOn } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { correctionText, countText, evidence, plain, reportText, reviewText } from "../notes.ts";
 import { useReasonCheck } from "../public-reason.tsx";
-import { TextField } from "../text-field.tsx";
 import { useTyped } from "../typed.ts";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
@@ -46,16 +46,8 @@ function applies({ decision, of }: Draft, { unit }: Reviewed): boolean {
 }
 
 export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
-  const {
-    current: { item, own, does, desk, told },
-    unit,
-    place,
-    rules,
-    records,
-    report,
-    settle,
-    tell,
-  } = reviewed;
+  const { unit, place, rules, records, report, settle, tell } = reviewed;
+  const { item, own, does, desk, told } = reviewed.current;
   // Without a report there is nothing to take or to hold. A correction then adopts a late report, or the paper.
   const hasReport = unit.head !== null;
   const empty: Draft = { decision: null, of: unit.figures_leaf, typed: {}, isTyping: false, reason: "" };
@@ -171,12 +163,8 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
     const footer = (
       <>
         <TextField id="reason" label={say.question} maxLength={200} value={reason} change={setReason} isNext />
-        <button type="button" onClick={() => void ask()}>
-          {say.ask}
-        </button>
-        <button class="second" type="button" onClick={cancel}>
-          {say.cancel}
-        </button>
+        <Button text={say.ask} onClick={() => void ask()} />
+        <Button class="second" text={say.cancel} onClick={cancel} />
       </>
     );
     return <Overview reviewed={reviewed} footer={footer} hasNext />;
@@ -184,11 +172,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const hasTyped = hasOwnFigures && changesOf(rules, start.figures, corrected).length > 0;
   const other = (
     <>
-      {hasOwnFigures && (
-        <button class="second" type="button" onClick={type}>
-          {say.changeFigure}
-        </button>
-      )}
+      {hasOwnFigures && <Button class="second" text={say.changeFigure} onClick={type} />}
       {effect !== null && effect.signers > 1 && <small>{ofReview.untilSecond}</small>}
     </>
   );

@@ -1,5 +1,6 @@
 /** The precincts under review, in the order in which reviewers get them. */
 import { useState } from "preact/hooks";
+import { Button } from "../../shared/elements.tsx";
 import { words } from "../../shared/words/index.ts";
 import type { Does } from "../current-item.ts";
 import { useFollowed } from "../reader.ts";
@@ -28,12 +29,8 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
  * Decisions that need a second signature come first, then reviews that people have asked for, then the largest effects.
  * What this desk has left comes last.
  */
-async function listed({
-  me,
-  uncounted = {},
-  disputed = {},
-  recounted = {},
-}: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
+async function listed(desk: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
+  const { me, uncounted = {}, disputed = {}, recounted = {} } = desk;
   const [{ held: inReview, isRanked }, items] = await Promise.all([
     heldUnits(),
     read<OpenItem[]>("/v1/headquarters/reviews"),
@@ -45,15 +42,8 @@ async function listed({
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
   );
-  const all = [...others, ...held].map(({ unit, name, effect }) => ({
-    unit,
-    name,
-    effect,
-    state: stateOf(
-      items.find((item) => item.unit === unit),
-      me,
-    ),
-  }));
+  const itemOf = (id: string): OpenItem | undefined => items.find(({ unit }) => unit === id);
+  const all = [...others, ...held].map((one) => ({ ...one, state: stateOf(itemOf(one.unit), me) }));
   const order = Object.keys(say.reviewStates);
   const rank = ({ unit, state }: ListedReview): number =>
     order.indexOf(
@@ -86,9 +76,7 @@ export function ReplacedCalls({ desk, does }: Pick<Props, "desk" | "does">) {
   return Object.entries(desk.replaced_calls ?? {}).map(([unit, name]) => (
     <p key={unit} class="again">
       {say.callReplaced(name)}{" "}
-      <button class="plain" type="button" onClick={() => void does({ review: { unit } })}>
-        {say.lookAtCall}
-      </button>
+      <Button class="plain" text={say.lookAtCall} onClick={() => void does({ review: { unit } })} />
     </p>
   ));
 }
@@ -111,9 +99,7 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
         {reviews.map((one) => (
           <li key={one.unit}>
             {isFree(one) || one.state === "own" ? (
-              <button class="plain" type="button" onClick={() => void does({ review: { unit: one.unit } })}>
-                {one.name}
-              </button>
+              <Button class="plain" text={one.name} onClick={() => void does({ review: { unit: one.unit } })} />
             ) : (
               <span>{one.name}</span>
             )}

@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX } from "preact";
 import { ofGroup } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
+import { List } from "../../shared/elements.tsx";
 import { Events } from "../../shared/story/events.tsx";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
@@ -48,13 +49,7 @@ export function Overview({ reviewed, choiceOf, footer, hasNext = false }: Props)
 }
 
 export const Reasons = ({ sentences }: { sentences: readonly string[] }): JSX.Element | null =>
-  sentences.length === 0 ? null : (
-    <ul class="again reasons" aria-label={atDesk.whyInReview}>
-      {sentences.map((sentence) => (
-        <li key={sentence}>{sentence}</li>
-      ))}
-    </ul>
-  );
+  sentences.length === 0 ? null : <List class="again reasons" aria-label={atDesk.whyInReview} items={sentences} />;
 
 const capitalised = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 

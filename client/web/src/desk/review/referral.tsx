@@ -2,12 +2,12 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../../shared/api.ts";
+import { Button, TextField } from "../../shared/elements.tsx";
 import { time } from "../../shared/words/index.ts";
 import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";
 import type { Act } from "../session.ts";
-import { TextField } from "../text-field.tsx";
 import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 
@@ -33,21 +33,17 @@ async function refer(
   return true;
 }
 
-/** `figures` are the changes in the sheet of a call. They are sent with the text. */
-export function Referral({
-  current,
-  place,
-  figures = [],
-  isNext = false,
-  children,
-}: {
+interface Props {
   current: CurrentItem;
   place: Pick<SheetOfUnit, "unit" | "name" | "head">;
   figures?: readonly string[];
   /** Whether it is the next step. `children` stand beside its button. */
   isNext?: boolean;
   children?: ComponentChildren;
-}) {
+}
+
+/** `figures` are the changes in the sheet of a call. They are sent with the text. */
+export function Referral({ current, place, figures = [], isNext = false, children }: Props) {
   const { item, told } = current;
   const [typed, setTyped] = useTyped<string | null>(`${item.id} referral`, null);
   const [problem, setProblem] = useState<string | null>(null);
@@ -87,15 +83,13 @@ export function Referral({
       )}
       <Problem text={problem} />
       <div class="row">
-        <button
+        <Button
           class={isNext ? "" : "second"}
-          type="button"
+          text={say.referral.send}
           data-next={isNext ? "" : undefined}
           disabled={isSending}
           onClick={() => void send()}
-        >
-          {say.referral.send}
-        </button>
+        />
         {children}
       </div>
     </>

@@ -1,5 +1,6 @@
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
 import { hexOf } from "../../shared/api.ts";
+import { Button, TextField } from "../../shared/elements.tsx";
 import { valueIn } from "../../shared/lines.ts";
 import { isCallWithoutCode } from "../../shared/report/reported.ts";
 import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
@@ -7,7 +8,6 @@ import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
-import { TextField } from "../text-field.tsx";
 import { useTyped } from "../typed.ts";
 import { say } from "../words.ts";
 import { CALL_REASON, CallBack } from "./call-back.tsx";
@@ -19,17 +19,8 @@ import { Step } from "./step.tsx";
 import { say as ofReview } from "./words.ts";
 
 export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
-  const {
-    current: { item, own, does, told },
-    unit,
-    place,
-    requests,
-    rules,
-    records,
-    report,
-    settle,
-    tell,
-  } = reviewed;
+  const { unit, place, requests, rules, records, report, settle, tell } = reviewed;
+  const { item, own, does, told } = reviewed.current;
   const [why, setWhy] = useTyped<string | null>(`${item.id} why`, null);
   const isCall = isCallWithoutCode(note) || valueIn(note, "reason") === CALL_REASON;
   const adopt = valueIn(note, "adopt");
@@ -72,14 +63,8 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     const isSettled = unit.head !== null && !awaitsDecision(reviewed) && requests.length === 0;
     const footer = !item.read && (
       <>
-        <button type="button" onClick={() => void disagree(say.overtakenReason, ofReview.returned)}>
-          {say.decideAgain}
-        </button>
-        {isSettled && (
-          <button class="second" type="button" onClick={() => void close()}>
-            {say.nothingToCorrect}
-          </button>
-        )}
+        <Button text={say.decideAgain} onClick={() => void disagree(say.overtakenReason, ofReview.returned)} />
+        {isSettled && <Button class="second" text={say.nothingToCorrect} onClick={() => void close()} />}
         {isSettled && <small>{say.hasLeftReview(place.name)}</small>}
       </>
     );
@@ -108,22 +93,14 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
           effect={effect}
           label={say.agree}
           sign={sign}
-          other={
-            <button class="second" type="button" onClick={() => setWhy("")}>
-              {say.disagree}
-            </button>
-          }
+          other={<Button class="second" text={say.disagree} onClick={() => setWhy("")} />}
         />
       ) : (
         <>
           <TextField id="why" label={say.whyNot} maxLength={200} value={why} change={setWhy} />
           <div class="row">
-            <button type="button" onClick={() => void disagree(why, say.disagreed)}>
-              {say.reject}
-            </button>
-            <button class="second" type="button" onClick={() => setWhy(null)}>
-              {say.cancel}
-            </button>
+            <Button text={say.reject} onClick={() => void disagree(why, say.disagreed)} />
+            <Button class="second" text={say.cancel} onClick={() => setWhy(null)} />
           </div>
         </>
       )}

@@ -2,8 +2,9 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Rules } from "../../shared/caucus/rules.ts";
-import { Says } from "../../shared/frame.tsx";
-import { titled } from "../../shared/row-title.ts";
+import { List } from "../../shared/elements.tsx";
+import { Says, Warnings } from "../../shared/frame.tsx";
+import { titled } from "../../shared/titles.ts";
 import { listed } from "../../shared/words/forms.ts";
 import { minute, words } from "../../shared/words/index.ts";
 import { label as translated } from "../../shared/words/labels.ts";
@@ -44,11 +45,7 @@ export function SigningPage({ reviewed, decision, shown, taken, children, ...ste
       title={taken === undefined ? heading : `${heading} ${recordTitle(taken)}, ${minute(taken.at)}`}
     >
       {changes.length > 0 && (
-        <ul class="changed-figures">
-          {changes.map(({ name, label, was, is }) => (
-            <li key={name}>{say.changed(label, was, is)}</li>
-          ))}
-        </ul>
+        <List class="changed-figures" items={changes.map(({ label, was, is }) => say.changed(label, was, is))} />
       )}
       <SideBySide rules={rules} sheets={sheetsOf(reviewed, isChosen ? shown : undefined)} />
       {children}
@@ -143,6 +140,9 @@ function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
     return <Says what="wrong">{stop === undefined ? effect.refusal : sentenceOf(stop)}</Says>;
   const { totals, leads, units, after: night } = effect;
   const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
+  const national = totals.flatMap(({ name, national_before: before, national_after: after }) =>
+    before === after ? [] : say.nationalChanges(name, before, after),
+  );
   return (
     <section class="effect">
       <h3>{say.onTotals}</h3>
@@ -154,18 +154,8 @@ function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
             {say.totalChanges(titled(...apart(rules, [name])), shown(before), shown(after), after.includes("."))}
           </p>
         ))}
-      {totals
-        .filter((one) => one.national_before !== one.national_after)
-        .map(({ name, national_before: before, national_after: after }) => (
-          <Says key={name} what="again">
-            {say.nationalChanges(name, before, after)}
-          </Says>
-        ))}
-      {leads.map((lead) => (
-        <Says key={`${lead.area} ${lead.before} ${lead.after}`} what="again">
-          {leadChange(rules, lead)}
-        </Says>
-      ))}
+      <Warnings sentences={national} />
+      <Warnings sentences={leads.map((lead) => leadChange(rules, lead))} />
       {night?.certification === "certified" && <Says what="again">{certified}</Says>}
       {standingsAfter(units, unit, hasNewFigures).map((sentence) => (
         <p key={sentence}>{sentence}</p>

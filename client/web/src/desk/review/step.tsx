@@ -1,5 +1,6 @@
 /** One step of a review, beside the photograph. */
 import type { ComponentChildren, JSX } from "preact";
+import { Button } from "../../shared/elements.tsx";
 import { useFocus } from "../focus.ts";
 import { Problem } from "../problem.tsx";
 import type { Reviewed } from "./reviewed.ts";
@@ -23,11 +24,7 @@ export function Step({ reviewed, title, lede, back, footer, hasNext = false, chi
   return (
     <>
       <div class={footer === undefined ? "step signing" : "step"}>
-        {back !== undefined && (
-          <button class="plain" type="button" onClick={back}>
-            {say.back}
-          </button>
-        )}
+        {back !== undefined && <Button class="plain" text={say.back} onClick={back} />}
         <h2 tabIndex={-1} data-next={hasNext ? undefined : ""}>
           {title}
         </h2>

@@ -1,5 +1,6 @@
 /** The first lines of the room: one sentence about its state, and the one thing to do next. */
 import { useState } from "preact/hooks";
+import { Button } from "../../shared/elements.tsx";
 import { Problem } from "../problem.tsx";
 import type { Act, RoomState } from "../session.ts";
 import { say } from "../words.ts";
@@ -31,11 +32,7 @@ export function Headline(props: Props) {
         <h1 tabIndex={-1}>{state}</h1>
         <p>{why}</p>
       </div>
-      {label !== undefined && (
-        <button type="button" onClick={press}>
-          {label}
-        </button>
-      )}
+      {label !== undefined && <Button text={label} onClick={press} />}
       <Problem text={problem} />
     </div>
   );

@@ -1,4 +1,5 @@
 /** How many precincts have reported, when the last one is expected, and the counties that are furthest behind. */
+import { Button } from "../../shared/elements.tsx";
 import { count } from "../../shared/words/index.ts";
 import type { Chair } from "../chairs/state.ts";
 import type { RoomState } from "../session.ts";
@@ -18,14 +19,12 @@ export function Reported({ forecast, chairs, showChairs }: Props) {
   const { reported, expected } = forecast;
   const counties = countiesBehind(chairs).slice(0, MOST_COUNTIES);
   const callButton = ({ name }: County) => (
-    <button
+    <Button
       class="second"
-      type="button"
+      text={say.room.callChairs}
       aria-label={`${say.room.callChairs}: ${name}`}
       onClick={() => showChairs("unreported", name)}
-    >
-      {say.room.callChairs}
-    </button>
+    />
   );
   const columns: Column<County>[] = [
     { head: say.room.behind, cell: ({ name }) => <span translate={false}>{name}</span> },

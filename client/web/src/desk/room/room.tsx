@@ -1,19 +1,20 @@
 /** The supervisor's view of the room: what to do next, the queues, the missing reports, and the people. */
 import { useMemo } from "preact/hooks";
-import { words } from "../../shared/words/index.ts";
+import { Button } from "../../shared/elements.tsx";
+import { count, words } from "../../shared/words/index.ts";
+import { ageOfOldest } from "../bar.tsx";
 import type { Chair } from "../chairs/state.ts";
 import { LONG_LIST, oldSince, TIMED, useRead } from "../reader.ts";
-import { type RoomState, read } from "../session.ts";
+import { type OpenItem, type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
-import { Cards } from "./cards.tsx";
-import { ForYou } from "./for-you.tsx";
+import { Door } from "./doors.tsx";
 import { Headline } from "./headline.tsx";
-import { Items } from "./items.tsx";
-import { MachinesDown, MachinesUp } from "./machines.tsx";
-import { nextStep } from "./next-step.ts";
+import { Items, OpenButton, whatOf } from "./items.tsx";
+import { isForSupervisor, lockedOut, nextStep } from "./next-step.ts";
 import { People } from "./people.tsx";
+import { placeOf } from "./place.ts";
 import type { RoomProps } from "./props.ts";
-import { staffedQueues } from "./queues.ts";
+import { type Staffed, staffedQueues } from "./queues.ts";
 import { Reported } from "./reported.tsx";
 
 /** The list is also requested at once after each of the last reports, which a supervisor follows one by one. */
@@ -62,3 +63,100 @@ export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) 
     </div>
   );
 }
+
+interface ForYouProps extends RoomProps {
+  items: readonly OpenItem[];
+  countyOf: (unit: string | null) => string;
+}
+
+/** What only a supervisor can do: items that were handed over, people at the door, and locked cards. */
+function ForYou({ desk, items, countyOf, does, confirm, show }: ForYouProps) {
+  const [handed, locked] = [items.filter((item) => isForSupervisor(item, desk)), lockedOut(desk)];
+  const now = desk.time ?? Date.now();
+  const unlock = (person: number, name: string): void =>
+    confirm({ what: say.unlocks(name), work: () => does({ unlock: { person } }) });
+  return (
+    <section class="for-you">
+      <h2>{say.room.forYou}</h2>
+      {handed.length + locked.length + desk.doors.length === 0 && <p class="soft">{say.room.nothingForYou}</p>}
+      <ul class="plainly">
+        {handed.map((item) => (
+          <li key={item.id}>
+            <p>
+              {[placeOf(item), countyOf(item.unit)].filter(Boolean).join(" · ")}
+              <small>{`${whatOf({ item }, desk)} · ${say.minutes((now - item.came) / 1000)}`}</small>
+            </p>
+            <OpenButton item={item} does={does} show={show} />
+          </li>
+        ))}
+        {desk.doors.map((door) => (
+          <Door
+            people={desk.stations}
+            key={`${door.key} ${door.name} ${door.station}`}
+            door={door}
+            does={does}
+            confirm={confirm}
+          />
+        ))}
+        {locked.map(({ number, name, locked_seconds: seconds }) => (
+          <li key={number}>
+            <p>
+              {name}
+              <small>{say.pinLocked(seconds ?? 0)}</small>
+            </p>
+            <Button
+              class="second unlock"
+              text={say.unlock}
+              aria-label={`${say.unlock} ${name}`}
+              onClick={() => unlock(number, name)}
+            />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+/** One card for each queue: what waits, for how long, and who works on it. Old figures get no verdict. */
+const Cards = ({ queues, isOld }: { queues: readonly Staffed[]; isOld: boolean }) => (
+  <div class="queue-cards">
+    {queues.map(({ queue, state, waiting, later, oldest_seconds: oldest, people, free }) => {
+      const age = ageOfOldest(queue, oldest);
+      return (
+        <div key={queue} data-queue={queue}>
+          <h2>{say.queues[queue]}</h2>
+          {!isOld && <span class={`tag ${state}`}>{say.room.verdicts[state]}</span>}
+          <strong>{say.room.waiting(count(waiting))}</strong>
+          <small>
+            {age !== null && say.room.oldest(age)} {later > 0 && say.forLater(later)}
+          </small>
+          <p>{say.room.staff(queue === "review", people.length, free.length)}</p>
+        </div>
+      );
+    })}
+  </div>
+);
+
+type Machines = RoomState["machines"];
+
+const isWhole = ({ nodes, answer, record }: Machines): boolean => record && answer === nodes;
+
+/** A band above everything else, while a node does not answer. */
+function MachinesDown({ machines: { nodes, answer, record } }: { machines: Machines }) {
+  if (answer >= nodes) return null;
+  return (
+    <p class={record ? "again band" : "wrong band"} role="alert">
+      <b>
+        {record ? "!" : "✕"} {say.room.down(nodes - answer, nodes)}
+      </b>{" "}
+      {record && say.room.stillRecorded}
+    </p>
+  );
+}
+
+const MachinesUp = ({ machines, silent }: { machines: Machines; silent: number | null }) => (
+  <p class="soft machines">
+    {isWhole(machines) && <span>✓ {say.room.record(machines.nodes)}</span>}{" "}
+    <span>{silent === null ? say.room.noMailbox : say.room.mailboxRead(silent)}</span>
+  </p>
+);

@@ -3,8 +3,9 @@ import { useState } from "preact/hooks";
 import { get, reasonOf, type SheetOfUnit, type Unit } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { openDisputesIn } from "../../shared/disputes.ts";
+import { Button, submitting } from "../../shared/elements.tsx";
 import { openFindingsOf } from "../../shared/findings.ts";
-import { Says } from "../../shared/frame.tsx";
+import { Says, Warnings } from "../../shared/frame.tsx";
 import { kindForPeople } from "../../shared/lines.ts";
 import { Events } from "../../shared/story/events.tsx";
 import { time, words } from "../../shared/words/index.ts";
@@ -57,9 +58,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
     <section class="sheet" aria-label={unit.result.name}>
       <h2>
         {unit.result.name} <small>{place?.county}</small>{" "}
-        <button class="plain" type="button" onClick={close}>
-          {say.sheets.close}
-        </button>
+        <Button class="plain" text={say.sheets.close} onClick={close} />
       </h2>
       <p>
         <strong>
@@ -67,11 +66,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
           {words.state[unit.result.standing]}
         </strong>
       </p>
-      {open.map((sentence) => (
-        <Says key={sentence} what="again">
-          {sentence}
-        </Says>
-      ))}
+      <Warnings sentences={open} />
       {notes.items.map((item) => (
         <p key={item.id}>
           <Open item={item} desk={desk} people={notes.people} does={does} />
@@ -164,12 +159,7 @@ function Write({ unit, does }: { unit: string; does: Does }) {
     setSending(false);
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        void write();
-      }}
-    >
+    <form onSubmit={submitting(write)}>
       <label>
         {say.sheets.comment}{" "}
         <input

@@ -102,6 +102,12 @@ export const sheetFrom = (rules: Rules, size: number | null, ties: Tie[], read: 
 export const partSheet = (part: Rules, sheet: Sheet): Sheet =>
   (part.contest === null ? sheet : sheetFrom(part, sheet.size, [], (cell) => sheet.numbers.get(nameOf(wholeCell(part, cell))) ?? 0));
 
+/** The cells that differ, in the order of the paper. */
+export const changedCells = (rules: Rules, before: Sheet, after: Sheet): { cell: Cell; was: number; is: number }[] =>
+  cellsOf(rules)
+    .map((cell) => ({ cell, was: before.numbers.get(nameOf(cell)) ?? 0, is: after.numbers.get(nameOf(cell)) ?? 0 }))
+    .filter(({ was, is }) => was !== is);
+
 /** The sum of some columns for one group. */
 export const ofGroup = ({ numbers }: Sheet, columns: readonly string[], group: string): number =>
   columns.reduce((all, column) => all + (numbers.get(nameOf({ column, group })) ?? 0), 0);

@@ -1,20 +1,15 @@
 /** What a rule file says. `rules.ts` reads it. */
 import type { Method } from "./method.ts";
 
-export interface Contest {
+interface Named {
   id: string;
   name: string;
 }
 
-export interface Group {
-  id: string;
-  name: string;
-}
+export type Contest = Named;
+export type Group = Named;
 /** A column. Those of Iowa 2020 have an empty name here, because the pages have their own texts for them. */
-export interface Column {
-  id: string;
-  name: string;
-}
+export type Column = Named;
 
 /**
  * Two sums of columns that must or should agree. If all columns have a number for each group, the check applies to each

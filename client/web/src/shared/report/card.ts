@@ -2,7 +2,7 @@
  * Reads a unit's card. Its square code opens this page with the key after the `#`; people can also type its groups.
  * `card.rs` in module `files::keyfile` describes the format: 7 groups, or 13 on cards of earlier releases.
  */
-import { fromBase64, utf8 } from "../../../../verifier/src/bytes.ts";
+import { attempt, fromBase64, utf8 } from "../../../../verifier/src/bytes.ts";
 import { parseCode } from "../../../../verifier/src/code.ts";
 
 export interface Card {
@@ -34,13 +34,7 @@ export function readScanned(text: string): Card | null {
 }
 
 /** Some code readers write `+` and `/` in percent-encoding. */
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    return text;
-  }
-}
+const decoded = (text: string): string => attempt(() => decodeURIComponent(text)) ?? text;
 
 const SYMBOLS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 

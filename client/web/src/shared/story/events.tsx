@@ -2,8 +2,8 @@
 import type { JSX } from "preact";
 import { partOfRow } from "../caucus/contests.ts";
 import type { Rules } from "../caucus/rules.ts";
-import { rowTitle } from "../row-title.ts";
-import { cellTitle } from "../titles.ts";
+import { TableHead } from "../elements.tsx";
+import { cellTitle, rowTitle } from "../titles.ts";
 import { count, day, minute } from "../words/language.ts";
 import { storyWords as say } from "../words/story.ts";
 import { type Fate, isChange, type Story, type StoryCell, type StoryEvent } from "./fate.ts";
@@ -57,6 +57,13 @@ export function Events({ story, rules, own }: { story: Story; rules: Rules; own?
   );
 }
 
+export const TitledEvents: typeof Events = (props) => (
+  <>
+    <h2>{say.title}</h2>
+    <Events {...props} />
+  </>
+);
+
 export function Reason({ fate: { reason } }: { fate: Fate }): JSX.Element | null {
   return reason === "" ? null : (
     <p>
@@ -69,15 +76,7 @@ export function ChangedNumbers({ fate: { cells }, rules }: { fate: Fate; rules: 
   return cells.length === 0 ? null : (
     <>
       <table class="changed-numbers">
-        <thead>
-          <tr>
-            {say.columns.map((name) => (
-              <th key={name} scope="col">
-                {name}
-              </th>
-            ))}
-          </tr>
-        </thead>
+        <TableHead titles={say.columns} />
         <tbody>
           {cells.map((cell) => (
             <tr key={`${cell.group} ${cell.column}`}>

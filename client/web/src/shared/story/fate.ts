@@ -15,26 +15,14 @@ export interface Fate {
   cells: readonly StoryCell[];
 }
 
-/** The kinds of events that replace figures. */
-const CHANGES = ["reported", "corrected", "changed", "cells_corrected", "upheld_and_corrected", "recounted", "voided"];
+/** The kinds of events that replace figures with those of their leaves. A void replaces them with another's. */
+const CHANGES = ["reported", "corrected", "changed", "cells_corrected", "upheld_and_corrected", "recounted"];
 
-export const isChange = ({ kind, cells }: StoryEvent): boolean => CHANGES.includes(kind) && cells.length > 0;
+export const isChange = ({ kind, cells }: StoryEvent): boolean =>
+  [...CHANGES, "voided"].includes(kind) && cells.length > 0;
 
 /** The kinds of events whose leaves state a whole sheet. */
-const SHEETS = [
-  "reported",
-  "corrected",
-  "repeated",
-  "rival",
-  "uncounted",
-  "agrees",
-  "differs",
-  "changed",
-  "cells_corrected",
-  "upheld_and_corrected",
-  "recounted",
-  "not_adopted",
-];
+const SHEETS = [...CHANGES, "repeated", "rival", "uncounted", "agrees", "differs", "not_adopted"];
 
 /** `hasReport`: whether any report counts for the precinct. Null if `own` has no figures of its own. */
 export function fateOf({ events, certification }: Story, own: StoryEvent, hasReport: boolean): Fate | null {

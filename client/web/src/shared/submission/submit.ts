@@ -1,4 +1,5 @@
 /** Sends a signed note to the nodes over HTTP. The result is "received" only if this page has verified the receipt. */
+import { attempt } from "../../../../verifier/src/bytes.ts";
 import { sentenceIn } from "../api.ts";
 import { type Proven, type Signed, prove, quorumOf } from "../report/prove.ts";
 import { type Answer, type Delivery, type Refusal, deliver } from "./deliver.ts";
@@ -44,10 +45,6 @@ async function hand(address: string, signed: Signed, signal: AbortSignal): Promi
 
 /** The ledger's refusal; null for errors of a proxy or of a node that accepts nothing now. */
 function refusalIn(said: string): Refusal | null {
-  try {
-    const { status, code } = JSON.parse(said) as { status?: unknown; code?: unknown };
-    return status === "refused" && typeof code === "string" ? { code, reason: sentenceIn(said) } : null;
-  } catch {
-    return null;
-  }
+  const { status, code } = attempt(() => JSON.parse(said) as { status?: unknown; code?: unknown } | null) ?? {};
+  return status === "refused" && typeof code === "string" ? { code, reason: sentenceIn(said) } : null;
 }

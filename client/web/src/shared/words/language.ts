@@ -1,4 +1,6 @@
 /** The reader's language, and its formats for numbers and times. */
+import { attempt } from "../../../../verifier/src/bytes.ts";
+
 const LANGUAGE = "tally.language";
 
 function chosen(): "en" | "es" {
@@ -6,24 +8,15 @@ function chosen(): "en" | "es" {
   return asked.toLowerCase().startsWith("es") ? "es" : "en";
 }
 
-function stored(): string | null {
-  try {
-    return localStorage.getItem(LANGUAGE);
-  } catch {
-    return null;
-  }
-}
+const stored = (): string | null => attempt(() => localStorage.getItem(LANGUAGE));
 
 export const language = chosen();
 document.documentElement.lang = language;
 
 /** Shows the page in the other language. Everything that was typed is kept. */
 export function switchLanguage(): void {
-  try {
-    localStorage.setItem(LANGUAGE, language === "es" ? "en" : "es");
-  } catch {
-    // A private window stores nothing, so the address names the language.
-  }
+  // A private window stores nothing, so the address names the language.
+  attempt(() => localStorage.setItem(LANGUAGE, language === "es" ? "en" : "es"));
   const address = new URL(location.href);
   if (stored() === null || address.searchParams.has("lang")) address.searchParams.set("lang", language === "es" ? "en" : "es");
   if (address.href === location.href) location.reload();
