@@ -9,7 +9,6 @@
 //! or `export`, because the score checks their sums.
 
 mod journal;
-mod json;
 mod plan;
 mod planner;
 mod random;

@@ -1,11 +1,11 @@
 //! The plan of a drill, which contains the answers.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use caucus::{Cell, Unit, Worksheet};
-use serde::{Deserialize, Serialize};
-
-use crate::json;
+use caucus::{Cell, ColumnId, Unit, Worksheet};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// What every scripted chair does, and what her paper says.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,10 +19,10 @@ pub struct Plan {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UnitPlan {
-    #[serde(with = "json::unit")]
+    #[serde(serialize_with = "write_unit", deserialize_with = "read_unit")]
     pub unit: Unit,
     /// The true sheet.
-    #[serde(with = "json::sheet")]
+    #[serde(serialize_with = "write_sheet", deserialize_with = "read_sheet")]
     pub paper: Worksheet,
     /// When the chair reports, in milliseconds from the start.
     pub at_ms: u64,
@@ -39,7 +39,7 @@ pub struct UnitPlan {
 pub enum Channel {
     /// She signs and sends a report.
     Page {
-        #[serde(with = "json::sheet")]
+        #[serde(serialize_with = "write_sheet", deserialize_with = "read_sheet")]
         typed: Worksheet,
         /// Whether the secretary enters the true sheet afterwards.
         second_entry: bool,
@@ -51,34 +51,23 @@ pub enum Channel {
     Nothing,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Mistake {
-    /// The report breaks the rules.
-    Contradiction,
-    /// The report adds up, but two candidates are swapped.
-    Swapped,
-    /// No report comes.
-    Silent,
-    /// A blot covers one figure on the photograph.
-    Illegible,
-    /// The report has a neighbour's figures.
-    WrongPrecinct,
-    /// The report is wrong, and the chair corrects it later.
-    Correction,
+caucus::words! {
+    /// In the order in which a small drill gets them. The words are those of the printed tables.
+    #[derive(Serialize, Deserialize)]
+    #[serde(rename_all = "snake_case")]
+    pub Mistake {
+        Contradiction "Report breaks the rules",
+        /// The report adds up all the same.
+        Swapped "Two candidates swapped",
+        Silent "Chair never reports",
+        /// The blot covers one figure.
+        Illegible "Blot on the photograph",
+        WrongPrecinct "A neighbour's figures",
+        Correction "Chair corrects herself",
+    }
 }
 
 impl Mistake {
-    /// All kinds, in the order in which a small drill gets them.
-    pub const ALL: [Self; 6] = [
-        Self::Contradiction,
-        Self::Swapped,
-        Self::Silent,
-        Self::Illegible,
-        Self::WrongPrecinct,
-        Self::Correction,
-    ];
-
     /// Whether a second record or a rule can put the unit under review.
     pub const fn needs_review(self) -> bool {
         matches!(
@@ -126,4 +115,34 @@ impl UnitPlan {
         let (cell, _) = cells.max_by_key(|(_, number)| *number)?;
         (self.mistake == Some(Mistake::Illegible)).then_some(cell)
     }
+}
+
+/// As its line in a roster.
+fn write_unit<S: Serializer>(unit: &Unit, ser: S) -> Result<S::Ok, S::Error> {
+    ser.serialize_str(&unit.to_line())
+}
+
+fn read_unit<'de, D: Deserializer<'de>>(de: D) -> Result<Unit, D::Error> {
+    Unit::parse_line(&String::deserialize(de)?).map_err(D::Error::custom)
+}
+
+/// As an object such as `{"ballots": 7, "ruiz votes": 7}`. Games of chance are left out.
+fn write_sheet<S: Serializer>(sheet: &Worksheet, ser: S) -> Result<S::Ok, S::Error> {
+    let cells = sheet.cells().iter();
+    ser.collect_map(cells.map(|(cell, number)| (cell.to_string(), number)))
+}
+
+fn read_sheet<'de, D: Deserializer<'de>>(de: D) -> Result<Worksheet, D::Error> {
+    let by_name = BTreeMap::<String, u64>::deserialize(de)?.into_iter();
+    let cells = by_name.map(|(name, number)| Some((parse_cell(&name)?, number)));
+    let cells: Option<Vec<_>> = cells.collect();
+    let cells = cells.ok_or_else(|| D::Error::custom("a cell's name is not valid"))?;
+    Ok(Worksheet::new(cells, Vec::new()))
+}
+
+fn parse_cell(name: &str) -> Option<Cell> {
+    Some(match name.split_once(' ') {
+        Some((group, column)) => Cell::of(ColumnId::parse(column)?, &group.parse().ok()?),
+        None => Cell::total(ColumnId::parse(name)?),
+    })
 }

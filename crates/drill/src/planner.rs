@@ -1,5 +1,7 @@
 //! Gives each true sheet a channel and a time, and plants the mistakes.
 
+use std::iter::{once, repeat_n};
+
 use caucus::{Cell, ElectionRules, MAX_WRITTEN, Unit, Worksheet};
 
 use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
@@ -74,19 +76,23 @@ pub struct Planner<'a> {
 impl Planner<'_> {
     /// The plan for these true sheets, which are in the order of the roster.
     pub fn plan(&self, sheets: &[(Unit, Worksheet)]) -> Result<Plan, TooFewUnits> {
-        let Workload {
-            mistakes,
-            calls,
-            photographs,
-        } = self.workload;
-        if mistakes.saturating_add(calls).saturating_add(photographs) > sheets.len() {
-            return Err(TooFewUnits {
-                workload: self.workload,
-                units: sheets.len(),
-            });
+        let workload = self.workload;
+        let units = sheets.len();
+        let counts = [workload.mistakes, workload.calls, workload.photographs];
+        if counts.into_iter().fold(0, usize::saturating_add) > units {
+            return Err(TooFewUnits { workload, units });
         }
-        let mut draft = DraftPlan::new(self, sheets);
-        for number in 0..mistakes {
+        let mut draft = DraftPlan {
+            planner: self,
+            sheets,
+            races: SeatRace::all(self.rules, sheets),
+            random: Random::fork(self.seed, "parts"),
+            unassigned: sheets.iter().enumerate().collect(),
+            unfit_kinds: Vec::new(),
+            units: Vec::new(),
+        };
+        draft.random.shuffle(&mut draft.unassigned);
+        for number in 0..workload.mistakes {
             let kind = if number < Mistake::ALL.len() {
                 Some(number)
             } else {
@@ -94,8 +100,8 @@ impl Planner<'_> {
             };
             draft.plant(kind.unwrap_or_default());
         }
-        let mut channels = std::iter::repeat_n(Channel::Call, calls)
-            .chain(std::iter::repeat_n(Channel::Photograph, photographs));
+        let mut channels = repeat_n(Channel::Call, workload.calls)
+            .chain(repeat_n(Channel::Photograph, workload.photographs));
         while let Some((_, sheet)) = draft.unassigned.pop() {
             let channel = channels.next().unwrap_or_else(|| Channel::Page {
                 typed: sheet.1.clone(),
@@ -162,22 +168,6 @@ struct DraftPlan<'a> {
 }
 
 impl<'a> DraftPlan<'a> {
-    fn new(planner: &'a Planner<'a>, sheets: &'a [(Unit, Worksheet)]) -> Self {
-        let mut random = Random::fork(planner.seed, "parts");
-        let mut unassigned: Vec<_> = sheets.iter().enumerate().collect();
-        random.shuffle(&mut unassigned);
-        let races = SeatRace::all(planner.rules, sheets);
-        Self {
-            planner,
-            sheets,
-            races,
-            random,
-            unassigned,
-            unfit_kinds: Vec::new(),
-            units: Vec::new(),
-        }
-    }
-
     /// Plants the mistake with this index in [`Mistake::ALL`], or the next kind that fits a unit. Silence always fits.
     fn plant(&mut self, index: usize) {
         let kinds = Mistake::ALL.into_iter().cycle().skip(index);
@@ -200,7 +190,7 @@ impl<'a> DraftPlan<'a> {
     fn channel(&mut self, mistake: Mistake, position: usize) -> Option<Channel> {
         let (index, (unit, paper)) = *self.unassigned.get(position)?;
         let can_photograph = self.planner.can_photograph;
-        let figures = match mistake {
+        let typed = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),
             Mistake::Illegible => {
                 return (can_photograph && !paper.is_zero()).then_some(Channel::Photograph);
@@ -224,8 +214,8 @@ impl<'a> DraftPlan<'a> {
         };
         let second_entry =
             mistake.needs_review() && (!can_photograph || self.random.chance_per_mille(500));
-        (figures != *paper).then_some(Channel::Page {
-            typed: figures,
+        (typed != *paper).then_some(Channel::Page {
+            typed,
             second_entry,
         })
     }
@@ -251,7 +241,7 @@ impl<'a> DraftPlan<'a> {
             let enlarged = (cell.clone(), number.saturating_mul(100));
             paper.clone().with([enlarged])
         };
-        let mut wrong_sheets = std::iter::once(slipped).chain(cells.iter().map(enlarge));
+        let mut wrong_sheets = once(slipped).chain(cells.iter().map(enlarge));
         wrong_sheets.find(|sheet| {
             let mut numbers = sheet.cells().iter().map(|(_, number)| *number);
             first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN)

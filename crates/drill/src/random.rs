@@ -26,22 +26,18 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `limit`, or 0 if the limit is 0. The bias of the remainder is at most one in 2^64 /
-    /// limit.
-    pub const fn below(&mut self, limit: u64) -> u64 {
-        match self.number().checked_rem(limit) {
-            Some(number) => number,
-            None => 0,
-        }
+    /// A number below `limit`, or 0 if the limit is 0. The bias of the remainder is at most one in 2^64 / limit.
+    pub fn below(&mut self, limit: u64) -> u64 {
+        self.number().checked_rem(limit).unwrap_or(0)
     }
 
     /// A number from `low` to `high`, both included.
-    pub const fn between(&mut self, low: u64, high: u64) -> u64 {
+    pub fn between(&mut self, low: u64, high: u64) -> u64 {
         low + self.below(high - low + 1)
     }
 
     /// True `per_mille` times in a thousand.
-    pub const fn chance_per_mille(&mut self, per_mille: u64) -> bool {
+    pub fn chance_per_mille(&mut self, per_mille: u64) -> bool {
         self.below(1000) < per_mille
     }
 

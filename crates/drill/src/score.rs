@@ -1,22 +1,53 @@
 //! Compares the log with the plan and the journal, and gives two verdicts: for the system and for headquarters.
 
 mod leaders;
-mod records;
 mod totals;
 mod unit;
 
 use std::collections::BTreeMap;
 
+use caucus::{ElectionRules, Roster, Standing, UnitId, Worksheet};
 use serde::Serialize;
 
-use self::leaders::leaders;
 pub use self::leaders::{ContestDelegates, ContestLeaders};
-pub use self::records::{Records, UnitRecord, UnitVersion};
 pub use self::totals::TotalsCheck;
 use self::unit::StartedUnit;
 pub use self::unit::{Miss, MissState, Task};
 use crate::journal::{Journal, Outage, StepResult};
 use crate::plan::{Mistake, Plan};
+
+/// What the verified log says about each unit, without any sum.
+#[derive(Debug, Clone)]
+pub struct Records {
+    pub rules: ElectionRules,
+    pub roster: Roster,
+    pub units: BTreeMap<UnitId, UnitRecord>,
+}
+
+#[derive(Debug, Clone)]
+pub struct UnitRecord {
+    /// Whether publishers show its figures.
+    pub is_published: bool,
+    /// Its state after each leaf about it, the oldest first.
+    pub versions: Vec<UnitVersion>,
+}
+
+/// A unit's state after one leaf.
+#[derive(Debug, Clone)]
+pub struct UnitVersion {
+    pub leaf: u64,
+    /// The time in the leaf's note, in Unix seconds.
+    pub time: u64,
+    /// The figures that counted.
+    pub figures: Option<Worksheet>,
+    pub standing: Standing,
+}
+
+impl UnitRecord {
+    pub fn current_figures(&self) -> Option<&Worksheet> {
+        self.versions.last()?.figures.as_ref()
+    }
+}
 
 /// The result of a drill so far. It names no volunteer.
 #[derive(Debug, Clone, Serialize)]
@@ -60,14 +91,16 @@ pub struct DrillScore {
     pub delegates: Vec<ContestDelegates>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Verdict {
-    /// All steps were played, and nothing is wrong.
-    Passed,
-    Failed,
-    /// Steps are still to come.
-    Unfinished,
+caucus::words! {
+    #[derive(Serialize)]
+    #[serde(rename_all = "snake_case")]
+    pub Verdict {
+        /// All steps were played, and nothing is wrong.
+        Passed "PASSED",
+        Failed "NOT PASSED",
+        /// Steps are still to come.
+        Unfinished "NOT FINISHED",
+    }
 }
 
 /// The verification of the receipts in the drill's outbox.
@@ -143,8 +176,8 @@ impl DrillScore {
             }),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(StartedUnit::miss).collect(),
-            true_leaders: leaders(records, first_contest, &true_sheets),
-            current_leaders: leaders(records, first_contest, &reports),
+            true_leaders: records.leaders(first_contest, &true_sheets),
+            current_leaders: records.leaders(first_contest, &reports),
             contests: ContestLeaders::all(records, &true_sheets, &reports),
             delegates: ContestDelegates::all(records, &true_sheets, &reports),
         };
@@ -201,14 +234,11 @@ fn by_task(units: &[StartedUnit<'_>]) -> Vec<TaskScore> {
         let matching = || units.iter().filter(|unit| unit.task() == Some(kind));
         let repairs: Vec<u64> = matching().filter_map(StartedUnit::repair_seconds).collect();
         let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
+        let flagged = matching().filter(|unit| unit.was_ever_under_review());
         TaskScore {
             kind,
             planted: matching().count(),
-            flagged: needs_review.then(|| {
-                matching()
-                    .filter(|unit| unit.was_ever_under_review())
-                    .count()
-            }),
+            flagged: needs_review.then(|| flagged.count()),
             repaired: repairs.len(),
             median_seconds: percentile(repairs, 50),
         }

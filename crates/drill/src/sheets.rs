@@ -2,7 +2,6 @@
 
 mod award_sheet;
 mod checks;
-mod contests;
 mod marks;
 mod race;
 mod room_simulation;

@@ -5,7 +5,9 @@ use caucus::{
 };
 use serde::Serialize;
 
-use super::records::Records;
+use super::Records;
+
+type Sheets<'s> = [(&'s Unit, &'s Worksheet)];
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ContestLeaders {
@@ -19,40 +21,18 @@ pub struct ContestLeaders {
 
 impl ContestLeaders {
     /// The leaders of every contest. Empty in an election without contests.
-    pub(super) fn all(
-        records: &Records,
-        true_sheets: &[(&Unit, &Worksheet)],
-        reports: &[(&Unit, &Worksheet)],
-    ) -> Vec<Self> {
+    pub(super) fn all(records: &Records, papers: &Sheets<'_>, reports: &Sheets<'_>) -> Vec<Self> {
         let contests = records.rules.parts().filter_map(|part| {
             let contest = part.contest()?;
             Some(Self {
                 contest: contest.id.to_string(),
                 contest_name: contest.name.clone(),
-                true_leaders: leaders(records, part, true_sheets),
-                current_leaders: leaders(records, part, reports),
+                true_leaders: records.leaders(part, papers),
+                current_leaders: records.leaders(part, reports),
             })
         });
         contests.collect()
     }
-}
-
-/// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
-pub(super) fn leaders(
-    records: &Records,
-    rules: &ContestRules,
-    sheets: &[(&Unit, &Worksheet)],
-) -> Vec<String> {
-    let ranking = ranking(records, rules, sheets);
-    let seated = ranking.iter().flat_map(Ranking::seat_claimants);
-    let name = |line: &Line| {
-        if line.seat == Seat::BelowThreshold {
-            format!("{} (not enough)", line.name)
-        } else {
-            line.name.clone()
-        }
-    };
-    seated.map(name).collect()
 }
 
 /// The national delegates of one count, in sentences.
@@ -67,17 +47,13 @@ pub struct ContestDelegates {
 }
 
 impl ContestDelegates {
-    pub(super) fn all(
-        records: &Records,
-        true_sheets: &[(&Unit, &Worksheet)],
-        reports: &[(&Unit, &Worksheet)],
-    ) -> Vec<Self> {
+    pub(super) fn all(records: &Records, papers: &Sheets<'_>, reports: &Sheets<'_>) -> Vec<Self> {
         let parts = records
             .rules
             .parts()
             .filter(|it| it.delegate_rule_of_count().is_some());
         let describe = |part, sheets| {
-            let ranking = ranking(records, part, sheets);
+            let ranking = records.ranking(part, sheets);
             with_full_stops(ranking.iter().flat_map(|it| it.national_sentences(true)))
         };
         let contests = parts.map(|part| Self {
@@ -85,29 +61,41 @@ impl ContestDelegates {
                 .contest()
                 .map_or_else(|| part.title(), |it| &it.name)
                 .to_owned(),
-            true_delegates: describe(part, true_sheets),
+            true_delegates: describe(part, papers),
             current_delegates: describe(part, reports),
         });
         contests.collect()
     }
 }
 
-fn ranking(
-    records: &Records,
-    rules: &ContestRules,
-    sheets: &[(&Unit, &Worksheet)],
-) -> Option<Ranking> {
-    let parts = sheets.iter();
-    let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
-    let parts: Vec<(&Unit, Worksheet)> = parts.collect();
-    let entries = parts
-        .iter()
-        .map(|(unit, sheet)| (*unit, sheet, Standing::ReportedOnce));
-    let results = Results::of(Basis::Reported, rules, &records.roster, entries).ok()?;
-    Some(Ranking::of_contest(
-        (rules, &records.roster),
-        &results,
-        &[],
-        std::iter::empty(),
-    ))
+impl Records {
+    /// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
+    pub(super) fn leaders(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Vec<String> {
+        let ranking = self.ranking(rules, sheets);
+        let seated = ranking.iter().flat_map(Ranking::seat_claimants);
+        let name = |line: &Line| {
+            if line.seat == Seat::BelowThreshold {
+                format!("{} (not enough)", line.name)
+            } else {
+                line.name.clone()
+            }
+        };
+        seated.map(name).collect()
+    }
+
+    fn ranking(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Option<Ranking> {
+        let parts = sheets.iter();
+        let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
+        let parts: Vec<(&Unit, Worksheet)> = parts.collect();
+        let entries = parts
+            .iter()
+            .map(|(unit, sheet)| (*unit, sheet, Standing::ReportedOnce));
+        let results = Results::of(Basis::Reported, rules, &self.roster, entries).ok()?;
+        Some(Ranking::of_contest(
+            (rules, &self.roster),
+            &results,
+            &[],
+            std::iter::empty(),
+        ))
+    }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{ContestId, ContestRules, GroupId, UnitKind};
 use serde::{Deserialize, Serialize};
 
-use super::records::Records;
+use super::Records;
 
 /// The comparison of every column's sums for counties, pools and the whole election. The worth of delegates is not
 /// compared, because it is no sum of cells.

@@ -3,7 +3,7 @@
 use caucus::{Cell, Standing, Worksheet};
 use serde::Serialize;
 
-use super::records::{UnitRecord, UnitVersion};
+use super::{UnitRecord, UnitVersion};
 use crate::plan::{Channel, Mistake, UnitPlan};
 
 /// Why a unit needs work.
@@ -31,17 +31,17 @@ pub struct Miss {
     pub cells: Vec<(Cell, u64, u64)>,
 }
 
-/// The state of a miss, the most harmful first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum MissState {
-    /// A review has ended with wrong figures.
-    Accepted,
-    /// Wrong figures count, and the unit was never under review.
-    Unnoticed,
-    /// No report counts.
-    Missing,
-    UnderReview,
+caucus::words! {
+    /// The state of a miss, the most harmful first.
+    #[derive(Serialize)]
+    #[serde(rename_all = "snake_case")]
+    pub MissState {
+        Accepted "The review ended with wrong figures",
+        /// The unit was never under review.
+        Unnoticed "Wrong figures count unnoticed",
+        Missing "No figures count yet",
+        UnderReview "Still under review",
+    }
 }
 
 /// A unit whose part has begun.
@@ -95,10 +95,8 @@ impl StartedUnit<'_> {
     }
 
     pub(super) fn miss(&self) -> Option<Miss> {
-        let cells = self
-            .record
-            .current_figures()
-            .map(|sheet| self.wrong_cells(sheet));
+        let figures = self.record.current_figures();
+        let cells = figures.map(|sheet| self.wrong_cells(sheet));
         let state = match &cells {
             None => MissState::Missing,
             Some(cells) if cells.is_empty() => return None,

@@ -1,73 +1,68 @@
 //! Turns a sheet on which every voter has marked one name into that of a contest with several marks, or of a split one.
 
-use caucus::{Cell, ContestRules, ElectionRules, Unit, Worksheet};
+use caucus::{Cell, ContestRules, Unit, Worksheet};
 
-use super::room_simulation::CandidateStrengths;
-use crate::random::Random;
+use super::true_sheets::Generator;
 
-/// The sheet of one contest, with its further marks and only those voters who have the contest.
-pub(super) fn apply_marks(
-    random: &mut Random,
-    (unit, sheet_rules): (&Unit, &ElectionRules),
-    part: &ContestRules,
-    strengths: &CandidateStrengths,
-    mut sheet: Worksheet,
-) -> Worksheet {
-    if part.is_split_in(unit) {
-        let split_parts = sheet_rules.parts().filter(|it| it.is_split_in(unit));
-        let divisor = u64::try_from(split_parts.count())
-            .unwrap_or(u64::MAX)
-            .max(2);
-        let percent = random.between(70, 100);
-        let mut scaled = sheet.cells().to_vec();
-        scaled.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
-        for (_, number) in &mut scaled {
-            *number = *number * percent / 100 / divisor;
+impl Generator<'_> {
+    /// The sheet of one contest, with its further marks and only those voters who have the contest.
+    pub(super) fn apply_marks(
+        &mut self,
+        unit: &Unit,
+        part: &ContestRules,
+        mut sheet: Worksheet,
+    ) -> Worksheet {
+        if part.is_split_in(unit) {
+            let parts = self.rules.of_unit(unit).parts();
+            let split_count = parts.filter(|it| it.is_split_in(unit)).count();
+            let divisor = u64::try_from(split_count).unwrap_or(u64::MAX).max(2);
+            let percent = self.random.between(70, 100);
+            let mut scaled = sheet.cells().to_vec();
+            scaled.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
+            for (_, number) in &mut scaled {
+                *number = *number * percent / 100 / divisor;
+            }
+            sheet = sheet.with(scaled);
         }
-        sheet = sheet.with(scaled);
+        let column = part.form().result_sum().columns().next();
+        let Some(column) = column.filter(|_| part.method().marks() > 1) else {
+            return sheet;
+        };
+        let extra = self.extra_marks(part, &sheet);
+        let cells = part.groups().iter().zip(extra).map(|(group, marks)| {
+            let number = sheet.number(column, Some(&group.id)) + marks;
+            (Cell::of(column, &group.id), number)
+        });
+        let cells: Vec<_> = cells.collect();
+        sheet.with(cells)
     }
-    let column = part.form().result_sum().columns().next();
-    let Some(column) = column.filter(|_| part.method().marks() > 1) else {
-        return sheet;
-    };
-    let extra = extra_marks(random, part, strengths, &sheet);
-    let cells = part.groups().iter().zip(extra).map(|(group, marks)| {
-        let number = sheet.number(column, Some(&group.id)) + marks;
-        (Cell::of(column, &group.id), number)
-    });
-    let cells: Vec<_> = cells.collect();
-    sheet.with(cells)
-}
 
-/// For each group, the marks that it gets from voters whose first mark is another group's.
-fn extra_marks(
-    random: &mut Random,
-    part: &ContestRules,
-    strengths: &CandidateStrengths,
-    sheet: &Worksheet,
-) -> Vec<u64> {
-    let group_strengths = part.groups().iter().map(|it| {
-        let strength = strengths.get(&it.id).filter(|_| !it.id.is_abstention());
-        strength.copied().unwrap_or(0)
-    });
-    let strengths: Vec<u64> = group_strengths.collect();
-    let mut extra = vec![0; strengths.len()];
-    let groups = part.groups().iter().enumerate();
-    for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
-        for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
-            let mut weights = strengths.clone();
-            let mut marked = first_mark;
-            for _ in 1..random.between(1, part.method().marks().into()) {
-                weights.get_mut(marked).map(std::mem::take);
-                let Some(next) = random.weighted(&weights) else {
-                    break;
-                };
-                if let Some(marks) = extra.get_mut(next) {
-                    *marks += 1;
+    /// For each group, the marks that it gets from voters whose first mark is another group's.
+    fn extra_marks(&mut self, part: &ContestRules, sheet: &Worksheet) -> Vec<u64> {
+        let strengths = self.strengths_in(part);
+        let group_strengths = part.groups().iter().map(|it| {
+            let strength = strengths.get(&it.id).filter(|_| !it.id.is_abstention());
+            strength.copied().unwrap_or(0)
+        });
+        let strengths: Vec<u64> = group_strengths.collect();
+        let mut extra = vec![0; strengths.len()];
+        let groups = part.groups().iter().enumerate();
+        for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
+            for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
+                let mut weights = strengths.clone();
+                let mut marked = first_mark;
+                for _ in 1..self.random.between(1, part.method().marks().into()) {
+                    weights.get_mut(marked).map(std::mem::take);
+                    let Some(next) = self.random.weighted(&weights) else {
+                        break;
+                    };
+                    if let Some(marks) = extra.get_mut(next) {
+                        *marks += 1;
+                    }
+                    marked = next;
                 }
-                marked = next;
             }
         }
+        extra
     }
-    extra
 }

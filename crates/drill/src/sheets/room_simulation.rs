@@ -34,7 +34,11 @@ pub fn simulate_caucus(
         let variant = rules.award().map(AwardRules::variant);
         // In Nevada, a viable group never has to realign because there are too few delegates.
         let max_groups = (variant == Some(AwardVariant::Iowa2020)).then_some(to_elect);
-        room.realign(random, threshold, max_groups);
+        room.realign(
+            random,
+            threshold,
+            max_groups.map_or(u64::MAX, Delegates::get),
+        );
     }
     let mut counts = Alignments {
         attendees,
@@ -97,10 +101,8 @@ impl CaucusRoom {
     fn join(&mut self, random: &mut Random, open_groups: &[GroupId]) {
         let weight = |group: &GroupId| self.preferences.get(group).copied().unwrap_or(1);
         let weights: Vec<u64> = open_groups.iter().map(weight).collect();
-        let group = random
-            .weighted(&weights)
-            .and_then(|index| open_groups.get(index));
-        if let Some(size) = group.and_then(|group| self.sizes.get_mut(group)) {
+        let index = random.weighted(&weights);
+        if let Some(size) = index.and_then(|index| self.sizes.get_mut(open_groups.get(index)?)) {
             *size += 1;
         }
     }
@@ -117,25 +119,17 @@ impl CaucusRoom {
     /// R3 and R4. Viable groups are locked, and the people of other groups move once. If there are more
     /// viable groups than `max_groups`, the smallest groups must move as well. If no group is viable, people join
     /// the largest group until it is.
-    fn realign(
-        &mut self,
-        random: &mut Random,
-        threshold: Threshold,
-        max_groups: Option<Delegates>,
-    ) {
+    fn realign(&mut self, random: &mut Random, threshold: Threshold, max_groups: u64) {
         let may_leave = random.chance_per_mille(LEAVER_ROOMS_PER_MILLE);
         let viable = self.viable(threshold);
         if viable.is_empty() {
-            self.merge_until_viable(threshold);
-            return;
+            return self.merge_until_viable(threshold);
         }
         let mut movers: Vec<GroupId> = self.sizes.keys().cloned().collect();
         movers.retain(|group| !viable.contains(group));
         self.move_people(random, &movers, &viable, may_leave);
         let mut remaining = viable;
-        while u64::try_from(remaining.len())
-            .is_ok_and(|groups| max_groups.is_some_and(|max_groups| groups > max_groups.get()))
-        {
+        while u64::try_from(remaining.len()).is_ok_and(|groups| groups > max_groups) {
             let smallest = remaining.iter().map(|group| self.size(group)).min();
             let mut tied = remaining.clone();
             tied.retain(|group| Some(self.size(group)) == smallest);
@@ -171,19 +165,14 @@ impl CaucusRoom {
     /// The smaller groups join the largest one, smallest first, until it is viable.
     fn merge_until_viable(&mut self, threshold: Threshold) {
         while self.viable(threshold).is_empty() {
-            let occupied = || self.sizes.iter().filter(|(_, size)| **size > 0);
-            let largest = occupied()
-                .max_by_key(|(_, size)| **size)
-                .map(|(group, _)| group.clone());
-            let smallest = occupied()
-                .filter(|(group, _)| Some(*group) != largest.as_ref())
-                .min_by_key(|(_, size)| **size)
-                .map(|(group, size)| (group.clone(), *size));
-            let (Some(largest), Some((smallest, size))) = (largest, smallest) else {
+            let occupied = self.sizes.clone().into_iter().filter(|(_, size)| *size > 0);
+            let mut occupied: Vec<(GroupId, u64)> = occupied.collect();
+            occupied.sort_by_key(|(_, size)| *size);
+            let [(smallest, size), .., (largest, _)] = occupied.as_slice() else {
                 return;
             };
-            self.sizes.insert(smallest, 0);
-            *self.sizes.entry(largest).or_default() += size;
+            self.sizes.insert(smallest.clone(), 0);
+            *self.sizes.entry(largest.clone()).or_default() += size;
         }
     }
 }

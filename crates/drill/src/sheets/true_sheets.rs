@@ -9,8 +9,6 @@ use caucus::{
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
-use super::contests::{derive_sheet, shared_cells, whole_cells};
-use super::marks::apply_marks;
 use super::race::SeatRace;
 use super::room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
 use super::slips::first_error;
@@ -118,9 +116,9 @@ fn contest_of(part: &ContestRules) -> Option<ContestId> {
     part.contest().map(|contest| contest.id)
 }
 
-struct Generator<'r> {
-    random: Random,
-    rules: &'r ElectionRules,
+pub(super) struct Generator<'r> {
+    pub(super) random: Random,
+    pub(super) rules: &'r ElectionRules,
     strengths: BTreeMap<Option<ContestId>, CandidateStrengths>,
     used_digests: BTreeSet<String>,
 }
@@ -157,7 +155,7 @@ impl Generator<'_> {
         let first = rules.first_contest();
         let first_sheet = self.draw_part(unit, first, people, &[]);
         let shared = shared_cells(first, &first_sheet);
-        let mut cells = self.contest_cells(unit, first, first_sheet.clone());
+        let mut cells = whole_cells(first, &self.apply_marks(unit, first, first_sheet.clone()));
         for part in rules.parts().skip(1) {
             // Some people skip a contest, if the form allows that.
             let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
@@ -168,23 +166,14 @@ impl Generator<'_> {
                     .then_some(sheet)
             });
             let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &first_sheet));
-            cells.extend(self.contest_cells(unit, part, sheet));
+            cells.extend(whole_cells(part, &self.apply_marks(unit, part, sheet)));
         }
         Worksheet::new(cells, first_sheet.ties)
     }
 
-    /// The cells of one contest, from a sheet with one mark of every voter.
-    fn contest_cells(
-        &mut self,
-        unit: &Unit,
-        part: &ContestRules,
-        sheet: Worksheet,
-    ) -> Vec<(Cell, u64)> {
+    pub(super) fn strengths_in(&self, part: &ContestRules) -> CandidateStrengths {
         let strengths = self.strengths.get(&contest_of(part));
-        let strengths = strengths.cloned().unwrap_or_default();
-        let context = (unit, self.rules.of_unit(unit));
-        let marked = apply_marks(&mut self.random, context, part, &strengths, sheet);
-        whole_cells(part, &marked)
+        strengths.cloned().unwrap_or_default()
     }
 
     /// The sheet of one contest. `shared` has the numbers that an earlier contest has fixed.
@@ -195,8 +184,7 @@ impl Generator<'_> {
         people: People,
         shared: &[(Cell, u64)],
     ) -> Worksheet {
-        let strengths = self.strengths.get(&contest_of(rules));
-        let strengths = &strengths.cloned().unwrap_or_default();
+        let strengths = &self.strengths_in(rules);
         let votes = if rules.award().is_some() {
             let alignments = simulate_caucus(&mut self.random, rules, strengths, unit, people);
             let percent_early = self.random.below(70);
@@ -246,4 +234,35 @@ impl Generator<'_> {
         }
         Worksheet::new(cells, Vec::new())
     }
+}
+
+fn whole_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+    let cells = sheet.cells().iter();
+    cells
+        .map(|(cell, number)| (part.whole_cell(cell), *number))
+        .collect()
+}
+
+/// The numbers of the room, which all contests share.
+fn shared_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+    let mut cells = whole_cells(part, sheet);
+    cells.retain(|(cell, _)| cell.group.is_none());
+    cells
+}
+
+/// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
+/// sum of the model's rows, so it passes the same checks.
+fn derive_sheet(part: &ContestRules, model: &Worksheet) -> Worksheet {
+    let initial_cells = part.cells().map(|cell| {
+        let number = model.get(&cell).filter(|_| cell.group.is_none());
+        (cell, number.copied().unwrap_or_default())
+    });
+    let mut cells: BTreeMap<Cell, u64> = initial_cells.collect();
+    for column in part.form().group_columns() {
+        let groups = part.groups().iter().cycle();
+        for ((_, number), group) in model.column(column.id).iter().zip(groups) {
+            *cells.entry(Cell::of(column.id, &group.id)).or_default() += number;
+        }
+    }
+    Worksheet::new(cells, Vec::new())
 }
