@@ -1,7 +1,6 @@
 //! Commands that lead through many steps and keep their state in a folder: `tally rehearse`, `tally drill` and
 //! `tally election setup`.
 
-mod changes;
 mod cluster;
 mod drill;
 mod print;

@@ -124,15 +124,22 @@ impl Chairs<'_> {
         if pace.finished_steps.contains(&step.number) {
             return Ok(None);
         }
-        let sent = self.clock.monotonic();
+        let sent_at = self.clock.monotonic();
         let answer = match note {
-            Some((name, note)) => self.send(&name, &note).await?,
+            Some((name, note)) => {
+                let delivery = deliver(&self.client, &self.outbox, &name, &note).await;
+                match delivery.or_fail(Exit::Failed, STOPPED)? {
+                    Delivery::Receipted(it) => StepReply::Receipted(it.effect, it.receipt.into()),
+                    Delivery::Refused { refusal, .. } => StepReply::Refused(refusal.message),
+                    Delivery::NotYet(status) => return Err(unanswered(STOPPED, &status)),
+                }
+            }
             None => self.send_request(step).await?,
         };
         Ok(Some(PlayedStep {
             step,
             answer,
-            sent_at: sent,
+            sent_at,
             answered_at: self.clock.monotonic(),
         }))
     }
@@ -161,18 +168,6 @@ impl Chairs<'_> {
             .store(&name, note.bytes())
             .or_fail(Exit::Failed, STOPPED)?;
         Ok(Some((name, note)))
-    }
-
-    async fn send(&self, name: &EntryName, note: &SignedNote) -> CliResult<StepReply> {
-        let delivery = deliver(&self.client, &self.outbox, name, note).await;
-        match delivery.or_fail(Exit::Failed, STOPPED)? {
-            Delivery::Receipted(delivered) => Ok(StepReply::Receipted(
-                delivered.effect,
-                Box::new(delivered.receipt),
-            )),
-            Delivery::Refused { refusal, .. } => Ok(StepReply::Refused(refusal.message)),
-            Delivery::NotYet(status) => Err(unanswered(STOPPED, &status)),
-        }
     }
 
     /// Sends a request to headquarters. The nodes recognise one that is sent again.

@@ -13,11 +13,11 @@ use cluster_client::outbox::{Entry, Outbox};
 use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, file_io, shell};
 use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
 use files::dates::timestamp;
-use files::whole::{self, Access};
 use print::pdf::Paper;
 use print::pdf::statement::Statement;
 use receipt::{Election, Fingerprint};
 use serde::{Deserialize, Serialize};
+use setup::folder::Folder;
 use tlog::UnixSeconds;
 
 use crate::chairs::{PlayedStep, StepReply};
@@ -54,7 +54,7 @@ pub enum PlanFormat {
 
 #[derive(Debug)]
 pub struct Drill {
-    pub folder: PathBuf,
+    pub folder: Folder,
     pub saved: SavedPlan,
 }
 
@@ -69,28 +69,18 @@ impl Drill {
         let saved: SavedPlan = file_io::read(&path)
             .and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path))
             .advise("give a folder that `tally drill plan` wrote")?;
-        if saved.fingerprint == election.to_string() {
-            let folder = folder.to_owned();
-            return Ok(Self { folder, saved });
+        if saved.fingerprint != election.to_string() {
+            let planned = saved.fingerprint;
+            return Err(
+                CliError::usage("the drill was planned for another election")
+                    .why(format!(
+                        "its fingerprint is {planned}, and the bundle's is {election}"
+                    ))
+                    .advise("source the `tally.env` of that rehearsal, or make a new plan"),
+            );
         }
-        Err(
-            CliError::usage("the drill was planned for another election")
-                .why(format!(
-                    "its fingerprint is {}, and the bundle's is {election}",
-                    saved.fingerprint
-                ))
-                .advise("source the `tally.env` of that rehearsal, or make a new plan"),
-        )
-    }
-
-    /// A file's path as a word of a command.
-    pub fn quoted_path(&self, name: &str) -> String {
-        shell::path(self.folder.join(name))
-    }
-
-    pub(crate) fn save(&self) -> CliResult<()> {
-        let json = serde_json::to_vec_pretty(&self.saved).or_unwritable(&self.folder)?;
-        self.write(PLAN_FILE, &json)
+        let folder = Folder::at(folder);
+        Ok(Self { folder, saved })
     }
 
     /// Writes a document as a PDF on the plan's paper.
@@ -98,7 +88,7 @@ impl Drill {
         let pdf = document
             .to_pdf(self.saved.paper)
             .or_fail(Exit::Failed, format!("cannot draw `{name}`"))?;
-        self.write(name, &pdf)
+        self.folder.write(name, pdf)
     }
 
     /// Draws the plan's photographs, and notes their files. `progress` hears how many units are done.
@@ -117,7 +107,7 @@ impl Drill {
                 .or_fail(Exit::Failed, "cannot draw a photograph")?;
             for (number, page) in (1..).zip(pages) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
-                self.write(&name, &page)?;
+                self.folder.write(&name, page)?;
                 let names = self.saved.photographs.entry(unit.id.to_string());
                 names.or_default().push(name);
             }
@@ -126,13 +116,8 @@ impl Drill {
         Ok(())
     }
 
-    pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> CliResult<()> {
-        let path = self.folder.join(name);
-        whole::replace(&path, bytes, Access::Owner).map_err(file_io::unwritten(&path))
-    }
-
     pub fn command(&self, verb: &str) -> String {
-        command(verb, &self.folder)
+        command(verb, self.folder.root())
     }
 
     pub(crate) fn id_seed(&self) -> u64 {
@@ -141,25 +126,25 @@ impl Drill {
 
     /// The outbox that all chairs of the drill share.
     pub(crate) fn outbox(&self) -> CliResult<Outbox<Directory>> {
-        let path = self.folder.join("outbox");
+        let path = self.folder.path("outbox");
         Directory::open(&path).map(Outbox::new).or_unwritable(&path)
     }
 
     pub(crate) fn outbox_entries(&self) -> CliResult<Vec<Entry>> {
-        self.outbox()?.list().or_unreadable(&self.folder)
+        self.outbox()?.list().or_unreadable(self.folder.root())
     }
 
     /// Fails if a photograph is missing, so that a run does not stop halfway.
     pub(crate) fn album(&self) -> CliResult<Album> {
         let mut album = Album::default();
         for (unit, names) in &self.saved.photographs {
-            let paths: Vec<PathBuf> = names.iter().map(|name| self.folder.join(name)).collect();
+            let paths: Vec<PathBuf> = names.iter().map(|name| self.folder.path(name)).collect();
             for path in &paths {
                 File::open(path)
                     .or_unreadable(path)
                     .advise("copy the drill's whole folder, or make a new plan")?;
             }
-            let unit = UnitId::parse(unit).or_unreadable(&self.folder.join(PLAN_FILE))?;
+            let unit = UnitId::parse(unit).or_unreadable(&self.folder.path(PLAN_FILE))?;
             album.0.insert(unit, paths);
         }
         Ok(album)
@@ -170,12 +155,12 @@ impl Drill {
         let lines = self.complete_lines()?;
         let entries = serde_json::Deserializer::from_slice(&lines).into_iter();
         let journal = entries.collect::<Result<_, _>>().map(Journal);
-        journal.or_unreadable(&self.folder.join(JOURNAL_FILE))
+        journal.or_unreadable(&self.folder.path(JOURNAL_FILE))
     }
 
     pub(crate) fn continue_journal(&self, clock: SystemClock) -> CliResult<JournalWriter> {
-        self.write(JOURNAL_FILE, &self.complete_lines()?)?;
-        let path = self.folder.join(JOURNAL_FILE);
+        self.folder.write(JOURNAL_FILE, self.complete_lines()?)?;
+        let path = self.folder.path(JOURNAL_FILE);
         let file = File::options().append(true).open(&path);
         Ok(JournalWriter {
             file: file.or_unwritable(&path)?,
@@ -187,7 +172,7 @@ impl Drill {
 
     /// The journal without a last line that a crash has cut off. That line's step is played again.
     fn complete_lines(&self) -> CliResult<Vec<u8>> {
-        let path = self.folder.join(JOURNAL_FILE);
+        let path = self.folder.path(JOURNAL_FILE);
         if !path.exists() {
             return Ok(Vec::new());
         }

@@ -5,14 +5,13 @@ use std::time::Duration;
 
 use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, counted};
 use cluster_client::{CliResult, OrFail};
-use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use print::pdf;
 use print::pdf::statement::{Block, Column, Statement};
 
 use crate::drill_folder::{CHAIRS_LIST, Drill, command};
 use crate::units::TelephoneCodes;
-use crate::words::{self, format_clock, unit_label};
+use crate::words::{format_clock, unit_label};
 
 /// The file with the timetable and the answers.
 pub const DRILL_LEADER_PDF: &str = "leader.pdf";
@@ -57,39 +56,27 @@ impl Handouts<'_> {
             .iter()
             .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
         drill.write_pdf(CALLERS_PDF, &rehearsal_document(FOOTER, pages.collect()))?;
-        let list = chairs_list(&calls).or_unwritable(&drill.folder.join(CHAIRS_LIST))?;
-        drill.write(CHAIRS_LIST, &list)
-    }
-
-    fn publish_hint(&self) -> &'static str {
-        if self.rules.has_embargo() {
-            "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
-        } else {
-            "Let two publishers choose Show results."
-        }
+        let list = chairs_list(&calls).or_unwritable(&drill.folder.path(CHAIRS_LIST))?;
+        drill.folder.write(CHAIRS_LIST, list)
     }
 
     fn timetable(&self) -> Vec<Block> {
-        let drill = self.drill;
         let plan = &self.drill.saved.plan;
         let row = |when: &str, action: &str| [when.to_owned(), action.to_owned()];
-        let publish_hint = self.publish_hint();
-        let mut rows = vec![
-            row(
-                "Before",
-                &format!(
-                    "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publish_hint}"
-                ),
-            ),
-            row(
-                "0:00",
-                &format!(
-                    "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
-                    command("run", self.folder)
-                ),
-            ),
-        ];
-        if drill.saved.outage {
+        let publish_hint = if self.rules.has_embargo() {
+            "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
+        } else {
+            "Let two publishers choose Show results."
+        };
+        let before = format!(
+            "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publish_hint}"
+        );
+        let start = format!(
+            "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
+            command("run", self.folder)
+        );
+        let mut rows = vec![row("Before", &before), row("0:00", &start)];
+        if self.drill.saved.outage {
             let (off, on) = plan.planned_outage();
             rows.push(row(&format_clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
             rows.push(row(&format_clock(on), "Switch it on again."));
@@ -98,14 +85,16 @@ impl Handouts<'_> {
             row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
             row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", command("score", self.folder))),
         ]);
+        let mistake_columns = [
+            ("Planted mistake", 3),
+            ("Number", 1),
+            ("What headquarters should do", 6),
+        ];
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let units = plan.units.iter();
-            let planted = units
-                .filter(|unit_plan| unit_plan.mistake == Some(kind))
-                .count();
-            let task = words::task_label(Task::Planted(kind));
-            let remedy = words::remedy(kind);
-            (planted > 0).then(|| [task.to_owned(), planted.to_string(), remedy.to_owned()])
+            let planted = units.filter(|it| it.mistake == Some(kind)).count();
+            let remedy = remedy(kind).to_owned();
+            (planted > 0).then(|| [kind.to_string(), planted.to_string(), remedy])
         });
         vec![
             Block::Title(format!("Timetable of the drill: {}", self.rules.title())),
@@ -116,25 +105,17 @@ impl Handouts<'_> {
                 plan.seed
             )),
             Block::text_table([("Time", 1), ("What to do", 8)], rows),
-            Block::text_table(
-                [
-                    ("Planted mistake", 3),
-                    ("Number", 1),
-                    ("What headquarters should do", 6),
-                ],
-                mistake_rows,
-            ),
+            Block::text_table(mistake_columns, mistake_rows),
         ]
     }
 
     fn answer_key(&self) -> Vec<Block> {
         let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
-            let mistake = words::task_label(Task::Planted(unit_plan.mistake?)).to_owned();
             Some([
                 format_clock(Duration::from_millis(unit_plan.at_ms)),
                 unit_label(self.roster, &unit_plan.unit),
                 unit_plan.unit.id.to_string(),
-                mistake,
+                unit_plan.mistake?.to_string(),
             ])
         });
         let rows: Vec<_> = rows.collect();
@@ -194,11 +175,9 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidate_table(part, sheet));
         let row = contest.map(|contest| contest.id.row_id());
-        blocks.extend(
-            part.per_contest_columns()
-                .iter()
-                .map(|it| line(it, row.as_ref())),
-        );
+        for column in part.per_contest_columns() {
+            blocks.push(line(column, row.as_ref()));
+        }
     }
     blocks
 }
@@ -232,4 +211,19 @@ fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
         table.write_record([unit_plan.unit.id.as_str(), &chair, &player.phone])?;
     }
     table.into_inner().map_err(|it| it.into_error().into())
+}
+
+/// What headquarters should do about a mistake.
+const fn remedy(mistake: Mistake) -> &'static str {
+    match mistake {
+        Mistake::Contradiction => {
+            "The rules flag it at once. Two reviewers correct it from the true sheet."
+        }
+        Mistake::Swapped | Mistake::WrongPrecinct => {
+            "A second entry or the typed photograph differs. Two reviewers take the true figures."
+        }
+        Mistake::Illegible => "Operators type ? for the figure, and the chair is called.",
+        Mistake::Correction => "Nothing. Her second report counts.",
+        Mistake::Silent => "A supervisor finds her under Chairs, and has her called.",
+    }
 }

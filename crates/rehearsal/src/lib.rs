@@ -1,19 +1,11 @@
 //! Runs a rehearsal on this computer, and plans, plays and scores drills. `tally rehearse`, `tally drill` and the demo
 //! use it.
 //!
-//! ```text
-//! local          a rehearsal: its folder, nodes, ports, proxy, staff and reset
-//! plan           writes a drill's folder, with `handouts` and `photograph`
-//! play           runs a drill: `chairs` send its steps, and `monitor` watches the cluster
-//! score          compares the log with the plan; `score_page` says it in words
-//! ```
-//!
 //! Scripted chairs use the outbox, the retries and the verification of real ones, and no key of headquarters.
 
 mod chairs;
 mod drill_folder;
 mod handouts;
-mod keys;
 pub mod local;
 mod monitor;
 mod notes;
@@ -26,21 +18,18 @@ mod score;
 mod score_page;
 mod unit_choice;
 mod units;
-mod verified_log;
 mod words;
 
 pub use chairs::{Chairs, Pace, PlayedStep, StepReply};
 pub use drill_folder::{CHAIRS_LIST, Drill, PLAN_FILE, PlanFormat, SavedPlan};
 pub use handouts::{CALLERS_PDF, DRILL_LEADER_PDF};
-pub use keys::{read_key, read_unit_keys};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
 pub use plan::PlanSettings;
 pub use play::{DrillNarrator, DrillRun, RunReport};
-pub use records::read_records;
+pub use records::{VerifiedLog, read_records};
 pub use score::ScoreInputs;
 pub use score_page::ScorePage;
 pub use unit_choice::UnitChoice;
-pub use units::UnitsOfRun;
-pub use verified_log::VerifiedLog;
+pub use units::{UnitsOfRun, read_key, read_unit_keys};
 pub use words::format_clock;

@@ -27,10 +27,10 @@ pub use self::reset::read_acts_to_keep;
 use self::staff::SavedCard;
 use crate::photograph::can_photograph;
 use crate::plan::PlanSettings;
+use crate::records::VerifiedLog;
 use crate::unit_choice::UnitChoice;
-use crate::verified_log::VerifiedLog;
 
-const SETTINGS_FILE: &str = "rehearsal.toml";
+pub const SETTINGS_FILE: &str = "rehearsal.toml";
 
 /// The step that gives empty nodes their election and makes the cards work.
 const START_STEP: &str = "start";
@@ -71,21 +71,13 @@ impl Settings {
         })
     }
 
-    pub fn exist_in(folder: &Folder) -> bool {
-        folder.has(SETTINGS_FILE)
-    }
-
     pub fn read(folder: &Folder) -> CliResult<Self> {
-        if Self::exist_in(folder) {
+        if folder.has(SETTINGS_FILE) {
             return folder.read_toml(SETTINGS_FILE);
         }
         let root = folder.root().display();
         let what = format!("`tally rehearse` did not make the folder `{root}`");
         Err(CliError::usage(what).advise("give a list of precincts, or the folder of a rehearsal"))
-    }
-
-    pub fn save(&self, folder: &Folder) -> CliResult<()> {
-        folder.write_toml(SETTINGS_FILE, self)
     }
 }
 
@@ -108,7 +100,7 @@ impl Rehearsal {
             self.clear_log(narrator)?;
         }
         self.settings.ports = ports;
-        self.settings.save(&self.folder)
+        self.folder.write_toml(SETTINGS_FILE, &self.settings)
     }
 
     fn has_started(&self) -> bool {

@@ -1,5 +1,6 @@
 //! The notes of scripted chairs: their content, and their way through the outbox.
 
+use caucus::Worksheet;
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{self, EntryName, Outbox};
 use cluster_client::random::SeededRandom;
@@ -21,6 +22,10 @@ pub fn leaf_of(
     evidence: Vec<Evidence>,
 ) -> Option<Leaf> {
     let unit = step.unit.clone();
+    let figures = |sheet: &Worksheet, evidence| Figures {
+        worksheet: sheet.clone(),
+        evidence,
+    };
     match step.action {
         Action::Report(sheet) => Some(Leaf::from(Submission {
             header,
@@ -29,20 +34,13 @@ pub fn leaf_of(
             supersedes: last_report.map(|(_, hash)| hash),
             channel: None,
             voucher: None,
-            figures: Figures {
-                worksheet: sheet.clone(),
-                evidence,
-            },
+            figures: figures(sheet, evidence),
         })),
         Action::SecondEntry(sheet) => Some(Leaf::Attest(Box::new(Attest {
             header,
             unit,
             channel: Channel::Room,
-            figures: Figures {
-                worksheet: sheet.clone(),
-                evidence: Vec::new(),
-            }
-            .attested(),
+            figures: figures(sheet, Vec::new()).attested(),
         }))),
         Action::Photograph | Action::Call(_) | Action::Silence => None,
     }

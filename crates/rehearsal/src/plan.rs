@@ -5,18 +5,18 @@ use std::path::PathBuf;
 
 use caucus::{ElectionRules, Unit, Worksheet};
 use cluster_client::random::{Random as _, SystemRandom};
-use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_io};
+use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail};
 use drill::{Plan, Planner, Player, Workload};
-use files::whole::Access;
 use print::pdf::Paper;
 use receipt::Fingerprint;
+use setup::folder::Folder;
 
-use crate::drill_folder::{Drill, PlanFormat, SavedPlan};
+use crate::drill_folder::{Drill, PLAN_FILE, PlanFormat, SavedPlan};
 use crate::handouts::Handouts;
 use crate::photograph::can_photograph;
+use crate::records::VerifiedLog;
 use crate::unit_choice::UnitChoice;
 use crate::units::playable_units;
-use crate::verified_log::VerifiedLog;
 
 const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
 
@@ -66,11 +66,9 @@ impl PlanSettings {
             photographs: BTreeMap::new(),
             plan: self.plan(narrator, seed, rules, &sheets)?,
         };
-        file_io::write_folder(&self.folder, Access::Owner, |hidden| {
-            let mut drill = Drill {
-                folder: hidden.to_owned(),
-                saved,
-            };
+        Folder::at(&self.folder).fill(|hidden| {
+            let folder = hidden.clone();
+            let mut drill = Drill { folder, saved };
             drill.draw_photographs(log.election, progress)?;
             let handouts = Handouts {
                 drill: &drill,
@@ -80,8 +78,9 @@ impl PlanSettings {
                 codes,
             };
             handouts.write()?;
-            drill.save()?;
-            drill.folder.clone_from(&self.folder);
+            let json = serde_json::to_vec_pretty(&drill.saved).or_unwritable(hidden.root())?;
+            hidden.write(PLAN_FILE, json)?;
+            drill.folder = Folder::at(&self.folder);
             Ok(drill)
         })
     }

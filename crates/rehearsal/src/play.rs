@@ -1,6 +1,7 @@
 //! Plays the chairs of a plan, and continues after an interruption.
 
 use std::cell::Cell;
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::Path;
 use std::pin::pin;
@@ -21,9 +22,8 @@ use serde::Serialize;
 use crate::chairs::{Chairs, Pace, StepReply};
 use crate::drill_folder::Drill;
 use crate::monitor::DrillMonitor;
-use crate::records::check_receipts;
-use crate::units::{UnitsOfRun, mark_played};
-use crate::verified_log::VerifiedLog;
+use crate::records::VerifiedLog;
+use crate::units::{UnitsOfRun, are_in_force, mark_played, read_played, read_unit_keys};
 use crate::words::{first_few, label_of};
 
 /// The most steps that wait for an answer at one time.
@@ -31,6 +31,8 @@ const MAX_IN_FLIGHT: usize = 64;
 
 /// Long enough to switch on a machine that was switched off by mistake.
 const RETRY_WINDOW: Duration = Duration::from_mins(10);
+
+const KEYS_ADVICE: &str = "give the folder of the chairs' keys with --chairs DIR";
 
 /// Speaks to the person who leads a drill.
 pub trait DrillNarrator: Narrator {
@@ -63,11 +65,11 @@ pub struct RunReport {
 impl<'d> DrillRun<'d> {
     /// `keys_folder` is needed if the chairs' keys have moved since the plan was made.
     pub fn open(drill: &'d Drill, keys_folder: Option<&'d Path>) -> CliResult<Self> {
-        let plan_lock = file_io::lock_folder(&drill.folder)?;
+        let plan_lock = drill.folder.lock()?;
         let keys_folder = keys_folder.unwrap_or(&drill.saved.chairs);
         std::fs::read_dir(keys_folder)
             .or_unreadable(keys_folder)
-            .advise("give the folder of the chairs' keys with --chairs DIR")?;
+            .advise(KEYS_ADVICE)?;
         let chairs_lock = file_io::lock_folder(keys_folder).map_err(|_| {
             CliError::usage("another drill is playing these chairs; nothing was sent")
                 .advise("wait for its end, then plan again with the precincts that it has left")
@@ -80,29 +82,48 @@ impl<'d> DrillRun<'d> {
         })
     }
 
-    /// Fails if the plan no longer fits the log.
+    /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
+    /// Later runs leave out the same units. Fails if the plan no longer fits the log.
     pub fn choose_units(
         &self,
         narrator: impl Narrator,
         log: &VerifiedLog<'_>,
     ) -> CliResult<UnitsOfRun> {
         check_log(narrator, log, self.drill)?;
-        let units =
-            UnitsOfRun::choose(log, self.keys_folder, &self.journal, &self.drill.saved.plan)?;
-        if units.keys.is_empty() {
+        let played = read_played(self.keys_folder)?;
+        let skipped = self.journal.left_out();
+        let mut keys = BTreeMap::new();
+        let mut left_out = Vec::new();
+        for id in self.drill.saved.plan.units.iter().map(|it| &it.unit.id) {
+            let cards = read_unit_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
+            let should_play = if self.journal.0.is_empty() {
+                log.view.head(id)?.is_none() && !played.contains(id) && are_in_force(log, &cards)?
+            } else {
+                !skipped.contains(id.as_str())
+            };
+            if should_play {
+                keys.insert(id.clone(), cards);
+            } else {
+                left_out.push(id.to_string());
+            }
+        }
+        if keys.is_empty() {
             let why = "all its precincts have reports, other cards or another drill";
             return Err(outdated_plan(why));
         }
-        if !units.left_out.is_empty() {
+        if !left_out.is_empty() {
             let roster = log.election.latest().roster();
-            let ids = units.left_out.iter();
-            let labels: Vec<_> = ids.map(|id| label_of(roster, id)).collect();
+            let labels: Vec<_> = left_out.iter().map(|id| label_of(roster, id)).collect();
             narrator.warn(&format!(
                 "left out, because of a report, a new card or another drill since the plan was made: {}",
                 first_few(&labels)
             ));
         }
-        Ok(units)
+        Ok(UnitsOfRun {
+            election: Arc::new(log.election.clone()),
+            keys,
+            left_out,
+        })
     }
 
     /// Returns at the end of the plan's time, or with `is_at_once` when all steps have their answers.
@@ -117,7 +138,12 @@ impl<'d> DrillRun<'d> {
         let drill = self.drill;
         let mut steps = drill.saved.plan.steps();
         steps.retain(|step| units.keys.contains_key(step.unit));
-        let pace = self.pace(is_at_once);
+        let elapsed = self.journal.elapsed();
+        let pace = Pace {
+            elapsed: if is_at_once { Duration::MAX } else { elapsed },
+            finished_steps: self.journal.ended_steps().into_keys().collect(),
+            max_in_flight: MAX_IN_FLIGHT,
+        };
         if pace.finished_steps.len() == steps.len() {
             return self.report();
         }
@@ -156,18 +182,6 @@ impl<'d> DrillRun<'d> {
             failure = monitor.run(narrator) => failure?,
         }
         self.report()
-    }
-
-    fn pace(&self, is_at_once: bool) -> Pace {
-        Pace {
-            elapsed: if is_at_once {
-                Duration::MAX
-            } else {
-                self.journal.elapsed()
-            },
-            finished_steps: self.journal.ended_steps().into_keys().collect(),
-            max_in_flight: MAX_IN_FLIGHT,
-        }
     }
 
     fn chairs<'u>(
@@ -211,7 +225,7 @@ fn check_log(narrator: impl Narrator, log: &VerifiedLog<'_>, drill: &Drill) -> C
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
-    let receipts = check_receipts(&log.view, log.election, &drill.outbox_entries()?)?;
+    let receipts = log.check_receipts(&drill.outbox_entries()?)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated_plan(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",

@@ -1,18 +1,82 @@
-//! Reads what a score needs from the state of a verified log.
+//! The log from which a drill is planned, and by which it is scored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{SubmissionId, UnitId};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::verify;
+use caucus::{ElectionRules, Roster, SubmissionId, UnitId};
 use cluster_client::outbox::{Entry, State};
 use cluster_client::random::Random as _;
-use cluster_client::verify_receipt_for;
-use drill::Step;
+use cluster_client::{CliError, CliResult, Exit, verify_receipt_for};
 use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
 use ledger::{Fault, Release, Tables, View};
-use receipt::{Election, Leaf};
+use receipt::{Bundle, Election, Leaf};
 use tlog::{LeafIndex, SignedNote, UnixSeconds};
 
+use crate::drill_folder::Drill;
 use crate::notes::id_source;
+
+#[derive(Debug)]
+pub struct VerifiedLog<'l> {
+    pub folder: &'l Folder,
+    pub bundle: &'l Bundle,
+    pub election: &'l Election,
+    pub view: View<'l, verify::State<'l>>,
+}
+
+impl VerifiedLog<'_> {
+    pub fn rules(&self) -> CliResult<ElectionRules> {
+        require_some(self.view.rules()?)
+    }
+
+    pub fn roster(&self) -> CliResult<Roster> {
+        require_some(self.view.roster()?)
+    }
+
+    /// The units for which a real chair, or another drill, has sent a report since this drill was planned.
+    pub(crate) fn reported_by_others(&self, drill: &Drill) -> Result<BTreeSet<UnitId>, Fault> {
+        let seed = drill.id_seed();
+        let own_id = |step| SubmissionId::from_bytes(id_source(seed, step).id());
+        let own_ids: BTreeSet<_> = drill.saved.plan.steps().into_iter().map(own_id).collect();
+        let mut units = BTreeSet::new();
+        for index in drill.saved.leaves..self.view.tree_size()?.get() {
+            let entry = self.view.leaf(LeafIndex::new(index))?.unwrap_or_default();
+            // Reports of operators name a channel.
+            if let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry)
+                && report.channel.is_none()
+                && !own_ids.contains(&report.header.id)
+            {
+                units.insert(report.unit);
+            }
+        }
+        Ok(units)
+    }
+
+    /// Verifies each receipt of an outbox again, and looks for its leaf in the log.
+    pub(crate) fn check_receipts(&self, outbox: &[Entry]) -> Result<ReceiptsCheck, Fault> {
+        let mut check = ReceiptsCheck::default();
+        for Entry { name, note, state } in outbox {
+            let State::Receipted { receipt, .. } = state else {
+                continue;
+            };
+            let note = SignedNote::parse(note).map_err(|error| error.to_string());
+            let verified = note.and_then(|note| verify_receipt_for(self.election, &note, receipt));
+            let problem = match verified {
+                Ok(valid) if self.view.leaf_by_hash(&valid.leaf_hash())? == Some(valid.index()) => {
+                    check.verified += 1;
+                    continue;
+                }
+                Ok(valid) => format!(
+                    "the log lacks `{name}`, whose receipt names leaf {}",
+                    valid.index()
+                ),
+                Err(why) => format!("the receipt of `{name}` is not valid: {why}"),
+            };
+            check.problems.push(problem);
+        }
+        Ok(check)
+    }
+}
 
 /// The history of every unit since it last had no report. `None` before the first manifest.
 pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fault> {
@@ -51,53 +115,7 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
     }))
 }
 
-/// The units for which a real chair, or another drill, has sent a report since the log had `from` leaves.
-pub(crate) fn reported_by_others(
-    view: &View<'_, impl Tables>,
-    from: u64,
-    seed: u64,
-    steps: &[Step<'_>],
-) -> Result<BTreeSet<UnitId>, Fault> {
-    let own_id = |step: &Step<'_>| SubmissionId::from_bytes(id_source(seed, *step).id());
-    let own_ids: BTreeSet<_> = steps.iter().map(own_id).collect();
-    let mut units = BTreeSet::new();
-    for index in from..view.tree_size()?.get() {
-        let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
-        // Reports of operators name a channel.
-        if let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry)
-            && report.channel.is_none()
-            && !own_ids.contains(&report.header.id)
-        {
-            units.insert(report.unit);
-        }
-    }
-    Ok(units)
-}
-
-/// Verifies each receipt of an outbox again, and looks for its leaf in the log.
-pub(crate) fn check_receipts(
-    view: &View<'_, impl Tables>,
-    election: &Election,
-    outbox: &[Entry],
-) -> Result<ReceiptsCheck, Fault> {
-    let mut check = ReceiptsCheck::default();
-    for Entry { name, note, state } in outbox {
-        let State::Receipted { receipt, .. } = state else {
-            continue;
-        };
-        let note = SignedNote::parse(note).map_err(|error| error.to_string());
-        match note.and_then(|note| verify_receipt_for(election, &note, receipt)) {
-            Ok(receipt) if view.leaf_by_hash(&receipt.leaf_hash())? == Some(receipt.index()) => {
-                check.verified += 1;
-            }
-            Ok(receipt) => check.problems.push(format!(
-                "the log lacks `{name}`, whose receipt names leaf {}",
-                receipt.index()
-            )),
-            Err(why) => check
-                .problems
-                .push(format!("the receipt of `{name}` is not valid: {why}")),
-        }
-    }
-    Ok(check)
+/// Something that every log with a manifest has.
+pub(crate) fn require_some<T>(value: Option<T>) -> CliResult<T> {
+    value.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))
 }

@@ -9,9 +9,8 @@ use drill::score::{DrillScore, Records, TotalsCheck};
 use ledger::View;
 
 use crate::drill_folder::Drill;
-use crate::records::{check_receipts, read_records, reported_by_others};
+use crate::records::{VerifiedLog, read_records, require_some};
 use crate::score_page::ScorePage;
-use crate::verified_log::{VerifiedLog, require_some};
 
 /// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
 #[derive(Debug)]
@@ -42,7 +41,6 @@ impl ScoreInputs {
     /// `None` if the log is older than the exports.
     pub fn score(&self, log: &VerifiedLog<'_>) -> CliResult<Option<ScorePage<'_>>> {
         let Self { drill, journal, .. } = self;
-        let plan = &drill.saved.plan;
         let size = log.view.tree_size()?.get();
         let mut records = require_some(read_records(&log.view)?)?;
         let totals = match self.exports.first() {
@@ -52,20 +50,22 @@ impl ScoreInputs {
             Some((export, _)) => self.check_totals(&records_at(log, export.tree_size)?),
         };
         // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
-        let steps = plan.steps();
-        for unit in reported_by_others(&log.view, drill.saved.leaves, drill.id_seed(), &steps)? {
+        for unit in log.reported_by_others(drill)? {
             records.units.remove(&unit);
         }
-        let receipts = check_receipts(&log.view, log.election, &self.outbox)?;
+        let receipts = log.check_receipts(&self.outbox)?;
         if receipts.verified + receipts.problems.len() < journal.receipt_count() {
-            let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
+            let what = format!(
+                "receipts are missing in {}",
+                drill.folder.quoted_path("outbox")
+            );
             return Err(CliError::new(Exit::CannotVerify, what)
                 .advise("score in the folder in which the drill ran"));
         }
         Ok(Some(ScorePage {
             drill,
             journal,
-            score: DrillScore::compute(plan, journal, &records, receipts, totals),
+            score: DrillScore::compute(&drill.saved.plan, journal, &records, receipts, totals),
             records,
         }))
     }

@@ -14,7 +14,7 @@ use tlog::UnixSeconds;
 
 use crate::drill_folder::Drill;
 use crate::handouts::rehearsal_document;
-use crate::words::{self, first_few, format_clock, label_of, unit_label};
+use crate::words::{first_few, format_clock, label_of, task_label};
 
 const SCORE_FILE: &str = "score.pdf";
 
@@ -71,10 +71,8 @@ impl ScorePage<'_> {
         if !self.score.kinds.is_empty() {
             lines.push(format!("\n{}\n {LEGEND}", table(HEADER, self.rows())));
         }
-        lines.push(format!(
-            "\nTo print: {}",
-            self.drill.quoted_path(SCORE_FILE)
-        ));
+        let pdf = self.drill.folder.quoted_path(SCORE_FILE);
+        lines.push(format!("\nTo print: {pdf}"));
         lines.join("\n")
     }
 
@@ -126,7 +124,7 @@ impl ScorePage<'_> {
         };
         let scored = self.drill.saved.plan.units.len() - self.score.left_out;
         let precincts = counted(scored, "precinct");
-        format!("Drill of {precincts}: {}", verdict_text(overall))
+        format!("Drill of {precincts}: {overall}")
     }
 
     fn scope_text(&self) -> String {
@@ -178,13 +176,10 @@ impl ScorePage<'_> {
             sentences
                 .push("Not checked: the loss of the leading node, which kept running.".to_owned());
         }
-        let has_totals = self.score.totals.as_ref().is_some_and(|it| it.reports > 0);
-        let caveat = if has_totals {
-            ""
-        } else {
-            " (totals not checked)"
-        };
-        let heading = format!("The system: {}{caveat}", verdict_text(self.score.system));
+        let mut heading = format!("The system: {}", self.score.system);
+        if self.score.totals.as_ref().is_none_or(|it| it.reports == 0) {
+            heading += " (totals not checked)";
+        }
         (heading, sentences)
     }
 
@@ -256,7 +251,7 @@ impl ScorePage<'_> {
         if let count @ 1.. = self.score.right_but_under_review {
             sentences.push(format!("Right, but still under review: {count}."));
         }
-        let heading = format!("Headquarters: {}", verdict_text(self.score.headquarters));
+        let heading = format!("Headquarters: {}", self.score.headquarters);
         (heading, sentences)
     }
 
@@ -293,7 +288,7 @@ impl ScorePage<'_> {
         let minutes = |seconds: u64| format!("{} min", seconds.div_ceil(60).max(1));
         let rows = self.score.kinds.iter().map(|row| {
             vec![
-                words::task_label(row.kind).to_owned(),
+                task_label(row.kind).to_owned(),
                 row.planted.to_string(),
                 row.flagged.map_or_else(dash, |flagged| flagged.to_string()),
                 row.repaired.to_string(),
@@ -306,13 +301,6 @@ impl ScorePage<'_> {
     /// Where it is, what happened there, and its state.
     fn miss_cells(&self, miss: &Miss) -> [String; 3] {
         let Records { rules, roster, .. } = &self.records;
-        let unit = miss.unit.parse().ok().and_then(|id| roster.unit(&id));
-        let state = match miss.state {
-            MissState::Accepted => "The review ended with wrong figures",
-            MissState::Unnoticed => "Wrong figures count unnoticed",
-            MissState::Missing => "No figures count yet",
-            MissState::UnderReview => "Still under review",
-        };
         let example = miss.cells.first().map(|(cell, actual, true_figure)| {
             let more = match miss.cells.len() - 1 {
                 0 => String::new(),
@@ -321,21 +309,12 @@ impl ScorePage<'_> {
             let name = cell_name(rules, cell);
             format!(" ({name}: {actual} instead of {true_figure}{more})")
         });
+        let kind = miss.kind.map_or("The chair's report was right", task_label);
         [
-            unit.map_or_else(|| miss.name.clone(), |unit| unit_label(roster, unit)),
-            miss.kind
-                .map_or("The chair's report was right", words::task_label)
-                .to_owned(),
-            format!("{state}{}.", example.unwrap_or_default()),
+            label_of(roster, &miss.unit),
+            kind.to_owned(),
+            format!("{}{}.", miss.state, example.unwrap_or_default()),
         ]
-    }
-}
-
-const fn verdict_text(verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Passed => "PASSED",
-        Verdict::Failed => "NOT PASSED",
-        Verdict::Unfinished => "NOT FINISHED",
     }
 }
 

@@ -1,4 +1,4 @@
-//! Decides which units a drill may play, so that it never reports over a real chair or another drill.
+//! Reads the chairs' keys, and decides which units a drill may play. It never reports over a real chair or another drill.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -6,13 +6,12 @@ use std::sync::Arc;
 
 use caucus::{Roster, UnitId, counted};
 use cluster_client::{Advise, CliError, CliResult, Narrator, OrFail, file_io};
-use drill::{Journal, Plan};
 use files::whole::{self, Access};
 use receipt::{Election, VoucherCode};
 use setup::UnitKeys;
+use tlog::SignerKey;
 
-use crate::keys::read_unit_keys;
-use crate::verified_log::VerifiedLog;
+use crate::records::VerifiedLog;
 use crate::words::{first_few, unit_label};
 
 /// The list of units that a drill has begun to play. It lies beside the chairs' keys, which all drills share. The log
@@ -83,7 +82,7 @@ fn unused_codes(
     Ok(Some(codes))
 }
 
-/// The units of a plan that a run plays, and the others.
+/// The units of a plan that a run plays.
 #[derive(Debug)]
 pub struct UnitsOfRun {
     pub(crate) election: Arc<Election>,
@@ -92,51 +91,33 @@ pub struct UnitsOfRun {
     pub(crate) left_out: Vec<String>,
 }
 
-impl UnitsOfRun {
-    /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
-    /// Later runs leave out the same units.
-    pub(crate) fn choose(
-        log: &VerifiedLog<'_>,
-        chairs: &Path,
-        journal: &Journal,
-        plan: &Plan,
-    ) -> CliResult<Self> {
-        let mut units = Self {
-            election: Arc::new(log.election.clone()),
-            keys: BTreeMap::new(),
-            left_out: Vec::new(),
-        };
-        let played = read_played(chairs)?;
-        let skipped = journal.left_out();
-        for id in plan.units.iter().map(|it| &it.unit.id) {
-            let keys = read_unit_keys(chairs, id)
-                .advise("give the folder of the chairs' keys with --chairs DIR")?;
-            let should_play = if journal.0.is_empty() {
-                log.view.head(id)?.is_none() && !played.contains(id) && are_in_force(log, &keys)?
-            } else {
-                !skipped.contains(id.as_str())
-            };
-            if should_play {
-                units.keys.insert(id.clone(), keys);
-            } else {
-                units.left_out.push(id.to_string());
-            }
-        }
-        Ok(units)
-    }
+/// Reads a unit's keys and telephone codes from the folder `chairs`.
+pub fn read_unit_keys(chairs: &Path, unit: &UnitId) -> CliResult<UnitKeys> {
+    let file = |extension: &str| chairs.join(format!("{unit}.{extension}"));
+    let a = read_key(&file("key"))?;
+    let b = read_key(&file("b.key"))?;
+    let s = read_key(&file("s.key"))?;
+    let codes = file_io::read_text(&file("vouchers"))?;
+    let vouchers: Result<_, _> = codes.lines().map(VoucherCode::parse).collect();
+    let vouchers = vouchers.or_unreadable(&file("vouchers"))?;
+    Ok(UnitKeys { a, b, s, vouchers })
+}
+
+/// Reads an unencrypted key of a rehearsal or a development election.
+pub fn read_key(file: &Path) -> CliResult<SignerKey> {
+    SignerKey::from_secret_text(file_io::read_text(file)?.trim_end()).or_unreadable(file)
 }
 
 /// Whether the chair's and the secretary's key may still sign.
-fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> CliResult<bool> {
+pub(crate) fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> CliResult<bool> {
     let is_in_force = |key: &tlog::VerifierKey| {
-        log.view
-            .keys_in_force(key.name().as_str())
-            .map(|keys| keys.contains(&key.into()))
+        let in_force = log.view.keys_in_force(key.name().as_str());
+        in_force.map(|keys| keys.contains(&key.into()))
     };
     Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
 }
 
-fn read_played(chairs: &Path) -> CliResult<BTreeSet<UnitId>> {
+pub(crate) fn read_played(chairs: &Path) -> CliResult<BTreeSet<UnitId>> {
     let path = chairs.join(PLAYED_FILE);
     if !path.exists() {
         return Ok(BTreeSet::new());

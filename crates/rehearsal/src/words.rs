@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use caucus::{Roster, Unit};
-use drill::Mistake;
 use drill::score::Task;
 
 /// The drill's clock as minutes and seconds, such as `7:05`.
@@ -28,29 +27,9 @@ pub(crate) fn label_of(roster: &Roster, id: &str) -> String {
 /// A kind of work, as the tables name it.
 pub(crate) const fn task_label(task: Task) -> &'static str {
     match task {
-        Task::Planted(Mistake::Contradiction) => "Report breaks the rules",
-        Task::Planted(Mistake::Swapped) => "Two candidates swapped",
-        Task::Planted(Mistake::WrongPrecinct) => "A neighbour's figures",
-        Task::Planted(Mistake::Illegible) => "Blot on the photograph",
-        Task::Planted(Mistake::Correction) => "Chair corrects herself",
-        Task::Planted(Mistake::Silent) => "Chair never reports",
+        Task::Planted(mistake) => mistake.as_str(),
         Task::Call => "Reports by telephone",
         Task::Photograph => "Reports by photograph",
-    }
-}
-
-/// What headquarters should do about a mistake.
-pub(crate) const fn remedy(mistake: Mistake) -> &'static str {
-    match mistake {
-        Mistake::Contradiction => {
-            "The rules flag it at once. Two reviewers correct it from the true sheet."
-        }
-        Mistake::Swapped | Mistake::WrongPrecinct => {
-            "A second entry or the typed photograph differs. Two reviewers take the true figures."
-        }
-        Mistake::Illegible => "Operators type ? for the figure, and the chair is called.",
-        Mistake::Correction => "Nothing. Her second report counts.",
-        Mistake::Silent => "A supervisor finds her under Chairs, and has her called.",
     }
 }
 

@@ -121,12 +121,9 @@ impl Deployment {
 
     /// Why these machines cannot be installed through `ssh`.
     pub fn address_fault(&self) -> Option<String> {
-        let public_hosts = self
-            .pages
-            .iter()
-            .chain(&self.readers)
-            .filter_map(|it| host_of(it));
-        let mut hosts = self.machines().map(|it| it.host).chain(public_hosts);
+        let machines = self.machines().map(|it| it.host);
+        let readers = self.readers.as_deref().and_then(host_of);
+        let mut hosts = machines.chain(self.page_hosts()).chain(readers);
         let address = hosts.find(|it| it.parse::<IpAddr>().is_ok());
         address
             .map(|it| format!("{it} is an address, and only a name gets a certificate"))
@@ -164,9 +161,8 @@ impl Deployment {
     ) -> CliResult<()> {
         let dir = self.machine_folder(&machine.id);
         self.write_certificates(machine, ca, passphrase)?;
-        let origin =
-            Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
-        let name = origin
+        let name = Origin::parse(log_key.public.name().as_str())
+            .or_fail(Exit::Usage, BAD_NAME)?
             .cosigner_name(&machine.id)
             .or_fail(Exit::Usage, BAD_NAME)?;
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
@@ -293,10 +289,8 @@ pub fn files_with_own_passphrase(
             text = secrets::seal_pem(&pem, &new)?;
         } else if let Ok(file) = keyfile::KeyFile::parse(&text) {
             let key = file.open(Some(&old));
-            text = secrets::seal(
-                &key.map_err(|error| secrets::key_file_error(&path, &error))?,
-                &new,
-            )?;
+            let key = key.map_err(|error| secrets::key_file_error(&path, &error))?;
+            text = secrets::seal(&key, &new)?;
         }
         files.push((name.to_owned(), text));
     }

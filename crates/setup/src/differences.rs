@@ -1,7 +1,7 @@
 //! Describes how a version of a manifest differs from the previous one. Only the differences take effect,
 //! so the people who sign must read them.
 
-use receipt::{Manifest, NodeLine, PersonKey, VersionStart, WitnessLine};
+use receipt::{Manifest, NodeLine, PersonKey, VersionStart};
 
 /// One line for each difference; none if the versions have the same contents.
 pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
@@ -16,11 +16,11 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
         ));
     }
     diff_fields(before, after, &mut lines);
-    diff_lists(&before.keys, &after.keys, describe_person, &mut lines);
+    lines.extend(diff_lists(&before.keys, &after.keys, describe_person));
     diff_nodes(before, after, &mut lines);
-    let old = &before.witnesses;
-    let new = &after.witnesses;
-    diff_lists(old, new, describe_witness, &mut lines);
+    lines.extend(diff_lists(&before.witnesses, &after.witnesses, |it| {
+        format!("witness {} (key id {})", it.id, it.key.id())
+    }));
     lines
 }
 
@@ -78,15 +78,11 @@ fn diff_nodes(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
             lines.push(format!("node {} is added", label(node)));
         }
     }
-    for node in &before.nodes {
-        if !after.nodes.contains(node) {
-            lines.push(format!("node {} is removed permanently", label(node)));
-        }
+    for node in before.nodes.iter().filter(|it| !after.nodes.contains(it)) {
+        lines.push(format!("node {} is removed permanently", label(node)));
     }
-    for spare in &after.spares {
-        if !before.spares.contains(spare) {
-            lines.push(format!("spare {} is added", label(spare)));
-        }
+    for spare in after.spares.iter().filter(|it| !before.spares.contains(it)) {
+        lines.push(format!("spare {} is added", label(spare)));
     }
     for spare in &before.spares {
         if !after.spares.contains(spare) && !after.nodes.contains(spare) {
@@ -100,18 +96,11 @@ fn describe_person(person: &PersonKey) -> String {
     format!("{} {} (key id {})", person.role, key.name(), key.id())
 }
 
-fn describe_witness(witness: &WitnessLine) -> String {
-    format!("witness {} (key id {})", witness.id, witness.key.id())
-}
-
-fn diff_lists<T: PartialEq>(
-    before: &[T],
-    after: &[T],
-    describe: fn(&T) -> String,
-    lines: &mut Vec<String>,
-) {
+fn diff_lists<T: PartialEq>(before: &[T], after: &[T], describe: fn(&T) -> String) -> Vec<String> {
     let removed = before.iter().filter(|old| !after.contains(old));
     let added = after.iter().filter(|new| !before.contains(new));
-    lines.extend(removed.map(|old| format!("{} is removed", describe(old))));
-    lines.extend(added.map(|new| format!("{} is added", describe(new))));
+    removed
+        .map(|old| format!("{} is removed", describe(old)))
+        .chain(added.map(|new| format!("{} is added", describe(new))))
+        .collect()
 }

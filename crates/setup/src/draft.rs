@@ -95,11 +95,13 @@ pub fn draft(
 /// Checks that the roster fits the rules, and that every sheet fits into a note.
 pub(super) fn check_roster_fit(roster: &Roster, rules: &ElectionRules) -> Result<(), Error> {
     if let Some(unit) = roster.unit_without_pool(rules) {
-        return Err(Error::UnknownPool(unit.id.clone()));
+        let id = &unit.id;
+        let what = format!("unit `{id}` belongs to a pool that the rules do not have");
+        return Err(Error::BadInput(what));
     }
     roster
         .check(rules)
-        .map_err(|what| Error::File(format!("the roster does not fit the rules: {what}")))?;
+        .map_err(|what| Error::BadInput(format!("the roster does not fit the rules: {what}")))?;
     check_size(rules)
 }
 
@@ -119,7 +121,9 @@ pub(super) fn build_draft(
     };
     // The hashes of the policies are added later, because the policies are made from the version's keys.
     let placeholder = sha256(b"");
-    let mut content = Manifest {
+    let members = parts.people.iter().filter(|it| it.role == Role::Authority);
+    let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
+    let mut manifest = Manifest {
         header: Header {
             election: parts.election.clone(),
             genesis: before.map(Manifest::genesis),
@@ -133,7 +137,10 @@ pub(super) fn build_draft(
         origin: parts.origin.clone(),
         recovered_prefix: None,
         lost_versions: Vec::new(),
-        authority: authority_of(parts),
+        authority: Authority {
+            threshold: parts.authority_threshold,
+            names: names.into_iter().collect(),
+        },
         keys: sorted(&parts.people, |it| format!("{} {}", it.role, it.key)),
         nodes: sorted(&parts.nodes, |node| node.ordinal),
         spares: sorted(&parts.spares, |node| node.ordinal),
@@ -146,7 +153,7 @@ pub(super) fn build_draft(
         roster: counted_file(parts.roster.unit_count(), &roster),
         rules_hash: hash(&rules),
     };
-    let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
+    let [receipt_policy, final_policy] = set_policy_hashes(&mut manifest);
     let files = Files {
         roster,
         rules,
@@ -154,14 +161,10 @@ pub(super) fn build_draft(
         receipt_policy,
         final_policy,
     };
-    Draft {
-        manifest: content,
-        files,
-    }
+    Draft { manifest, files }
 }
 
-/// Names the policies that follow from a version's keys, and returns their files: receipt level, final
-/// level.
+/// Names the policies that follow from a version's keys, and returns their files: receipt level, final level.
 pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
     let policies = [
         Policy::of_receipt_level(content).to_string(),
@@ -185,9 +188,8 @@ pub(super) fn check_manifest(content: &Manifest) -> Result<(), Error> {
             limits.bytes, limits.lines
         )));
     }
-    Leaf::parse_text(&text)
-        .map(|_| ())
-        .map_err(|error| Error::BadManifest(error.to_string()))
+    Leaf::parse_text(&text).map_err(|error| Error::BadManifest(error.to_string()))?;
+    Ok(())
 }
 
 /// Checks what a version may not change. Programs that open a bundle would refuse such a version.
@@ -222,30 +224,25 @@ fn check_roll(parts: &ManifestParts) -> Result<(), Error> {
     let mut keys_seen = BTreeSet::new();
     for (unit, slot, vkey) in parts.roll.keys() {
         let name = format!("{}/{unit}/{slot}", parts.election);
-        let roll_error = |why: &str| Error::Roll(format!("unit `{unit}`, slot {slot}: {why}"));
-        let key = VerifierKey::parse(vkey).map_err(|error| roll_error(&error.to_string()))?;
+        let key_error = |why: &str| roll_error(&format!("unit `{unit}`, slot {slot}: {why}"));
+        let key = VerifierKey::parse(vkey).map_err(|error| key_error(&error.to_string()))?;
         if key.name().as_str() != name {
-            return Err(roll_error(&format!("the key must be named `{name}`")));
+            return Err(key_error(&format!("the key must be named `{name}`")));
         }
         if !keys_seen.insert(*key.public_bytes()) {
-            return Err(roll_error("the key is listed twice"));
+            return Err(key_error("the key is listed twice"));
         }
     }
     let key_units = parts.roll.keys().map(|(unit, ..)| unit);
     let mut roll_units = key_units.chain(parts.roll.vouchers().map(|(unit, _)| unit));
     match roll_units.find(|unit| parts.roster.unit(unit).is_none()) {
-        Some(unit) => Err(Error::Roll(format!("the roster has no unit `{unit}`"))),
+        Some(unit) => Err(roll_error(&format!("the roster has no unit `{unit}`"))),
         None => Ok(()),
     }
 }
 
-fn authority_of(parts: &ManifestParts) -> Authority {
-    let members = parts.people.iter().filter(|it| it.role == Role::Authority);
-    let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
-    Authority {
-        threshold: parts.authority_threshold,
-        names: names.into_iter().collect(),
-    }
+pub(super) fn roll_error(why: &str) -> Error {
+    Error::BadInput(format!("write the roll: {why}"))
 }
 
 fn sorted<T: Clone, K: Ord>(list: &[T], key: impl Fn(&T) -> K) -> Vec<T> {
@@ -261,18 +258,16 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
         let bytes = files.get(hash).filter(|bytes| sha256(bytes) == *hash);
         let text = bytes.and_then(|bytes| std::str::from_utf8(bytes).ok());
         let why = format!("the {what} file is missing from the manifest's folder");
-        text.ok_or(Error::File(why))
+        text.ok_or(Error::BadInput(why))
     };
-    let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
+    let file_error = |what: &str, why: String| Error::BadInput(format!("the {what} file: {why}"));
     let receipt_policy = file_text("receipt policy", &manifest.receipt_policy_hash)?;
     if receipt_policy != Policy::of_receipt_level(manifest).to_string() {
         let why = "it is not the majority of the nodes";
         return Err(file_error("receipt policy", why.into()));
     }
-    if !Policy::is_final_file(
-        manifest,
-        file_text("final policy", &manifest.final_policy_hash)?,
-    ) {
+    let final_policy = file_text("final policy", &manifest.final_policy_hash)?;
+    if !Policy::is_final_file(manifest, final_policy) {
         let why = "it is not the strong quorum and an outside witness";
         return Err(file_error("final policy", why.into()));
     }

@@ -14,7 +14,6 @@ mod machine_facts;
 mod new_nodes;
 mod old_nodes;
 mod ports;
-mod public_name;
 mod server;
 mod settings;
 mod ssh;
@@ -26,8 +25,7 @@ use cluster_client::{CliError, CliResult, Narrator, OrFail, shell};
 use receipt::Fingerprint;
 
 pub use self::inspection::Inspection;
-pub use self::new_nodes::{RECOVERY_FOLDER, RecoveryNodes};
-pub use self::old_nodes::StoppedNodes;
+pub use self::new_nodes::RECOVERY_FOLDER;
 pub use self::server::Server;
 pub use self::settings::{HOSTING_FILE, HostingSettings, NTFY_URL, Package};
 pub use self::ssh::{Ssh, SshError};
@@ -78,13 +76,11 @@ impl<'r, N: Narrator> Installer<'r, N> {
         let script = include_str!("hosting/health-page.sh");
         let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
         folder.write(HEALTH_SCRIPT, format!("{variables}\n{script}"))?;
-        folder.write(
-            "tally.env",
-            format!("{exports}ssh_user={user}\nmachines='{hosts}'\n"),
-        )
+        let environment = format!("{exports}ssh_user={user}\nmachines='{hosts}'\n");
+        folder.write("tally.env", environment)
     }
 
-    pub fn has_majority(&self, view: &View) -> bool {
+    fn has_majority(&self, view: &View) -> bool {
         view.responding().count() > self.hosting.nodes.len() / 2
     }
 
@@ -95,12 +91,9 @@ impl<'r, N: Narrator> Installer<'r, N> {
 
     /// The hosts of the nodes, and all others that setup has ever changed.
     fn known_hosts(&self) -> CliResult<BTreeSet<String>> {
-        let changed_hosts = self.hosting.machines.keys().cloned();
-        Ok(self
-            .node_hosts()?
-            .into_iter()
-            .chain(changed_hosts)
-            .collect())
+        let mut hosts = BTreeSet::from_iter(self.node_hosts()?);
+        hosts.extend(self.hosting.machines.keys().cloned());
+        Ok(hosts)
     }
 
     fn node_hosts(&self) -> CliResult<Vec<String>> {

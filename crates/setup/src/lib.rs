@@ -12,14 +12,6 @@
 //! Parts ─► draft(parts, before, …) ─► Draft      the unsigned text of a version, and its files
 //! Manifest ─► successors(previous, depth, …)     versions that are ready in case a node is lost
 //! ```
-//!
-//! ```text
-//! folder       an election's folder, and the record of its finished steps
-//! secrets      reads and encrypts key files
-//! deployment   the machines' folders, with their keys and certificates
-//! hosting      checks, installs and replaces the machines through `ssh`
-//! node         sets up a node and its services on their own machine
-//! ```
 
 pub mod deployment;
 mod differences;
@@ -36,7 +28,6 @@ mod sample_roster;
 pub mod secrets;
 pub mod size;
 mod successors;
-mod timeouts;
 mod write;
 
 pub use differences::{authority_threshold_text, differences};
@@ -46,13 +37,13 @@ pub use make::{
     KeyedElection, Keys, NamesByRole, NodeKeys, UnitKeys, assemble, make, make_log_key,
     make_node_keys, make_roll, make_unit_keys, make_with_people,
 };
+pub use node::install::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, person_names};
-pub use recover::practice::{PracticeNodes, run_recovery_nodes};
+pub use recover::practice::{PracticeNodes, is_node_running, run_recovery_nodes};
 pub use recover::{RecoveryVersion, recovery_version, restored_keys, write_unsigned};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
-pub use timeouts::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};
 pub use write::{
     DevCluster, WriteError, WrittenPaths, node_config, write, write_chairs, write_draft, write_node,
 };

@@ -10,7 +10,7 @@ use receipt::{
 };
 use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, b64};
 
-use super::draft::{Draft, Files, ManifestParts, build_draft, check_roster_fit, hash};
+use super::draft::{Files, ManifestParts, build_draft, check_roster_fit, hash, roll_error};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_roster_size;
@@ -84,22 +84,17 @@ pub struct Keys {
 /// People by role, each by the part after `hq/` in the name of the key.
 pub type NamesByRole = BTreeMap<Role, Vec<String>>;
 
-/// As many people as a development election needs, named for their roles.
-fn default_names() -> NamesByRole {
-    let names_for_role = |(role, count): (Role, u8)| {
-        let names = (1..=count).map(|number| format!("{role}-{number}"));
-        (role, names.collect())
-    };
-    PEOPLE_PER_ROLE.into_iter().map(names_for_role).collect()
-}
-
 /// Makes an election. The same plan, random bytes and time give the same election.
 pub fn make(
     plan: Plan,
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<KeyedElection, Error> {
-    make_with_people(plan, &default_names(), random, now)
+    let names = PEOPLE_PER_ROLE.map(|(role, count)| {
+        let names = (1..=count).map(|number| format!("{role}-{number}"));
+        (role, names.collect())
+    });
+    make_with_people(plan, &NamesByRole::from(names), random, now)
 }
 
 /// Makes an election for these people; the authority's three are always named A1 to A3. It has a reader if it has an
@@ -141,11 +136,8 @@ pub fn assemble(
         rules: plan.rules.clone(),
         roll: make_roll(&keys.units)?,
     };
-    let Draft {
-        manifest: content,
-        files,
-    } = build_draft(&parts, None, random.id(), now);
-    let text = content.text();
+    let draft = build_draft(&parts, None, random.id(), now);
+    let text = draft.manifest.text();
     let signers = keys.people.get(&Role::Authority).into_iter().flatten();
     let signatures = signers
         .take(usize::try_from(AUTHORITY_THRESHOLD).unwrap_or(usize::MAX))
@@ -154,32 +146,27 @@ pub fn assemble(
     let manifest = SignedNote::assemble(&text, signatures)?;
     receipt::Leaf::parse(&manifest).map_err(|error| Error::BadManifest(error.to_string()))?;
     let genesis = manifest.text_hash();
-    Ok(KeyedElection {
-        plan,
-        bundle: bundle_of(&manifest, &files),
-        manifest,
-        parsed_manifest: content,
-        genesis,
-        fingerprint: Fingerprint::of(genesis),
-        files,
-        people: keys.people,
-        units: keys.units,
-        nodes: keys.nodes,
-    })
-}
-
-fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
-    let files = files
-        .with_names()
-        .map(|(_, text)| (hash(text), text.into()));
-    Bundle {
+    let texts = draft.files.with_names();
+    let bundle = Bundle {
         manifests: vec![BundledManifest {
             note: manifest.clone(),
             leaf: None,
             receipt: None,
         }],
-        files: files.into(),
-    }
+        files: texts.map(|(_, text)| (hash(text), text.into())).into(),
+    };
+    Ok(KeyedElection {
+        plan,
+        bundle,
+        manifest,
+        parsed_manifest: draft.manifest,
+        genesis,
+        fingerprint: Fingerprint::of(genesis),
+        files: draft.files,
+        people: keys.people,
+        units: keys.units,
+        nodes: keys.nodes,
+    })
 }
 
 fn make_people(
@@ -239,10 +226,8 @@ pub fn make_unit_keys(
 
 fn make_nodes(plan: &Plan, random: &mut impl Random) -> Result<Vec<NodeKeys>, Error> {
     let log_key = make_log_key(&plan.origin, random);
-    let nodes = plan.nodes.iter();
-    nodes
-        .map(|it| make_node_keys(&log_key, it, random))
-        .collect()
+    let make_keys = |node| make_node_keys(&log_key, node, random);
+    plan.nodes.iter().map(make_keys).collect()
 }
 
 /// Makes the key of the log of this origin, which each of its nodes and spares gets.
@@ -290,21 +275,19 @@ pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
         });
         for kind in key_entries.chain(vouchers) {
             let unit = unit.clone();
-            roll.insert(RollEntry { unit, kind }).map_err(Error::Roll)?;
+            roll.insert(RollEntry { unit, kind })
+                .map_err(|why| roll_error(&why))?;
         }
     }
     Ok(roll)
 }
 
 fn public_keys(people: &BTreeMap<Role, Vec<SignerKey>>) -> Vec<PersonKey> {
-    let role_keys = |(role, keys): (&Role, &Vec<SignerKey>)| -> Vec<PersonKey> {
-        let person = |key: &SignerKey| PersonKey {
-            role: *role,
-            key: key.verifier().clone(),
-        };
-        keys.iter().map(person).collect()
-    };
-    people.iter().flat_map(role_keys).collect()
+    let keys = people.iter().flat_map(|(&role, keys)| {
+        let public = keys.iter().map(|key| key.verifier().clone());
+        public.map(move |key| PersonKey { role, key })
+    });
+    keys.collect()
 }
 
 fn new_signer(name: &str, random: &mut impl Random) -> Result<SignerKey, Error> {
@@ -312,7 +295,8 @@ fn new_signer(name: &str, random: &mut impl Random) -> Result<SignerKey, Error> 
 }
 
 fn key_name(name: &str) -> Result<KeyName, Error> {
-    KeyName::parse(name).map_err(|_| Error::BadKeyName(name.to_owned()))
+    KeyName::parse(name)
+        .map_err(|_| Error::BadInput(format!("`{name}` cannot be the name of a key")))
 }
 
 #[cfg(test)]
@@ -405,7 +389,10 @@ mod tests {
         let mut plan = plan(3);
         plan.rules = ElectionRules::parse(&text).unwrap();
         let error = make(plan, &mut SeededRandom::new(1), UnixSeconds::new(0)).unwrap_err();
-        assert!(matches!(error, Error::SheetTooLarge { .. }), "{error}");
+        assert!(
+            error.to_string().starts_with("the largest possible sheet"),
+            "{error}"
+        );
     }
 
     #[test]

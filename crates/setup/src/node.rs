@@ -2,7 +2,7 @@
 
 mod credentials;
 mod etc_folder;
-mod install;
+pub(crate) mod install;
 mod renew;
 mod service;
 

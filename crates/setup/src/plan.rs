@@ -38,18 +38,15 @@ pub struct WitnessPlan {
 impl WitnessPlan {
     /// Reads `<id> <url> <vkey>`.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut words = text.split(' ');
-        let id = words.next()?;
-        let url = words.next()?;
-        let key = words.next()?;
+        let [id, url, key] = text.split(' ').collect::<Vec<_>>()[..] else {
+            return None;
+        };
         let line = WitnessLine {
             id: NodeId::parse(id)?,
             key: VerifierKey::parse(key).ok()?,
         };
-        words.next().is_none().then(|| Self {
-            line,
-            url: url.to_owned(),
-        })
+        let url = url.to_owned();
+        Some(Self { line, url })
     }
 }
 

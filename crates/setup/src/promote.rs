@@ -30,19 +30,17 @@ pub fn person_names(manifest: &Manifest) -> NamesByRole {
 pub fn carried_over(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_keys = public_keys(&live.parsed_manifest, &live_roll);
+    let live_manifest = &live.parsed_manifest;
+    let live_keys = public_keys(live_manifest, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
-        if manifest.header.election == live.parsed_manifest.header.election {
+        if manifest.header.election == live_manifest.header.election {
             shared_items.insert(format!("the name of the election, {}", live.plan.election));
         }
-        if manifest.origin == live.parsed_manifest.origin {
-            shared_items.insert(format!(
-                "the name of the log, {}",
-                live.parsed_manifest.origin
-            ));
+        if manifest.origin == live_manifest.origin {
+            shared_items.insert(format!("the name of the log, {}", live_manifest.origin));
         }
-        if manifest.header.id == live.parsed_manifest.header.id || *version.hash() == live.genesis {
+        if manifest.header.id == live_manifest.header.id || *version.hash() == live.genesis {
             shared_items.insert("the manifest itself".to_owned());
         }
         let old_keys = public_keys(manifest, version.roll());
@@ -65,8 +63,7 @@ fn public_keys(manifest: &Manifest, roll: &Roll) -> Vec<(String, String)> {
     let split = |vkey: String| {
         let mut parts = vkey.splitn(3, '+').map(str::to_owned);
         let name = parts.next().unwrap_or_default();
-        // Leave out the key id, which covers the name: the same key under another name counts as
-        // shared.
+        // Leave out the key id, which covers the name: the same key under another name counts as shared.
         (parts.nth(1).unwrap_or_default(), name)
     };
     people.chain(machines).chain(chairs).map(split).collect()

@@ -1,8 +1,7 @@
 //! A small election for development, with enough counties, precincts and satellites to show every rule.
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, ElectionRules, PoolId, Roster, SheetId, Unit, UnitId,
-    UnitKind,
+    County, CountyId, CountyWorth, Delegates, ElectionRules, Roster, Unit, UnitId, UnitKind,
 };
 
 /// Convention and state delegates of the three counties, modelled on three of Iowa's: a small, a medium
@@ -45,42 +44,25 @@ pub fn small_roster(units: u32, rules: &ElectionRules) -> Result<Roster, String>
         PRECINCT_VOTERS
     };
     let mut sheets = rules.sheets().map(|(id, _)| id).cycle();
-    let unit = |number: u32| match &pool {
-        Some(pool) if number.is_multiple_of(8) => satellite(number, pool.clone()),
-        Some(_) | None => precinct(number, sizes, sheets.next().cloned()),
-    };
-    Roster::new(
-        counties.collect::<Result<Vec<_>, String>>()?,
-        (1..=units).map(unit).collect::<Result<Vec<_>, String>>()?,
-    )
-}
-
-fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
-    Ok(Unit {
-        id: unit_id(&format!("S-{number:04}"))?,
-        kind: UnitKind::Satellite { pool },
-        name: format!("Satellite {number}"),
-    })
-}
-
-fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit, String> {
-    let index = usize::try_from(number).map_err(|error| error.to_string())?;
-    let county = COUNTIES.into_iter().cycle().nth(index);
-    let (county, name, ..) = county.ok_or("there are three counties")?;
-    let size = sizes.into_iter().cycle().nth(index);
-    Ok(Unit {
-        id: unit_id(&format!("P-{number:04}"))?,
-        kind: UnitKind::Precinct {
-            county: CountyId::parse(county).map_err(|error| error.to_string())?,
-            size,
-            sheet,
-        },
-        name: format!("{name} {number}"),
-    })
-}
-
-fn unit_id(text: &str) -> Result<UnitId, String> {
-    UnitId::parse(text).map_err(|error| error.to_string())
+    let in_turn = COUNTIES.into_iter().cycle().zip(sizes.into_iter().cycle());
+    let mut list = Vec::new();
+    for (number, ((county, name, ..), size)) in (1..=units).zip(in_turn.skip(1)) {
+        let (letter, name, kind) =
+            if let Some(pool) = pool.clone().filter(|_| number.is_multiple_of(8)) {
+                ('S', "Satellite", UnitKind::Satellite { pool })
+            } else {
+                let kind = UnitKind::Precinct {
+                    county: CountyId::parse(county).map_err(|error| error.to_string())?,
+                    size: Some(size),
+                    sheet: sheets.next().cloned(),
+                };
+                ('P', name, kind)
+            };
+        let id = UnitId::parse(&format!("{letter}-{number:04}")).map_err(|it| it.to_string())?;
+        let name = format!("{name} {number}");
+        list.push(Unit { id, kind, name });
+    }
+    Roster::new(counties.collect::<Result<Vec<_>, String>>()?, list)
 }
 
 #[cfg(test)]

@@ -53,7 +53,7 @@ pub(super) fn check_roster_bytes(units: usize, bytes: usize) -> Result<(), Error
         return Ok(());
     }
     let max_units = MAX_ROSTER_AND_ROLL_BYTES / bytes.div_ceil(units.max(1));
-    Err(Error::File(format!(
+    Err(Error::BadInput(format!(
         "this election has {units} precincts, and the limit with such ids and names is {max_units}: with their keys they \
          must fit into 15 MiB. Use shorter ids, a shorter name for the election or fewer vouchers, or hold several elections"
     )))
@@ -68,7 +68,8 @@ const MAX_CELL_VALUE_WITH_CONTESTS: u64 = 9_999_999;
 /// With contests, room is kept for sums of this many digits: a hundred times the people of the world.
 const SUM_DIGITS: usize = 12;
 
-/// Refuses an election in which some sheet could not be sent, or the totals could not be published.
+/// Refuses an election in which a chair could find on the night that her sheet cannot be sent, or the totals could not
+/// be published.
 pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     if rules.has_contests() {
         return check_sheets(rules).and_then(|()| check_totals(rules));
@@ -80,14 +81,16 @@ pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     }
     let groups = rules.groups().len();
     let fits = |columns: &usize| fits_in_note(longest_note(rules, *columns));
-    match (1..columns).rev().find(fits) {
-        Some(max_columns) if rules.award().is_none() => Err(Error::TooManyColumns {
-            groups,
-            columns,
-            max_columns,
-        }),
-        Some(_) | None => Err(Error::SheetTooLarge { bytes, lines }),
-    }
+    Err(Error::BadInput(match (1..columns).rev().find(fits) {
+        Some(max_columns) if rules.award().is_none() => format!(
+            "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {max_columns} columns fit"
+        ),
+        Some(_) | None => format!(
+            "the largest possible sheet would have {bytes} bytes and {lines} lines; a note has at most {} and {}",
+            Limits::NOTE.bytes,
+            Limits::NOTE.lines
+        ),
+    }))
 }
 
 fn check_sheets(rules: &ElectionRules) -> Result<(), Error> {
@@ -99,7 +102,11 @@ fn check_sheets(rules: &ElectionRules) -> Result<(), Error> {
     for (sheet, rules) in named.chain(only_sheet) {
         let (bytes, lines) = longest_note(rules, rules.form().group_columns().len());
         if !fits_in_note((bytes, lines)) {
-            return Err(Error::ContestsTooLarge { sheet, bytes });
+            return Err(Error::BadInput(format!(
+                "a report for {sheet} could have {bytes} bytes, and a note has at most {}; use shorter ids for its \
+                 contests and candidates, or put fewer on one sheet",
+                Limits::NOTE.bytes
+            )));
         }
     }
     Ok(())
@@ -118,7 +125,11 @@ fn check_totals(rules: &SheetRules) -> Result<(), Error> {
         return Ok(());
     }
     let groups = rules.groups().len();
-    Err(Error::TotalsTooLarge { groups, bytes })
+    Err(Error::BadInput(format!(
+        "the totals of all {groups} candidates could have {bytes} bytes, and the log takes at most {}; use \
+         shorter ids or fewer columns, or hold several elections",
+        Limits::MANIFEST.bytes
+    )))
 }
 
 fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
@@ -223,7 +234,7 @@ mod tests {
         let wider = text.replace(" elm\n", &format!(" elm\ngroup fir{long} fir\n"));
         let error = check_size(&ElectionRules::parse(&wider).unwrap()).unwrap_err();
         assert!(
-            matches!(error, Error::TotalsTooLarge { groups: 384, .. }),
+            error.to_string().starts_with("the totals of all 384 "),
             "{error}"
         );
     }

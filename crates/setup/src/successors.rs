@@ -6,7 +6,7 @@
 
 use caucus::SubmissionId;
 use cluster_client::random::Random;
-use receipt::{Manifest, NodeId, NodeLine, VersionStart};
+use receipt::{Manifest, NodeLine, VersionStart};
 use tlog::UnixSeconds;
 
 use super::draft::{check_manifest, hash, set_policy_hashes};
@@ -15,8 +15,8 @@ use super::error::Error;
 /// A version that is ready to be activated.
 #[derive(Debug, Clone)]
 pub struct Successor {
-    /// The replacements in order: the node, and the spare that replaces it.
-    pub swaps: Vec<(NodeId, NodeId)>,
+    /// The replacements in order, each as `-NODE-by-SPARE`.
+    swaps: String,
     pub manifest: Manifest,
     /// Its policy files: receipt level, final level.
     pub policies: [String; 2],
@@ -25,11 +25,7 @@ pub struct Successor {
 impl Successor {
     /// The name of its files: the version, then each node with its spare.
     pub fn name(&self) -> String {
-        let swaps = self.swaps.iter();
-        let swaps = swaps.map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
-        std::iter::once(self.manifest.version.to_string())
-            .chain(swaps)
-            .collect()
+        format!("{}{}", self.manifest.version, self.swaps)
     }
 }
 
@@ -57,13 +53,12 @@ pub fn successors(
             check_manifest(&content)?;
             let later = successors(&content, remaining_depth, random, now)?;
             let first = Successor {
-                swaps: Vec::new(),
+                swaps: String::new(),
                 manifest: content,
                 policies,
             };
             for mut successor in std::iter::once(first).chain(later) {
-                let swap = (old_node.id.clone(), spare.id.clone());
-                successor.swaps.insert(0, swap);
+                successor.swaps = format!("-{}-by-{}{}", old_node.id, spare.id, successor.swaps);
                 all.push(successor);
             }
         }

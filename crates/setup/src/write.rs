@@ -67,10 +67,8 @@ pub fn write(
     if let Some((day, time_zone)) = calendar {
         let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
         for config in configs {
-            whole::refresh(
-                &config,
-                (std::fs::read_to_string(&config)? + &section).as_bytes(),
-            )?;
+            let text = std::fs::read_to_string(&config)? + &section;
+            whole::refresh(&config, text.as_bytes())?;
         }
     }
     write_file(&hidden.join("tally.env"), env_file_text(election, folder))?;
@@ -191,31 +189,22 @@ pub fn write_node(
     }
     write_file(&folder.join("ca.crt"), &cluster.ca.pair().certificate)?;
     let config = folder.join("node.toml");
-    write_file(
-        &config,
-        node_config(plan, cluster.genesis, cluster.witnesses),
-    )?;
+    let text = node_config(plan, cluster.genesis, cluster.witnesses);
+    write_file(&config, text)?;
     Ok(config)
 }
 
 /// The configuration of a node whose keys and certificates are in the same folder.
 pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -> String {
-    let NodePlan {
-        id,
-        api,
-        peer_address: peers,
-        operations_address: operations,
-        ..
-    } = plan;
+    let NodePlan { id, api, .. } = plan;
+    let peers = plan.peer_address;
+    let operations = plan.operations_address;
     let fingerprint = b64::encode_hash(genesis);
-    let mut witness_tables = String::new();
+    let mut tables = String::new();
     for WitnessPlan { line, url } in witnesses {
+        let id = &line.id;
         // Writing to a string cannot fail.
-        let _ = write!(
-            witness_tables,
-            "\n[[witnesses]]\nid = \"{}\"\nurl = \"{url}\"\n",
-            line.id
-        );
+        let _ = write!(tables, "\n[[witnesses]]\nid = \"{id}\"\nurl = \"{url}\"\n");
     }
     format!(
         r#"# One node of the cluster. Paths are relative to this file.
@@ -244,7 +233,7 @@ ca = "ca.crt"
 
 [operations]
 listen = "{operations}"
-{witness_tables}"#
+{tables}"#
     )
 }
 

@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::health::Verdict;
 use admin::members::View;
 use cluster_client::shell;
 use receipt::Fingerprint;
@@ -59,12 +58,6 @@ impl Cluster {
         block_on(async { Ok(View::settle(&self.network()?.connect()?, is_expected).await) })
     }
 
-    /// Waits for the nodes to become healthy, and returns the problems that remain.
-    pub(super) fn wait_until_healthy(&self) -> CliResult<Vec<String>> {
-        let view = self.wait_for_view(|view| Verdict::of_nodes(view).faults().is_empty())?;
-        Ok(Verdict::of_nodes(&view).faults())
-    }
-
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
     pub(super) fn write_environment(&self, card_addresses: &CardAddresses) -> CliResult<()> {
         self.folder
@@ -98,13 +91,9 @@ impl Cluster {
             Some(value) => format!("export TALLY_{name}={}\n", shell::word(value)),
             None => format!("unset TALLY_{name}\n"),
         });
-        Ok(lines.concat() + &optional.concat() + &self.relocation_script())
-    }
-
-    /// Bash and zsh say where the file is. Another shell finds it only in the current folder.
-    fn relocation_script(&self) -> String {
+        // Bash and zsh say where the file is. Another shell finds it only in the current folder.
         let ca = self.ca.strip_prefix(self.folder.root()).unwrap_or(&self.ca);
-        format!(
+        let relocation = format!(
             r#"# A copy of this folder uses its own files.
 tally_folder=$(CDPATH= cd -- "$(dirname -- "${{BASH_SOURCE:-$0}}")" && pwd)
 if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
@@ -114,6 +103,7 @@ if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
 fi
 "#,
             shell::path(ca)
-        )
+        );
+        Ok(lines.concat() + &optional.concat() + &relocation)
     }
 }

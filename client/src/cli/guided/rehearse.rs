@@ -10,12 +10,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use receipt::ElectionKind;
-use rehearsal::local::{Nodes, Ports, Proxy, Rehearsal, Settings, find_node_program, lan_address};
+use rehearsal::local::{
+    Nodes, Ports, Proxy, Rehearsal, SETTINGS_FILE, Settings, find_node_program, lan_address,
+};
 use setup::folder::Folder;
 use tokio::signal::unix::{SignalKind, signal};
 
 use self::documents::Documents;
-use self::welcome::Mode;
 use super::cluster::Cluster;
 use super::setup::ANSWERS_FILE;
 use crate::cli::authority::import::ImportOptions;
@@ -103,7 +104,7 @@ impl Rehearse {
         }
         let program = find_node_program()?;
         let lan = self.address_for_phones()?;
-        let is_new = given_folder.is_none() && !Settings::exist_in(&folder);
+        let is_new = given_folder.is_none() && !folder.has(SETTINGS_FILE);
         if is_new {
             self.create(output, &folder)?;
             election = open_election();
@@ -142,15 +143,7 @@ impl Rehearse {
         rehearsal: &Rehearsal,
         lan: Option<Ipv4Addr>,
     ) -> CliResult {
-        let (mode, drill_flag) = if self.drill {
-            let mode = Mode::Drill {
-                minutes: self.minutes,
-                publishes: !self.import.protections.embargo,
-            };
-            (mode, " --drill")
-        } else {
-            (Mode::ByHand, "")
-        };
+        let drill_flag = if self.drill { " --drill" } else { "" };
         let command = rehearsal.resume_command() + drill_flag;
         let stopped = stop_signal()?;
         let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
@@ -166,7 +159,7 @@ impl Rehearse {
             biased;
             () = stopped => Ok(Exit::Done),
             failure = nodes.watch(output, &command) => Err(failure),
-            failure = Box::pin(serve(output, rehearsal, proxy, mode)) => failure,
+            failure = Box::pin(self.serve(output, rehearsal, proxy)) => failure,
         };
         nodes.stop().await;
         if outcome.is_ok() {
@@ -174,54 +167,56 @@ impl Rehearse {
         }
         outcome
     }
-}
 
-/// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
-async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> CliResult {
-    let addresses = card_addresses(&proxy);
-    cluster(rehearsal).write_environment(&addresses)?;
-    let precincts = rehearsal.election.latest().roster().real_units().count();
-    let progress = Progress::start(output, "the nodes are loading", precincts, "precincts");
-    Box::pin(rehearsal.finish_startup(output)).await?;
-    drop(progress);
-    let draws_first = precincts <= MAX_PRECINCTS_DRAWN_FIRST;
-    let draw = || {
-        let addresses = addresses.clone();
-        on_thread(rehearsal, move |it| documents::draw(output, it, &addresses))
-    };
-    if draws_first {
-        draw().await?;
-    }
-    if let Mode::Drill { minutes, publishes } = mode {
-        on_thread(rehearsal, move |it| {
-            drill::prepare(output, it, minutes, publishes)
-        })
-        .await?;
-    }
-    page_files::warn_if_missing();
-    let documents = Documents::of(rehearsal);
-    let health_page = rehearsal.watch_health(output, &proxy)?.routes();
-    let address = proxy.listen_address(rehearsal.settings.ports.health_address());
-    listener::serve(address, health_page.merge(documents.routes())).await?;
-    welcome::show(output, rehearsal, (&proxy, &documents), mode)?;
-    // People may be working at the desks, so a failure from here on does not stop the nodes.
-    let drawing = async {
-        if !draws_first {
-            match draw().await {
-                Ok(()) => output.say("the cards, reporting sheets and guides are ready to print"),
-                Err(failure) => output.failure(&failure),
+    /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
+    async fn serve(&self, output: Output, rehearsal: &Rehearsal, proxy: Proxy) -> CliResult {
+        let addresses = card_addresses(&proxy);
+        cluster(rehearsal).write_environment(&addresses)?;
+        let precincts = rehearsal.election.latest().roster().real_units().count();
+        let progress = Progress::start(output, "the nodes are loading", precincts, "precincts");
+        Box::pin(rehearsal.finish_startup(output)).await?;
+        drop(progress);
+        let draws_first = precincts <= MAX_PRECINCTS_DRAWN_FIRST;
+        let draw = || {
+            let addresses = addresses.clone();
+            on_thread(rehearsal, move |it| documents::draw(output, it, &addresses))
+        };
+        if draws_first {
+            draw().await?;
+        }
+        if self.drill {
+            let minutes = self.minutes;
+            let publishes = !self.import.protections.embargo;
+            let prepare = move |it: &Rehearsal| drill::prepare(output, it, minutes, publishes);
+            on_thread(rehearsal, prepare).await?;
+        }
+        page_files::warn_if_missing();
+        let documents = Documents::of(rehearsal);
+        let health_page = rehearsal.watch_health(output, &proxy)?.routes();
+        let address = proxy.listen_address(rehearsal.settings.ports.health_address());
+        listener::serve(address, health_page.merge(documents.routes())).await?;
+        self.welcome(output, rehearsal, &proxy, &documents)?;
+        // People may be working at the desks, so a failure from here on does not stop the nodes.
+        let drawing = async {
+            if !draws_first {
+                match draw().await {
+                    Ok(()) => {
+                        output.say("the cards, reporting sheets and guides are ready to print");
+                    }
+                    Err(failure) => output.failure(&failure),
+                }
             }
-        }
-    };
-    let playing = async {
-        if mode != Mode::ByHand
-            && let Err(failure) = on_thread(rehearsal, move |it| drill::play(output, it)).await
-        {
-            output.failure(&failure);
-        }
-    };
-    tokio::join!(proxy.forward(), drawing, playing);
-    Ok(Exit::Done)
+        };
+        let playing = async {
+            if self.drill
+                && let Err(failure) = on_thread(rehearsal, move |it| drill::play(output, it)).await
+            {
+                output.failure(&failure);
+            }
+        };
+        tokio::join!(proxy.forward(), drawing, playing);
+        Ok(Exit::Done)
+    }
 }
 
 fn cluster(rehearsal: &Rehearsal) -> Cluster {

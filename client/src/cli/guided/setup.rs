@@ -13,11 +13,10 @@ mod machines;
 mod manifest;
 mod next_step;
 mod questions;
-mod remote_holder;
 mod source;
 mod start;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -27,12 +26,13 @@ use setup::deployment::{self, Deployment};
 use setup::hosting::CLUSTER_START_STEP;
 
 pub(super) use self::answers::ANSWERS_FILE;
-use self::answers::Answers;
+use self::answers::{Answers, Holder};
 use self::hosting::HostingOptions;
 use self::next_step::{NextStep, Stage};
 use self::questions::AnswerOptions;
 use super::folder::Folder;
 use super::print;
+use super::step::Step;
 use crate::cli::authority::import::ImportOptions;
 use crate::cli::shared::{CliError, CliResult, Exit, Output, Passphrases};
 
@@ -96,7 +96,7 @@ impl Setup {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let source = Folder::at(&self.source);
         if source.has(holders::MARKER_FILE) {
-            return remote_holder::run_holder_step(&self, output, &source)?.show(output);
+            return self.run_holder_step(output, &source)?.show(output);
         }
         if source.has(deployment::MARKER_FILE) {
             return machines::install(&self, output, &source)?.show(output);
@@ -142,6 +142,13 @@ impl Setup {
             .new_passphrase(output)
     }
 
+    /// Gives a step a holder's key. Without a file for her passphrase, she types it.
+    fn with_key(&self, step: Step, holder: &Holder, key_file: &Path) -> Step {
+        let passphrase_files = self.passphrase_source(&holder.id).files;
+        step.option("--key", key_file)
+            .options("--passphrase-file", passphrase_files)
+    }
+
     /// As [`Setup::passphrase_source`], but fails if there is no file and no terminal.
     fn require_passphrase_source(&self, output: Output, owner: &str) -> CliResult<Passphrases> {
         let source = self.passphrase_source(owner);
@@ -177,53 +184,36 @@ impl SetupRun<'_> {
             }
         }
         self.rename_machines()?;
-        self.folder.run_if_changed("print", "", || {
+        let folder = &self.folder;
+        let addresses = &self.answers.addresses();
+        let paper = self.answers.paper;
+        folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
-            print::cards_and_guides(
-                self.output,
-                &self.folder,
-                CHAIRS_KEYS_DIR,
-                &self.answers.addresses(),
-                self.answers.paper,
-            )?;
-            self.keep_canary_key()
+            print::cards_and_guides(self.output, folder, CHAIRS_KEYS_DIR, addresses, paper)?;
+            let keys = Folder::at(folder.path(CHAIRS_KEYS_DIR));
+            if keys.has("canary.key") {
+                keys.copy("canary.key", folder)?;
+            }
+            Ok(())
         })?;
         if !self.answers.is_drill {
-            self.folder.remove(CHAIRS_KEYS_DIR)?;
+            folder.remove(CHAIRS_KEYS_DIR)?;
         }
-        self.print_sheets()?;
+        // Sheets have no secret, so they are drawn again if they are missing or their content has changed.
+        if !folder.has(print::SHEETS_PDF) {
+            folder.mark_undone("sheets")?;
+        }
+        let readers = addresses.readers_address.as_deref().unwrap_or_default();
+        let inputs = folder.list("bundle").join(" ") + readers;
+        folder.run_if_changed("sheets", &inputs, || {
+            print::sheets(self.output, folder, None, None, addresses, paper)
+        })?;
         self.start()
     }
 
     fn has_opened(&self) -> bool {
         let now = SystemClock::start().unix();
         questions::opening_time(&self.answers).is_ok_and(|(opens, _)| opens <= now)
-    }
-
-    /// Sheets have no secret, so they are drawn again if they are missing or their content has changed.
-    fn print_sheets(&self) -> CliResult<()> {
-        let folder = &self.folder;
-        if !folder.has(print::SHEETS_PDF) {
-            folder.mark_undone("sheets")?;
-        }
-        let card_addresses = self.answers.addresses();
-        let paper = self.answers.paper;
-        let inputs = folder.list("bundle").join(" ")
-            + card_addresses
-                .readers_address
-                .as_deref()
-                .unwrap_or_default();
-        folder.run_if_changed("sheets", &inputs, || {
-            print::sheets(self.output, folder, None, None, &card_addresses, paper)
-        })
-    }
-
-    fn keep_canary_key(&self) -> CliResult<()> {
-        let keys = Folder::at(self.folder.path(CHAIRS_KEYS_DIR));
-        if keys.has("canary.key") {
-            keys.copy("canary.key", &self.folder)?;
-        }
-        Ok(())
     }
 
     fn resume_command(&self) -> String {

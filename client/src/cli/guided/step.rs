@@ -56,13 +56,6 @@ impl Step {
         Protections::of(rules).flags().fold(self, Self::flag)
     }
 
-    pub(super) fn has_option(&self, name: &str) -> bool {
-        let prefix = format!("{name}=");
-        self.options
-            .iter()
-            .any(|it| it.as_encoded_bytes().starts_with(prefix.as_bytes()))
-    }
-
     pub(super) fn options(self, name: &str, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
         values
             .into_iter()
@@ -81,7 +74,6 @@ impl Step {
 
     /// Runs it, and shows its messages too.
     pub(super) fn run_verbose(self, output: Output) -> CliResult<()> {
-        let failure_text = self.failure_text();
         let step_output = Output {
             is_nested_command: true,
             ..output
@@ -90,15 +82,14 @@ impl Step {
         if exit == Exit::Done {
             Ok(())
         } else {
-            Err(CliError::new(exit, failure_text))
+            Err(CliError::new(exit, self.failure_text()))
         }
     }
 
     /// The command `tally doctor`, for a caller that needs its findings as data.
     pub(super) fn into_doctor(self) -> CliResult<Doctor> {
-        let failure_text = self.failure_text();
         let TallyCommand::Doctor(doctor) = self.parse()? else {
-            return Err(CliError::usage(failure_text));
+            return Err(CliError::usage(self.failure_text()));
         };
         Ok(doctor)
     }
@@ -107,15 +98,14 @@ impl Step {
         format!("`tally {}` has failed", self.command)
     }
 
-    fn parse(self) -> CliResult<TallyCommand> {
-        let failure_text = self.failure_text();
+    fn parse(&self) -> CliResult<TallyCommand> {
         let words = std::iter::once("tally").chain(self.command.split(' '));
-        let arguments = words.map(OsString::from).chain(self.options);
-        let arguments = arguments.chain(["--".into()]).chain(self.operands);
+        let arguments = words.map(OsString::from).chain(self.options.clone());
+        let arguments = arguments.chain(["--".into()]).chain(self.operands.clone());
         let cli = without_env(Cli::command())
             .try_get_matches_from(arguments)
             .and_then(|matches| Cli::from_arg_matches(&matches));
-        Ok(cli.or_fail(Exit::Usage, &failure_text)?.command)
+        Ok(cli.or_fail(Exit::Usage, self.failure_text())?.command)
     }
 }
 

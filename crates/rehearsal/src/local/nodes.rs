@@ -40,13 +40,11 @@ pub fn find_node_program() -> CliResult<PathBuf> {
     })
 }
 
-/// Fails if nodes have outlived a rehearsal that was killed. Each node holds a lock on its log file.
+/// Fails if nodes have outlived a rehearsal that was killed.
 pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
     let pids = folder.list("nodes").into_iter().filter_map(|id| {
-        let log = File::open(folder.path(&format!("nodes/{id}/log"))).ok()?;
-        let is_locked = matches!(log.try_lock(), Err(std::fs::TryLockError::WouldBlock));
-        let pid = folder.read(&format!("nodes/{id}/pid"));
-        pid.ok().filter(|_| is_locked)
+        let node = Folder::at(folder.path("nodes").join(id));
+        setup::is_node_running(node.root()).then(|| node.read("pid").ok())?
     });
     let pids: Vec<String> = pids.collect();
     if pids.is_empty() {
@@ -57,11 +55,9 @@ pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
     Err(CliError::usage("nodes of this rehearsal still run").advise(advice))
 }
 
-/// The running nodes. Dropping them kills them.
+/// The nodes that still run. Dropping them kills them.
 #[derive(Debug)]
-pub struct Nodes {
-    running: Vec<Node>,
-}
+pub struct Nodes(Vec<Node>);
 
 #[derive(Debug)]
 struct Node {
@@ -74,22 +70,18 @@ impl Nodes {
     /// `readers` is the public's address.
     pub fn start(program: &Path, rehearsal: &Rehearsal, readers: &str) -> CliResult<Self> {
         let plans = rehearsal.settings.ports.node_plans();
-        let running = plans
-            .iter()
-            .map(|it| Node::start(program, rehearsal, readers, it));
-        Ok(Self {
-            running: running.collect::<CliResult<_>>()?,
-        })
+        let start = |plan| Node::start(program, rehearsal, readers, plan);
+        plans.iter().map(start).collect::<CliResult<_>>().map(Self)
     }
 
     /// Reports each node that ends, and returns when none is left.
     pub async fn watch(&mut self, narrator: impl Narrator, resume_command: &str) -> CliError {
-        while !self.running.is_empty() {
-            let nodes = self.running.iter_mut();
+        while !self.0.is_empty() {
+            let nodes = self.0.iter_mut();
             let waits = nodes.map(|node| Box::pin(node.process.wait()));
             let (status, index, _) = select_all(waits).await;
-            let node = self.running.remove(index);
-            let impact = if self.running.len() > 1 {
+            let node = self.0.remove(index);
+            let impact = if self.0.len() > 1 {
                 "reporting continues while the other two work"
             } else {
                 "no report is recorded"
@@ -110,7 +102,7 @@ impl Nodes {
     }
 
     pub async fn stop(mut self) {
-        join_all(self.running.iter_mut().map(Node::stop)).await;
+        join_all(self.0.iter_mut().map(Node::stop)).await;
     }
 }
 

@@ -40,12 +40,11 @@ impl Ports {
     }
 
     pub fn expect_free(self) -> CliResult<()> {
-        self.first_in_use().map_or(Ok(()), |address| {
-            Err(
-                CliError::usage(format!("port {} is in use", address.port()))
-                    .advise("stop the other rehearsal or program, or give another --base-port"),
-            )
-        })
+        let Some(address) = self.first_in_use() else {
+            return Ok(());
+        };
+        let advice = "stop the other rehearsal or program, or give another --base-port";
+        Err(CliError::usage(format!("port {} is in use", address.port())).advise(advice))
     }
 
     fn first_in_use(self) -> Option<SocketAddr> {

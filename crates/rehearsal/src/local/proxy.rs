@@ -55,7 +55,8 @@ pub struct Proxy {
     /// Each with the index of the one node that serves its pages, if there is one.
     listeners: Vec<(TcpListener, Option<usize>)>,
     ports: Ports,
-    lan: Option<Ipv4Addr>,
+    /// This computer's address in the phones' network, if they take part.
+    pub lan: Option<Ipv4Addr>,
     /// The only address to listen at, if it is none of the printed ones.
     interface: Option<Ipv4Addr>,
 }
@@ -98,10 +99,6 @@ impl Proxy {
 
     pub const fn is_in_container(&self) -> bool {
         self.interface.is_some()
-    }
-
-    pub fn serves_phones(&self) -> bool {
-        self.lan.is_some()
     }
 
     /// The two addresses on the cards, and the public's.

@@ -12,7 +12,7 @@ use receipt::{Leaf, UnverifiedReceipt};
 use setup::folder::Folder;
 use tlog::SignedNote;
 
-use super::{DRILL_FOLDER, DRILL_OUTBOX, Rehearsal, START_STEP};
+use super::{DRILL_FOLDER, DRILL_OUTBOX, Rehearsal, SETTINGS_FILE, START_STEP};
 use crate::notes::{deliver, unanswered};
 use crate::units::PLAYED_FILE;
 
@@ -56,27 +56,25 @@ impl Rehearsal {
         if self.has_started() {
             let acts = read_acts_to_keep(&self.folder)?.into_iter();
             self.settings.kept_acts = acts.map(|(name, _)| name).collect();
-            self.settings.save(&self.folder)?;
+            self.folder.write_toml(SETTINGS_FILE, &self.settings)?;
             narrator
                 .say("deleting all reports and decisions; people at headquarters choose a new PIN");
             narrator.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
         }
         let folder = &self.folder;
-        let settings = &self.settings;
         folder.mark_undone(START_STEP)?;
         for file in folder.list("outbox") {
             let name = file.strip_suffix(".note");
             let is_kept = |kept: &String| Some(kept.as_str()) == name;
-            if !settings.kept_acts.iter().any(is_kept) {
+            if !self.settings.kept_acts.iter().any(is_kept) {
                 folder.remove(&format!("outbox/{file}"))?;
             }
         }
-        for file in
-            files_with_extension(&folder.path("bundle"), "receipt").or_unreadable(folder.root())?
-        {
+        let receipts = files_with_extension(&folder.path("bundle"), "receipt");
+        for file in receipts.or_unreadable(folder.root())? {
             std::fs::remove_file(&file).or_unwritable(&file)?;
         }
-        for node in settings.ports.node_plans() {
+        for node in self.settings.ports.node_plans() {
             folder.remove(&format!("nodes/{}/data", node.id))?;
         }
         folder.remove(DRILL_FOLDER)?;

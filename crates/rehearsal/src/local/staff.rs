@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 use tlog::SignerKey;
 
 use super::Rehearsal;
-use crate::keys::read_key;
 use crate::notes::unanswered;
+use crate::units::read_key;
 
 const FAILED: &str = "headquarters' cards do not work";
 

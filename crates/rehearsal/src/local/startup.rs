@@ -12,7 +12,7 @@ use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::{CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
 
 use super::{Proxy, Rehearsal, START_STEP};
-use crate::keys::read_key;
+use crate::units::read_key;
 
 const NO_CONNECTIONS: &str = "cannot set up the connections";
 
@@ -20,9 +20,7 @@ impl Rehearsal {
     /// Does what is left once the nodes were started, and warns of the cluster's problems.
     pub async fn finish_startup(&self, narrator: impl Narrator) -> CliResult<()> {
         narrator.say("waiting for the nodes");
-        let (nodes, ca_pem) = self.network()?;
-        let connections =
-            Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        let (connections, nodes, ca_pem) = self.connect()?;
         if !self.has_started() {
             let desks = DeskClient::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
             self.initialize(&connections).await?;
@@ -56,9 +54,7 @@ impl Rehearsal {
     /// Watches the rehearsal until the runtime ends. It sends no test reports, so the log has only what people and
     /// drills have sent.
     pub fn watch_health(&self, narrator: impl Narrator, proxy: &Proxy) -> CliResult<LatestHealth> {
-        let (nodes, ca_pem) = self.network()?;
-        let connections =
-            Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        let (connections, nodes, ca_pem) = self.connect()?;
         let [first, second, results_site] = proxy.urls().map(|url| url.parse().ok());
         let targets = Targets {
             nodes,
@@ -77,15 +73,16 @@ impl Rehearsal {
         Ok(health)
     }
 
-    /// The nodes' addresses, and the authority of their certificates.
-    fn network(&self) -> CliResult<(Vec<NodeAddress>, Vec<u8>)> {
-        let plans = self.settings.ports.node_plans();
-        let nodes: Result<_, _> = plans
-            .iter()
-            .map(|it| NodeAddress::parse(&it.api.to_string()))
-            .collect();
+    /// Also returns the nodes' addresses, and the authority of their certificates.
+    fn connect(&self) -> CliResult<(Connections, Vec<NodeAddress>, Vec<u8>)> {
         let ca_pem = file_io::read(&self.folder.path("ca.crt"))?;
-        Ok((nodes.or_fail(Exit::Usage, NO_CONNECTIONS)?, ca_pem))
+        let plans = self.settings.ports.node_plans().into_iter();
+        let nodes: Result<Vec<NodeAddress>, _> =
+            plans.map(|it| it.api.to_string().parse()).collect();
+        let nodes = nodes.or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        let connections =
+            Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;
+        Ok((connections, nodes, ca_pem))
     }
 }
 

@@ -62,7 +62,9 @@ impl<N: Narrator> Installer<'_, N> {
                 continue;
             };
             if needs_files && self.hosting.watchers.contains(&server.name.text) {
-                let fetched = self.fetch_backup(ssh, &mut best);
+                let fetched = run(ssh, NEWEST_BACKUP_SCRIPT)
+                    .and_then(|bytes| folder.write(UNVERIFIED_BACKUP, bytes))
+                    .and_then(|()| self.keep_if_better(&mut best));
                 self.warn_unless_copied(&format!("the backup of {label}"), fetched);
             }
             if let Some(id) = &server.node_id {
@@ -83,10 +85,7 @@ impl<N: Narrator> Installer<'_, N> {
             best.inventory.size,
             folder.quoted_path("private"),
             caucus::counted(journal_count, "journal"),
-            caucus::counted(
-                folder.list(IMAGES).len().try_into().unwrap_or(u64::MAX),
-                "photograph"
-            ),
+            caucus::counted(folder.list(IMAGES).len(), "photograph"),
         ))
     }
 
@@ -99,12 +98,6 @@ impl<N: Narrator> Installer<'_, N> {
             "{what} was not copied to this computer: {reasons}"
         ));
         false
-    }
-
-    fn fetch_backup(&self, ssh: &Ssh, best: &mut Option<Backup>) -> CliResult<()> {
-        self.folder()
-            .write(UNVERIFIED_BACKUP, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
-        self.keep_if_better(best)
     }
 
     fn keep_if_better(&self, best: &mut Option<Backup>) -> CliResult<()> {
@@ -124,14 +117,9 @@ impl<N: Narrator> Installer<'_, N> {
     /// A photograph's name is its hash.
     fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
         let folder = self.folder();
-        let cd_command = format!(
-            "cd /var/lib/tally/{}/images 2>/dev/null || exit 0",
-            shell::word(id)
-        );
-        let listing = run(
-            ssh,
-            &format!("{cd_command}; find . -type f -printf '%f %s\\n'"),
-        )?;
+        let node = shell::word(id);
+        let cd = format!("cd /var/lib/tally/{node}/images 2>/dev/null || exit 0");
+        let listing = run(ssh, &format!("{cd}; find . -type f -printf '%f %s\\n'"))?;
         let listing = String::from_utf8_lossy(&listing);
         let images = listing.lines().filter_map(|line| {
             let (name, size) = line.split_once(' ')?;
@@ -139,12 +127,10 @@ impl<N: Narrator> Installer<'_, N> {
             let is_missing = is_hash && !folder.has(&format!("{IMAGES}/{name}"));
             is_missing.then_some((name, size.parse().ok()?))
         });
-        for batch in images
-            .collect::<Vec<(&str, usize)>>()
-            .chunks(IMAGES_PER_CALL)
-        {
+        let images: Vec<(&str, usize)> = images.collect();
+        for batch in images.chunks(IMAGES_PER_CALL) {
             let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let answer = run(ssh, &format!("{cd_command}; cat {}", names.join(" ")))?;
+            let answer = run(ssh, &format!("{cd}; cat {}", names.join(" ")))?;
             let mut rest = answer.as_slice();
             for (name, size) in batch {
                 match rest.split_off(..*size) {
@@ -169,16 +155,12 @@ impl<N: Narrator> Installer<'_, N> {
         let last = times
             .filter_map(|it| it.strip_suffix(".log")?.parse::<u64>().ok())
             .max();
-        let since = last
-            .unwrap_or_default()
-            .saturating_sub(JOURNAL_OVERLAP_SECONDS);
+        let since = last.unwrap_or(0).saturating_sub(JOURNAL_OVERLAP_SECONDS);
         let script = format!(
             "journalctl --quiet --utc --output short-iso --since @{since} --unit 'tally-*' --unit ssh"
         );
-        folder.write(
-            &format!("{journal_folder}/{}.log", now.get()),
-            run(ssh, &script)?,
-        )
+        let file = format!("{journal_folder}/{}.log", now.get());
+        folder.write(&file, run(ssh, &script)?)
     }
 }
 

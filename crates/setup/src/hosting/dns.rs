@@ -84,32 +84,23 @@ impl DnsName {
 }
 
 pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
-    let is_unused = |it: &&PageServer<'_>| {
-        it.ipv6_addresses.is_some()
-            && !card_hosts
-                .iter()
-                .any(|card_host| card_host.same_machine(it.name))
-    };
+    let is_on_cards = |name: &DnsName| card_hosts.iter().any(|it| it.same_machine(name));
+    let is_unused = |it: &&PageServer<'_>| it.ipv6_addresses.is_some() && !is_on_cards(it.name);
     let mut unused = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
     for (index, card_host) in card_hosts.iter().enumerate() {
         let server = servers.iter().find(|it| card_host.same_machine(it.name));
+        let mut earlier = card_hosts.iter().take(index);
+        let is_duplicate = earlier.any(|it| it.same_machine(card_host));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
             None if card_host.ipv4.is_empty() => "leads nowhere".to_owned(),
             None if card_host.ipv4.len() > 1 => "leads to several machines".to_owned(),
             None => "leads to a machine that runs no node".to_owned(),
             Some((host, None)) => format!("leads to {}, which does not answer", host.text),
-            Some((host, Some(_)))
-                if card_hosts
-                    .iter()
-                    .take(index)
-                    .any(|it| it.same_machine(card_host)) =>
-            {
-                format!(
-                    "leads to {} like the cards' first name, so one failure would block both",
-                    host.text
-                )
-            }
+            Some((host, Some(_))) if is_duplicate => format!(
+                "leads to {} like the cards' first name, so one failure would block both",
+                host.text
+            ),
             Some((_, Some(own_ipv6))) => {
                 faults.extend(card_host.ipv6_fault(own_ipv6));
                 continue;
@@ -151,10 +142,8 @@ pub(super) fn public_name_faults(public: &DnsName, servers: &[PageServer<'_>]) -
         .clone()
         .filter(|(_, it, _)| !public.ipv4.contains(it));
     let missing = missing.map(|(node, address, _)| {
-        format!(
-            "{name} does not lead to {}; add this record to the DNS: {name} A {address}",
-            node.name.text
-        )
+        let host = &node.name.text;
+        format!("{name} does not lead to {host}; add this record to the DNS: {name} A {address}")
     });
     surplus.chain(missing).collect()
 }

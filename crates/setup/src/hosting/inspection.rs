@@ -1,16 +1,22 @@
 //! Looks at all machines, and lists all their faults at once. It changes nothing.
 
+use admin::health::{self, FileResponse, WebSite};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::{CliError, CliResult, Exit, Narrator};
 
 use super::Installer;
-use super::dns::{DnsName, PageServer, card_host_faults};
-use super::machine_facts::{MachineFacts, Requirements};
+use super::dns::{DnsName, PageServer, card_host_faults, public_name_faults};
+use super::machine_facts::MachineFacts;
 use super::ports::{self, Phase};
 use super::server::Server;
 use super::settings::Package;
 use super::ssh::{Prober, Ssh, SshError};
-use crate::deployment::MACHINES;
+use crate::deployment::{MACHINES, host_of};
+
+/// Nodes and caches both serve it, also under an embargo.
+const TOTALS_PATH: &str = "/v1/page/totals";
+
+const CA_REFUSAL_SCRIPT: &str = "sed -n 's/^The authority says: //p' /var/log/tally-prepare.log";
 
 /// All machines and the names on the cards.
 #[derive(Debug)]
@@ -40,7 +46,7 @@ impl<N: Narrator> Installer<'_, N> {
                 return Err(CliError::new(Exit::Unhealthy, what).why_each(faults));
             }
         }
-        let was_installed = |id| self.hosting.installed.contains(id);
+        let was_installed = |id: &String| self.hosting.installed.contains(id);
         let is_uninstalled = |it: &Server| it.session.is_none() || it.is_new();
         if !self.hosting.nodes.iter().any(was_installed)
             && inspection.servers.iter().all(is_uninstalled)
@@ -58,18 +64,19 @@ impl<N: Narrator> Installer<'_, N> {
     fn mark_lost_nodes(&self, inspection: &mut Inspection) {
         for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
             let id = server.node_id.as_ref();
-            let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
-            if was_installed && server.has_other_election {
-                server
-                    .faults
-                    .push("another election has replaced this one there".to_owned());
-            } else if was_installed && server.is_new() {
-                let fault = "its node's files are gone; replace the node, as /usr/share/doc/tally/recovery.md says";
-                server.faults.push(fault.to_owned());
-            } else if was_installed && server.session.is_none() {
-                let fault = "if it stays down, follow \"A machine is down\" in /usr/share/doc/tally/recovery.md";
-                server.faults.push(fault.to_owned());
+            if id.is_none_or(|id| !self.hosting.installed.contains(id)) {
+                continue;
             }
+            let fault = if server.has_other_election {
+                "another election has replaced this one there"
+            } else if server.is_new() {
+                "its node's files are gone; replace the node, as /usr/share/doc/tally/recovery.md says"
+            } else if server.session.is_none() {
+                "if it stays down, follow \"A machine is down\" in /usr/share/doc/tally/recovery.md"
+            } else {
+                continue;
+            };
+            server.faults.push(fault.to_owned());
         }
     }
 
@@ -124,8 +131,7 @@ impl<N: Narrator> Installer<'_, N> {
         let host = &server.name.text;
         let login = Ssh::new(user, host, self.is_interactive).and_then(|ssh| {
             let (text, prober) = ssh.inspect(arguments)?;
-            let facts =
-                toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
+            let facts = toml::from_str(&text).map_err(|it| SshError::Command(it.to_string()))?;
             Ok((ssh, facts, prober))
         });
         let (ssh, facts, prober): (Ssh, MachineFacts, Prober) = match login {
@@ -135,13 +141,9 @@ impl<N: Narrator> Installer<'_, N> {
                 return None;
             }
         };
-        let expected = Requirements {
-            package,
-            genesis: self.genesis,
-            node: server.node_id.as_deref(),
-            own_time: SystemClock::start().unix().get(),
-        };
-        server.faults.extend(facts.faults(&expected));
+        let now = SystemClock::start().unix().get();
+        let faults = facts.faults(package, &self.genesis, server.node_id.as_deref(), now);
+        server.faults.extend(faults);
         server.has_other_election = facts.has_other_election(&self.genesis);
         let ipv6_fault = server.name.ipv6_fault(&facts.ipv6_addresses);
         server.faults.extend(ipv6_fault);
@@ -200,7 +202,48 @@ impl Inspection {
         })
     }
 
-    pub(super) fn page_servers(&self) -> Vec<PageServer<'_>> {
+    /// The faults of the public's address, or a sentence that says where it works. These faults stop nothing, because
+    /// chairs do not need it.
+    pub async fn check_public_name(&self, readers: Option<&str>) -> Vec<String> {
+        let address = readers.unwrap_or_default();
+        let (Some(host), Ok(site)) = (host_of(address), address.parse::<WebSite>()) else {
+            let advice = "The public has no address that survives the loss of a machine. Add one with --readers URL.";
+            return vec![advice.to_owned()];
+        };
+        let mut faults = public_name_faults(&DnsName::resolve(&host), &self.page_servers());
+        // Like a browser, this trusts only public authorities.
+        let paths = [TOTALS_PATH.to_owned()];
+        let machines = health::download(&site, &[], &paths)
+            .await
+            .unwrap_or_default();
+        for (machine, download) in &machines {
+            let reason = match download.as_ref().map(|it| it.get(TOTALS_PATH)) {
+                Ok(Some(FileResponse::File(_))) => continue,
+                Ok(_) => "it has no results",
+                Err(reason) => reason,
+            };
+            let mut fault = format!("{address} does not open at {} ({reason})", machine.ip());
+            let mut servers = self.servers.iter();
+            let server = servers.find(|it| it.name.addresses().any(|it| it == machine.ip()));
+            let refusal = server.and_then(|it| it.ssh()?.run(CA_REFUSAL_SCRIPT).ok());
+            if let Some(refusal) = refusal.filter(|it| !it.is_empty()) {
+                fault.extend([
+                    "; its certificate for this name was refused: ",
+                    String::from_utf8_lossy(&refusal).trim(),
+                ]);
+            }
+            faults.push(fault);
+        }
+        if faults.is_empty() && !machines.is_empty() {
+            let count = caucus::counted(machines.len(), "machine");
+            return vec![format!(
+                "{address} opens on {count}. Give this address to the press and the public."
+            )];
+        }
+        faults.iter().map(|it| format!("✗ {it}")).collect()
+    }
+
+    fn page_servers(&self) -> Vec<PageServer<'_>> {
         let servers = self.servers.iter();
         let nodes = servers.filter(|it| it.is_required && it.node_id.is_some());
         let nodes = nodes.map(|it| PageServer {

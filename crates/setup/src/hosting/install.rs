@@ -2,6 +2,7 @@
 
 use cluster_client::{CliError, CliResult, Exit, Narrator, file_io, shell};
 
+use super::dns::DnsName;
 use super::inspection::{Inspection, recheck_ports};
 use super::server::Server;
 use super::settings::{PACKAGE, Package};
@@ -20,11 +21,9 @@ impl<N: Narrator> Installer<'_, N> {
         is_upgrade: bool,
     ) -> CliResult<()> {
         for server in inspection.servers.iter().filter(|it| it.is_usable()) {
-            let sources = server.facts().into_iter().flat_map(|it| &it.sources);
+            let sources = server.facts().into_iter().flat_map(|it| it.sources.clone());
             let host = server.name.text.clone();
-            self.hosting
-                .machines
-                .insert(host, sources.copied().collect());
+            self.hosting.machines.insert(host, sources.collect());
         }
         self.save()?;
         for index in 0..inspection.servers.len() {
@@ -76,45 +75,31 @@ impl<N: Narrator> Installer<'_, N> {
         index: usize,
         files: &[SentFile],
     ) -> CliResult<()> {
-        let Some(server) = inspection.servers.get(index) else {
+        let Some(server) = inspection.servers.get_mut(index) else {
             return Ok(());
         };
-        let Some(Err(error)) = server.ssh().map(|ssh| ssh.run_prepare_script(files)) else {
-            let parts = [
-                (true, "firewall"),
-                (server.node_id.is_some(), "node"),
-                (
-                    !certificate_names(server, inspection).is_empty(),
-                    "certificate",
-                ),
-                (self.is_watcher(server), "backups, alerts, canary"),
-            ];
-            let parts: Vec<&str> = parts
-                .into_iter()
-                .filter_map(|(is_installed, part)| is_installed.then_some(part))
-                .collect();
-            let message = format!("✓ {}: {}", server.label(), parts.join(", "));
-            self.narrator.say(&message);
-            self.hosting.installed.extend(server.node_id.clone());
-            self.hosting.installed.sort();
-            self.hosting.installed.dedup();
-            if let Some(server) = inspection.servers.get_mut(index) {
-                server.is_prepared = true;
+        if let Some(Err(error)) = server.ssh().map(|ssh| ssh.run_prepare_script(files)) {
+            let log = "/var/log/tally-prepare.log on that machine has the whole output";
+            if server.is_required && !self.has_cluster_started() {
+                let what = format!("{} could not be installed", server.label());
+                return Err(CliError::new(Exit::Failed, what)
+                    .why_each(error.to_string().lines())
+                    .advise(log));
             }
-            return self.save();
-        };
-        let log = "/var/log/tally-prepare.log on that machine has the whole output";
-        if server.is_required && !self.has_cluster_started() {
-            let what = format!("{} could not be installed", server.label());
-            return Err(CliError::new(Exit::Failed, what)
-                .why_each(error.to_string().lines())
-                .advise(log));
-        }
-        if let Some(server) = inspection.servers.get_mut(index) {
             let fault = format!("it could not be prepared; {log}:\n{error}");
             server.faults.push(fault);
+            return Ok(());
         }
-        Ok(())
+        let has_certificate = !certificate_names(server, &inspection.card_hosts).is_empty();
+        let mut parts = vec!["firewall"];
+        parts.extend(server.node_id.is_some().then_some("node"));
+        parts.extend(has_certificate.then_some("certificate"));
+        parts.extend(self.is_watcher(server).then_some("backups, alerts, canary"));
+        let message = format!("✓ {}: {}", server.label(), parts.join(", "));
+        self.narrator.say(&message);
+        self.hosting.installed.extend(server.node_id.clone());
+        server.is_prepared = true;
+        self.save()
     }
 
     /// The machines with a canary, backups and alerts. There are none until the cluster has started.
@@ -154,19 +139,12 @@ impl<N: Narrator> Installer<'_, N> {
         let deployment = self.deployment;
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
-        let watch_mode = if self.is_watcher(server) {
-            "canary"
-        } else {
-            ""
-        };
+        let word_if = |is_set: bool, word: &str| if is_set { word } else { "" }.to_owned();
         let page = |index: usize| deployment.pages.get(index).cloned().unwrap_or_default();
-        let names = certificate_names(server, inspection).join(" ");
+        let names = certificate_names(server, &inspection.card_hosts).join(" ");
         let variables = [
             ("FINGERPRINT", self.fingerprint().to_string()),
-            (
-                "KIND",
-                if deployment.is_drill { "drill" } else { "" }.to_owned(),
-            ),
+            ("KIND", word_if(deployment.is_drill, "drill")),
             ("NODES", self.node_addresses()?.join(",")),
             ("MACHINES", hosts.join(" ")),
             ("SOURCES", self.source_addresses(inspection).join(" ")),
@@ -177,7 +155,7 @@ impl<N: Narrator> Installer<'_, N> {
             ("HOST", server.name.text.clone()),
             ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
-            ("WATCH", watch_mode.to_owned()),
+            ("WATCH", word_if(self.is_watcher(server), "canary")),
             ("WATCHERS", self.watchers().join(" ")),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
@@ -197,11 +175,8 @@ impl<N: Narrator> Installer<'_, N> {
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
             let addresses = inspection.servers.iter().filter_map(|it| it.name.address());
-            networks.extend(
-                addresses
-                    .map(|it| it.to_string())
-                    .chain(self.source_addresses(inspection)),
-            );
+            networks.extend(addresses.map(|it| it.to_string()));
+            networks.extend(self.source_addresses(inspection));
         }
         let zone = format!("--time-zone {}", self.deployment.time_zone);
         let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);
@@ -212,16 +187,13 @@ impl<N: Narrator> Installer<'_, N> {
 }
 
 /// The names for a machine's certificate. There are none if the certificate is left unchanged.
-fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<&'s str> {
+fn certificate_names<'s>(server: &'s Server, card_hosts: &'s [DnsName]) -> Vec<&'s str> {
     // A name that has no answer now may still be this machine's, so its certificate stays.
-    let can_decide_names =
-        server.is_new() || inspection.card_hosts.iter().all(|it| !it.ipv4.is_empty());
+    let can_decide_names = server.is_new() || card_hosts.iter().all(|it| !it.ipv4.is_empty());
     if !can_decide_names || server.node_id.is_none() {
         return Vec::new();
     }
-    let card_hosts = inspection.card_hosts.iter();
-    let own_names =
-        card_hosts.filter(|it| it.same_machine(&server.name) && it.text != server.name.text);
-    let names = own_names.chain([&server.name]);
+    let is_own = |it: &&DnsName| it.same_machine(&server.name) && it.text != server.name.text;
+    let names = card_hosts.iter().filter(is_own).chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

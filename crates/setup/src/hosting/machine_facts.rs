@@ -12,9 +12,10 @@ const OLDEST_DEBIAN: u32 = 12;
 /// A node signs nothing while its clock is a minute ahead. A synchronised clock is far closer than this.
 const MAX_SKEW_SECONDS: u64 = 10;
 
-/// The cores, the MiB of memory and the MiB of free disk without which a machine is refused. A machine that is sold
-/// with 2 GiB has less.
-const MIN_RESOURCES: [u64; 3] = [2, 1_700, 5_000];
+/// A machine with less is refused. One that is sold with 2 GiB of memory has less than 2 GiB.
+const MIN_CORES: u64 = 2;
+const MIN_MEMORY_MIB: u64 = 1_700;
+const MIN_FREE_MIB: u64 = 5_000;
 
 /// The lines that `inspect.sh` prints.
 #[derive(Debug, Default, Deserialize)]
@@ -47,42 +48,41 @@ pub(super) struct MachineFacts {
     fingerprints: Vec<String>,
 }
 
-/// What a machine must fit.
-pub(super) struct Requirements<'e> {
-    pub(super) package: &'e Package,
-    pub(super) genesis: tlog::Hash,
-    pub(super) node: Option<&'e str>,
-    /// This computer's time when the facts came, in Unix seconds.
-    pub(super) own_time: u64,
-}
-
 impl MachineFacts {
-    pub(super) fn faults(&self, expected: &Requirements<'_>) -> Vec<String> {
-        let Self {
-            system,
-            release,
-            processor,
-            ..
-        } = self;
+    /// `own_time` is this computer's time when the facts came, in Unix seconds.
+    pub(super) fn faults(
+        &self,
+        package: &Package,
+        genesis: &tlog::Hash,
+        node: Option<&str>,
+        own_time: u64,
+    ) -> Vec<String> {
+        let system = &self.system;
+        let release = &self.release;
         let mut faults = Vec::new();
         if system != "debian" || release.parse().is_ok_and(|it: u32| it < OLDEST_DEBIAN) {
             faults.push(format!(
                 "it runs {system} {release}; install Debian {OLDEST_DEBIAN} or newer"
             ));
         }
-        if *processor != expected.package.architecture {
+        if self.processor != package.architecture {
             faults.push(format!(
-                "its processor is {processor}; rent a machine with {}",
-                expected.package.architecture
+                "its processor is {}; rent a machine with {}",
+                self.processor, package.architecture
             ));
         }
-        if !self.has_firewall && self.is_smaller_than(MIN_RESOURCES) {
+        let is_small = self.cores < MIN_CORES
+            || self.memory_mib < MIN_MEMORY_MIB
+            || self.free_mib < MIN_FREE_MIB;
+        if !self.has_firewall && is_small {
             faults.push(format!(
-                "it has only {}; rent 4 cores, 4 GiB and a disk of 20 GiB",
-                self.resources_text()
+                "it has only {}, {} MiB of memory and {} GiB free on its disk; rent 4 cores, 4 GiB and a disk of 20 GiB",
+                caucus::counted(self.cores, "core"),
+                self.memory_mib,
+                self.free_mib / 1024
             ));
         }
-        let skew = self.time.abs_diff(expected.own_time);
+        let skew = self.time.abs_diff(own_time);
         if skew > MAX_SKEW_SECONDS {
             faults.push(format!("its clock differs by {skew} s from this computer's; install `chrony` on the one that is wrong"));
         }
@@ -97,45 +97,21 @@ impl MachineFacts {
                 self.unmet_dependencies.join("; ")
             ));
         }
-        faults.extend(self.node_faults(expected));
+        if !self.has_other_election(genesis) {
+            let nodes = self.enabled_nodes.iter();
+            faults.extend(nodes.filter(|id| Some(id.as_str()) != node).map(|id| {
+                format!("it still runs the node {id}; if that is replaced, run `sudo systemctl disable --now tally-node@{id}` there")
+            }));
+        } else if !self.election.iter().any(|it| it == "drill") {
+            let fault = "it serves another election; when that is over, follow \"Remove everything\" in operations.md from that election's folder";
+            faults.push(fault.to_owned());
+        }
         faults
     }
 
     pub(super) fn has_other_election(&self, genesis: &tlog::Hash) -> bool {
         let mut fingerprints = self.fingerprints.iter().chain(self.election.first());
         fingerprints.any(|it| !Fingerprint::parse(it).is_ok_and(|it| it.matches(genesis)))
-    }
-
-    pub(super) fn has_drill(&self) -> bool {
-        self.election.iter().any(|it| it == "drill")
-    }
-
-    fn node_faults(&self, expected: &Requirements<'_>) -> Vec<String> {
-        let mut faults = Vec::new();
-        if self.has_other_election(&expected.genesis) {
-            let fault = "it serves another election; when that is over, follow \"Remove everything\" in operations.md from that election's folder";
-            faults.extend((!self.has_drill()).then(|| fault.to_owned()));
-        } else {
-            let nodes = self.enabled_nodes.iter();
-            let other_nodes = nodes.filter(|id| Some(id.as_str()) != expected.node);
-            faults.extend(other_nodes.map(|id| {
-                format!("it still runs the node {id}; if that is replaced, run `sudo systemctl disable --now tally-node@{id}` there")
-            }));
-        }
-        faults
-    }
-
-    fn is_smaller_than(&self, [cores, memory_mib, free_mib]: [u64; 3]) -> bool {
-        self.cores < cores || self.memory_mib < memory_mib || self.free_mib < free_mib
-    }
-
-    fn resources_text(&self) -> String {
-        let cores = caucus::counted(self.cores, "core");
-        format!(
-            "{cores}, {} MiB of memory and {} GiB free on its disk",
-            self.memory_mib,
-            self.free_mib / 1024
-        )
     }
 }
 
@@ -153,12 +129,7 @@ mod tests {
             depends: String::new(),
         };
         let genesis = tlog::sha256(b"ours");
-        let expected = Requirements {
-            package: &package,
-            genesis,
-            node: Some("n5"),
-            own_time: 1_000,
-        };
+        let faults_of = |facts: &MachineFacts| facts.faults(&package, &genesis, Some("n5"), 1_000);
         let good = || MachineFacts {
             system: "debian".to_owned(),
             release: "13".to_owned(),
@@ -171,11 +142,11 @@ mod tests {
             enabled_nodes: vec!["n5".to_owned()],
             ..MachineFacts::default()
         };
-        assert_eq!(good().faults(&expected), [""; 0]);
+        assert_eq!(faults_of(&good()), [""; 0]);
         let mut drill = good();
         drill.election = vec!["other".to_owned(), "drill".to_owned()];
         drill.enabled_nodes.push("n1".to_owned());
-        assert_eq!(drill.faults(&expected), [""; 0]);
+        assert_eq!(faults_of(&drill), [""; 0]);
         let changes: [(Change, &str); 9] = [
             (|it| it.release = "11".to_owned(), "runs debian 11"),
             (|it| it.processor = "arm64".to_owned(), "is arm64"),
@@ -199,7 +170,7 @@ mod tests {
         for (change, fault) in changes {
             let mut facts = good();
             change(&mut facts);
-            let faults = facts.faults(&expected);
+            let faults = faults_of(&facts);
             assert!(
                 matches!(&faults[..], [only] if only.contains(fault)),
                 "{faults:?}"

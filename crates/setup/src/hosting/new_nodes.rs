@@ -6,7 +6,7 @@ use admin::certificate::CertificateAuthority;
 use admin::members::View;
 use admin::recovery::read_leaves;
 use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail};
-use receipt::Manifest;
+use receipt::{Manifest, NodeLine};
 use tlog::Origin;
 
 use super::{Installer, RETIRED_FOLDER};
@@ -15,16 +15,6 @@ use crate::secrets;
 
 /// The folder for the version that continues from a backup.
 pub const RECOVERY_FOLDER: &str = "recovery";
-
-/// Nodes that have their keys, and wait for the version that names them.
-#[derive(Debug)]
-pub struct RecoveryNodes {
-    /// The name of their log.
-    pub origin: String,
-    /// A file for each node, with its line for the manifest.
-    pub line_files: Vec<PathBuf>,
-    machines: Vec<Machine>,
-}
 
 impl<N: Narrator> Installer<'_, N> {
     /// Makes the keys of a node on `host`, and writes `machines.txt` with it and without the node `lost`. Returns its id.
@@ -52,12 +42,9 @@ impl<N: Narrator> Installer<'_, N> {
                 public: secrets::read_without_warning(&file)?.verifier().clone(),
             };
             let (passphrase, ca) = unlock()?;
-            self.deployment.write_machine(
-                &machine,
-                &log_key,
-                &ca,
-                &parse_passphrase(&passphrase)?,
-            )?;
+            let passphrase = parse_passphrase(&passphrase)?;
+            self.deployment
+                .write_machine(&machine, &log_key, &ca, &passphrase)?;
         }
         let lines =
             self.machine_lines(manifest, lost)? + &self.deployment.manifest_line(&machine)?;
@@ -83,11 +70,8 @@ impl<N: Narrator> Installer<'_, N> {
     fn ids_on(&self, host: &str) -> CliResult<Vec<String>> {
         let mut ids = Vec::new();
         for id in self.folder().list(MACHINES) {
-            if self
-                .deployment
-                .read_host(&id)?
-                .is_some_and(|it| it.eq_ignore_ascii_case(host))
-            {
+            let its_host = self.deployment.read_host(&id)?;
+            if its_host.is_some_and(|it| it.eq_ignore_ascii_case(host)) {
                 ids.push(id);
             }
         }
@@ -106,26 +90,21 @@ impl<N: Narrator> Installer<'_, N> {
 
     /// The lines of `machines.txt` for the version in force. A replacement by a spare leaves the file as it was.
     fn machine_lines(&self, manifest: &Manifest, lost: Option<&str>) -> CliResult<String> {
-        let nodes = manifest
-            .nodes
-            .iter()
-            .filter(|it| Some(it.id.as_str()) != lost);
-        let spares = manifest.spares.iter().map(|it| ("spare", it));
-        let lines = nodes
-            .map(|it| ("node", it))
-            .chain(spares)
-            .map(|(keyword, it)| {
-                format!(
-                    "{keyword} {} {} {} {}",
-                    it.ordinal, it.id, it.log_key, it.cosigner
-                )
-            });
+        let line = |keyword: &str, node: &NodeLine| {
+            let NodeLine { ordinal, id, .. } = node;
+            format!(
+                "{keyword} {ordinal} {id} {} {}",
+                node.log_key, node.cosigner
+            )
+        };
+        let is_kept = |node: &&NodeLine| Some(node.id.as_str()) != lost;
+        let nodes = manifest.nodes.iter().filter(is_kept);
+        let mut lines: Vec<String> = nodes.map(|it| line("node", it)).collect();
+        lines.extend(manifest.spares.iter().map(|it| line("spare", it)));
         let old_lines = self.folder().read("machines.txt")?;
-        let witnesses = old_lines
-            .lines()
-            .filter(|it| it.starts_with("witness "))
-            .map(str::to_owned);
-        Ok(lines.chain(witnesses).map(|line| line + "\n").collect())
+        let witnesses = old_lines.lines().filter(|it| it.starts_with("witness "));
+        lines.extend(witnesses.map(str::to_owned));
+        Ok(lines.into_iter().map(|line| line + "\n").collect())
     }
 
     /// Refuses a recovery if the cluster works, or if a surviving node has more leaves than the copy.
@@ -156,12 +135,17 @@ impl<N: Narrator> Installer<'_, N> {
         Ok(())
     }
 
-    /// Makes the keys of a new node for each host. The old nodes' folders stay untouched.
-    pub fn make_recovery_nodes(
-        &self,
+    /// Replaces the node on each host by a new one, and retires all others. Returns the new ids.
+    ///
+    /// `write_version` gets the name of their log and a file with each node's line for the manifest, and returns the
+    /// new plan. Until it has succeeded, the old nodes' folders stay untouched.
+    pub fn recover(
+        &mut self,
         passphrase: &str,
         ca: &CertificateAuthority,
-    ) -> CliResult<RecoveryNodes> {
+        write_version: impl FnOnce(&str, &[PathBuf]) -> CliResult<String>,
+    ) -> CliResult<&[String]> {
+        let folder = self.folder();
         let first_ordinal = self.next_ordinal();
         let origin = format!("{}/r{first_ordinal}", self.deployment.origin);
         let parsed =
@@ -172,7 +156,7 @@ impl<N: Narrator> Installer<'_, N> {
             .zip(self.node_hosts()?)
             .map(|(ordinal, host)| Machine::new_node(ordinal, &host))
             .collect();
-        self.folder().remove(RECOVERY_FOLDER)?;
+        folder.remove(RECOVERY_FOLDER)?;
         let mut line_files = Vec::new();
         for machine in &machines {
             let dir = self.deployment.machine_folder(&machine.id);
@@ -181,26 +165,13 @@ impl<N: Narrator> Installer<'_, N> {
             dir.write("line", self.deployment.manifest_line(machine)?)?;
             line_files.push(dir.path("line"));
         }
-        Ok(RecoveryNodes {
-            origin,
-            line_files,
-            machines,
-        })
-    }
-
-    /// Makes these the election's nodes, and retires all others. `plan` has their log's name. Returns their ids.
-    pub fn adopt_recovery_nodes(
-        &mut self,
-        nodes: &RecoveryNodes,
-        plan: &str,
-    ) -> CliResult<&[String]> {
-        let folder = self.folder();
+        let plan = write_version(&origin, &line_files)?;
         let mut lines = String::new();
-        for machine in &nodes.machines {
+        for machine in &machines {
             self.deployment.pack_machine(machine, self.fingerprint())?;
             lines += &self.deployment.manifest_line(machine)?;
         }
-        self.hosting.nodes = nodes.machines.iter().map(|it| it.id.clone()).collect();
+        self.hosting.nodes = machines.into_iter().map(|it| it.id).collect();
         self.save()?;
         folder.write("machines.txt", lines)?;
         folder.write("election.toml", plan)?;

@@ -13,57 +13,54 @@ for settings in /etc/tally/*/node.toml; do
   echo "$(basename "${settings%/*}") $(sed -n 's/^fingerprint = "\(.*\)"/\1/p' "$settings")"
 done"#;
 
-#[derive(Debug, Default)]
-pub struct StoppedNodes {
-    /// Each node's id and host.
-    pub stopped: Vec<(String, String)>,
-    /// Each machine that gave no answer, with the reason. It may still have an old node.
-    pub unreached: Vec<(String, String)>,
-}
-
 impl<N: Narrator> Installer<'_, N> {
-    /// Stops and disables the nodes of this election's earlier logs. `versions` are all manifests of the bundle.
-    pub fn stop_old_nodes(&self, versions: &[&Manifest]) -> CliResult<StoppedNodes> {
+    /// Stops and disables the nodes of this election's earlier logs. `versions` are all manifests of the bundle. Returns
+    /// a sentence for each node, and for each machine that gave no answer.
+    pub fn stop_old_nodes(&self, versions: &[&Manifest]) -> CliResult<Vec<String>> {
         let old_ids = self.old_node_ids(versions)?;
         let user = &self.hosting.ssh_user;
         let hosts = self.known_hosts()?;
-        let mut report = StoppedNodes::default();
+        let mut sentences = Vec::new();
+        let mut unreached = Vec::new();
         let mut failures = Vec::new();
         for host in &hosts {
             let (ssh, listing) = match self.list_nodes(host) {
                 Ok(answer) => answer,
                 Err(error) => {
-                    report
-                        .unreached
-                        .push((host.clone(), login_fault(&error, user, host)));
+                    unreached.push((host, login_fault(&error, user, host)));
                     continue;
                 }
             };
             for id in self.nodes_to_stop(&listing, &old_ids) {
                 self.narrator
                     .say(&format!("stopping the old node {id} on {host}"));
-                match ssh.run(&format!(
-                    "systemctl disable --now tally-node@{}",
-                    shell::word(id)
-                )) {
-                    Ok(_) => report.stopped.push((id.to_owned(), host.clone())),
+                let script = format!("systemctl disable --now tally-node@{}", shell::word(id));
+                match ssh.run(&script) {
+                    Ok(_) => sentences.push(format!(
+                        "The old node {id} on {host} is stopped, and does not start again."
+                    )),
                     Err(error) => failures.push(format!("{id} on {host}: {error}")),
                 }
             }
         }
-        let failure = if report.unreached.len() == hosts.len() {
-            CliError::new(
-                Exit::NoAnswer,
-                "no machine was reached; nothing was stopped",
-            )
+        let failure = if unreached.len() == hosts.len() {
+            let what = "no machine was reached; nothing was stopped";
+            CliError::new(Exit::NoAnswer, what)
         } else if failures.is_empty() {
-            return Ok(report);
+            if sentences.is_empty() {
+                sentences.push("No machine that was reached has an old node.".to_owned());
+            }
+            sentences.extend(unreached.iter().map(|(host, why)| {
+                format!(
+                    "✗ {host} was not reached: {why}. If that machine comes back, run this again."
+                )
+            }));
+            return Ok(sentences);
         } else {
             CliError::new(Exit::Failed, "not all old nodes were stopped").why_each(failures)
         };
-        let unreached = report.unreached.iter();
         Err(failure
-            .why_each(unreached.map(|(host, why)| format!("{host}: {why}")))
+            .why_each(unreached.iter().map(|(host, why)| format!("{host}: {why}")))
             .advise("fix that, and run setup with --stop-old-nodes again"))
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use cluster_client::random::{Random as _, SystemRandom};
@@ -42,7 +42,7 @@ pub struct HostingSettings {
     /// The ids of the nodes that vote.
     pub(super) nodes: Vec<String>,
     /// The ids of the nodes that were installed once. Such a node must not begin again with an empty disk.
-    pub installed: Vec<String>,
+    pub installed: BTreeSet<String>,
     /// The hosts that save backups and send alerts. The first also runs the canary.
     pub watchers: Vec<String>,
     /// Each host that setup has changed, with the addresses from which it calls the others.
@@ -95,37 +95,31 @@ impl Package {
         folder: &Folder,
         narrator: impl Narrator,
     ) -> CliResult<Self> {
-        let names = Folder::at(".").list("").into_iter();
-        let local_packages = names.filter(|it| {
+        let file = match file_option {
+            Some(file) => file.to_owned(),
+            None if folder.has(PACKAGE) => return Self::read(&folder.path(PACKAGE)),
+            None => Self::find().ok_or_else(|| {
+                CliError::usage("Tally's Debian package is missing")
+                    .advise("put it into the current folder, or give --package FILE")
+            })?,
+        };
+        let package = Self::read(&file)?;
+        let version = &package.version;
+        let from = file.display();
+        narrator.say(&format!("the machines get Tally {version}, from `{from}`"));
+        folder.write(PACKAGE, file_io::read(&file)?)?;
+        Ok(package)
+    }
+
+    /// The newest package in the current folder, or else that of the image.
+    fn find() -> Option<PathBuf> {
+        let mut files = Folder::at(".").list("");
+        files.retain(|it| {
             it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
         });
-        let local_packages =
-            local_packages.filter(|_| file_option.is_none() && !folder.has(PACKAGE));
-        let local_package = local_packages.reduce(|newest, it| {
-            if Self::is_older(&it, &newest) {
-                newest
-            } else {
-                it
-            }
-        });
-        let in_image =
-            Some(IMAGE_PACKAGE).filter(|it| Path::new(it).is_file() && !folder.has(PACKAGE));
-        match file_option.or_else(|| local_package.as_deref().or(in_image).map(Path::new)) {
-            Some(file) => {
-                let package = Self::read(file)?;
-                narrator.say(&format!(
-                    "the machines get Tally {}, from `{}`",
-                    package.version,
-                    file.display()
-                ));
-                folder
-                    .write(PACKAGE, file_io::read(file)?)
-                    .map(|()| package)
-            }
-            None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
-            None => Err(CliError::usage("Tally's Debian package is missing")
-                .advise("put it into the current folder, or give --package FILE")),
-        }
+        let newer = |old: String, it: String| if Self::is_older(&it, &old) { old } else { it };
+        let newest = files.into_iter().reduce(newer).map(PathBuf::from);
+        newest.or_else(|| Some(PathBuf::from(IMAGE_PACKAGE)).filter(|it| it.is_file()))
     }
 
     /// By Debian's order of versions. A file that is no package is older than all.
@@ -148,17 +142,16 @@ impl Package {
         let what = "cannot run `dpkg-deb`, which every Debian computer has";
         let result = result.or_fail(Exit::Failed, what)?;
         let stdout = String::from_utf8_lossy(&result.stdout);
-        match stdout.splitn(4, ' ').collect::<Vec<_>>()[..] {
-            ["tally", version, architecture, depends] => Ok(Self {
-                version: version.to_owned(),
-                architecture: architecture.to_owned(),
-                depends: depends.to_owned(),
-            }),
-            _ => {
-                Err(CliError::usage(message)
-                    .why_each(String::from_utf8_lossy(&result.stderr).lines()))
-            }
-        }
+        let fields: Vec<&str> = stdout.splitn(4, ' ').collect();
+        let ["tally", version, architecture, depends] = fields[..] else {
+            let stderr = String::from_utf8_lossy(&result.stderr);
+            return Err(CliError::usage(message).why_each(stderr.lines()));
+        };
+        Ok(Self {
+            version: version.to_owned(),
+            architecture: architecture.to_owned(),
+            depends: depends.to_owned(),
+        })
     }
 }
 

@@ -121,15 +121,10 @@ impl Ssh {
 
     fn command(&self, options: &[&str]) -> Command {
         let socket_path = shell::path(self.sockets.path().join("ssh"));
-        let socket = format!("ControlPath={socket_path}");
-        let batch = if self.is_interactive {
-            "BatchMode=no"
-        } else {
-            "BatchMode=yes"
-        };
-        let settings = [
-            &socket,
-            batch,
+        let batch = if self.is_interactive { "no" } else { "yes" };
+        let settings: [&str; 6] = [
+            &format!("ControlPath={socket_path}"),
+            &format!("BatchMode={batch}"),
             "ControlMaster=auto",
             "ControlPersist=120",
             "ConnectTimeout=10",

@@ -8,7 +8,7 @@ use cluster_client::{Advise, CliError, CliResult, Exit, Narrator, OrFail, file_i
 use files::keyfile;
 use files::keyfile::{KeyFile, Passphrase};
 use receipt::{Election, NodeId, NodeLine, Version};
-use tlog::{UnixSeconds, VerifierKey};
+use tlog::UnixSeconds;
 
 use super::etc_folder::NewFile;
 use crate::secrets;
@@ -33,7 +33,9 @@ pub(crate) fn per_node_file_names() -> impl Iterator<Item = &'static str> {
 }
 
 #[derive(Debug)]
-pub(super) struct Credentials {
+pub(super) struct Credentials<'c> {
+    id: &'c NodeId,
+    election: &'c Election,
     files: Vec<NodeFile>,
 }
 
@@ -44,37 +46,20 @@ struct NodeFile {
     text: String,
 }
 
-/// All problems, each with its remedy.
-#[derive(Debug, Default)]
-struct Problems(Vec<String>);
-
-impl Problems {
-    fn add(&mut self, what: &str, remedy: &str) {
-        self.0.push(format!("{what}: {remedy}"));
-    }
-
-    fn fail_if_any(&mut self, id: &NodeId) -> CliResult<()> {
-        if self.0.is_empty() {
-            return Ok(());
-        }
-        let what = format!("cannot set up {id}; nothing was written");
-        Err(CliError::usage(what).why_each(self.0.drain(..)))
-    }
-}
-
-impl Credentials {
+impl<'c> Credentials<'c> {
     /// Reads the files from the folders; the failure lists all that are missing.
     pub(super) fn find(
         narrator: impl Narrator,
         folders: &[PathBuf],
-        id: &NodeId,
+        id: &'c NodeId,
+        election: &'c Election,
     ) -> CliResult<Self> {
-        let mut problems = Problems::default();
+        let mut problems = Vec::new();
         let mut files = Vec::new();
         for (name, hint) in FILES {
             let mut paths = folders.iter().map(|folder| folder.join(name));
             let Some(path) = paths.find(|path| path.exists()) else {
-                problems.add(&format!("`{name}` is missing"), hint);
+                problems.push(format!("`{name}` is missing: {hint}"));
                 continue;
             };
             let text = if path.extension().is_some_and(|it| it == "key") {
@@ -84,13 +69,17 @@ impl Credentials {
             };
             files.push(NodeFile { name, path, text });
         }
-        if !problems.0.is_empty() {
+        if !problems.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
-            let what = format!("searched in {}", searched.join(", "));
-            problems.add(&what, "give other folders with --from DIR");
-            problems.fail_if_any(id)?;
+            let searched = searched.join(", ");
+            let hint = format!("searched in {searched}: give other folders with --from DIR");
+            return Err(refusal(id, &problems).why(hint));
         }
-        Ok(Self { files })
+        Ok(Self {
+            id,
+            election,
+            files,
+        })
     }
 
     /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one
@@ -112,17 +101,12 @@ impl Credentials {
     }
 
     /// Checks the files against the manifest, the host and each other; the failure lists all problems.
-    pub(super) fn check(
-        &self,
-        id: &NodeId,
-        election: &Election,
-        host: &str,
-        now: UnixSeconds,
-    ) -> CliResult<()> {
-        let mut problems = Problems::default();
-        self.check_keys(id, election, &mut problems)?;
-        self.check_certificates(id, election, host, now, &mut problems);
-        problems.fail_if_any(id)
+    pub(super) fn check(&self, host: &str, now: UnixSeconds) -> CliResult<()> {
+        let problems = [self.key_problems()?, self.certificate_problems(host, now)].concat();
+        if problems.is_empty() {
+            return Ok(());
+        }
+        Err(refusal(self.id, &problems))
     }
 
     pub(super) fn into_files(self) -> Vec<NewFile> {
@@ -168,78 +152,65 @@ impl Credentials {
         })
     }
 
-    /// Checks that both keys are in the node's line of a manifest version.
-    fn check_keys(
-        &self,
-        id: &NodeId,
-        election: &Election,
-        problems: &mut Problems,
-    ) -> CliResult<()> {
-        let lines: Vec<_> = manifest_lines(id, election).collect();
-        let Some(newest) = lines.first() else {
-            problems.add(
-                &format!("the manifest has no node `{id}`"),
-                "add the line that `tally node keygen` printed, and sign the manifest again",
-            );
-            return Ok(());
+    /// The node's lines in all manifest versions, the newest first.
+    fn manifest_lines(&self) -> impl Iterator<Item = &NodeLine> {
+        let manifests = self.election.versions().iter().rev().map(Version::manifest);
+        let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
+        lines.filter(|line| line.id == *self.id)
+    }
+
+    /// Both keys must be in the node's line of a manifest version.
+    fn key_problems(&self) -> CliResult<Vec<String>> {
+        let id = self.id;
+        let Some(newest) = self.manifest_lines().next() else {
+            let remedy =
+                "add the line that `tally node keygen` printed, and sign the manifest again";
+            return Ok(vec![format!("the manifest has no node `{id}`: {remedy}")]);
         };
         let log = self.key("log.key")?;
         let cosigner = self.key("cosigner.key")?;
-        let has_our_keys =
-            |it: &&NodeLine| it.log_key == *log.verifier() && it.cosigner == *cosigner.verifier();
-        if lines.iter().any(has_our_keys) {
-            return Ok(());
-        }
-        let mut compare = |name: &str, key: &KeyFile, expected: &VerifierKey| {
-            if key.verifier() != expected {
-                problems.add(
-                    &format!("`{name}` is not the key on the manifest's line of {id}"),
-                    "use the file from the same run of `tally node keygen` as that line",
-                );
-            }
+        let wrong_files = |line: &NodeLine| {
+            let log = (line.log_key != *log.verifier()).then_some("log.key");
+            let cosigner = (line.cosigner != *cosigner.verifier()).then_some("cosigner.key");
+            log.into_iter().chain(cosigner)
         };
-        compare("log.key", &log, &newest.log_key);
-        compare("cosigner.key", &cosigner, &newest.cosigner);
-        Ok(())
+        if self.manifest_lines().any(|it| wrong_files(it).count() == 0) {
+            return Ok(Vec::new());
+        }
+        let remedy = "use the file from the same run of `tally node keygen` as that line";
+        let problem =
+            |name| format!("`{name}` is not the key on the manifest's line of {id}: {remedy}");
+        Ok(wrong_files(newest).map(problem).collect())
     }
 
-    fn check_certificates(
-        &self,
-        id: &NodeId,
-        election: &Election,
-        host: &str,
-        now: UnixSeconds,
-        problems: &mut Problems,
-    ) {
+    fn certificate_problems(&self, host: &str, now: UnixSeconds) -> Vec<String> {
+        let id = self.id.as_str();
+        let mut problems = Vec::new();
         let ca = self.text("ca.crt").as_bytes();
         let api = self.chain("api");
         if let Err(error) = api.and_then(|it| it.accepted_by_tools_or_browsers(ca, host, now)) {
-            problems.add(
-                &format!("`api.crt` cannot be used: {error}"),
-                &format!("make one with `tally cert issue --host {host}`, or use one from a public authority"),
-            );
+            problems.push(format!(
+                "`api.crt` cannot be used: {error}: make one with `tally cert issue --host {host}`, or use one from a public authority"
+            ));
         }
-        let chain = self.chain("peer");
-        let peer = chain.and_then(|it| it.accepted_by(ca, &peer_host(id.as_str()), now));
+        let peer = self.chain("peer");
         let remedy = format!(
             "make it again with `tally cert issue --id {id}` and the authority of `ca.crt`"
         );
-        if let Err(error) = peer {
-            problems.add(&format!("`peer.crt` cannot be used: {error}"), &remedy);
-            return;
+        if let Err(error) = peer.and_then(|it| it.accepted_by(ca, &peer_host(id), now)) {
+            problems.push(format!("`peer.crt` cannot be used: {error}: {remedy}"));
+        } else if let Some(line) = self.manifest_lines().next() {
+            let uri = peer_uri(&NodeName {
+                election: self.election.id(),
+                id,
+                ordinal: line.ordinal,
+            });
+            let cert = certificate::describe(self.text("peer.crt"));
+            if !cert.is_ok_and(|cert| cert.names.contains(&format!("URI {uri}"))) {
+                problems.push(format!("`peer.crt` is not for {uri}: {remedy}"));
+            }
         }
-        let Some(line) = manifest_lines(id, election).next() else {
-            return;
-        };
-        let uri = peer_uri(&NodeName {
-            election: election.id(),
-            id: id.as_str(),
-            ordinal: line.ordinal,
-        });
-        let cert = certificate::describe(self.text("peer.crt"));
-        if !cert.is_ok_and(|cert| cert.names.contains(&format!("URI {uri}"))) {
-            problems.add(&format!("`peer.crt` is not for {uri}"), &remedy);
-        }
+        problems
     }
 
     fn chain(&self, kind: &str) -> Result<Chain, ChainError> {
@@ -249,8 +220,8 @@ impl Credentials {
 
     /// Warns about certificates that expire before the election closes. Public certificates are short-lived and can be
     /// renewed, so this is not an error.
-    pub(super) fn warn_of_expiry(&self, narrator: impl Narrator, election: &Election) {
-        let closes = election.latest().manifest().closes;
+    pub(super) fn warn_of_expiry(&self, narrator: impl Narrator) {
+        let closes = self.election.latest().manifest().closes;
         for name in ["api.crt", "peer.crt"] {
             let expiry = certificate::pem_expiry(self.text(name));
             if expiry.is_ok_and(|expiry| expiry < closes) {
@@ -262,12 +233,7 @@ impl Credentials {
     }
 }
 
-/// The node's lines in all manifest versions, the newest first.
-fn manifest_lines<'e>(
-    id: &'e NodeId,
-    election: &'e Election,
-) -> impl Iterator<Item = &'e NodeLine> {
-    let manifests = election.versions().iter().rev().map(Version::manifest);
-    let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
-    lines.filter(move |line| line.id == *id)
+/// Each problem comes with its remedy.
+fn refusal(id: &NodeId, problems: &[String]) -> CliError {
+    CliError::usage(format!("cannot set up {id}; nothing was written")).why_each(problems)
 }

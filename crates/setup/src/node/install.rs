@@ -12,6 +12,9 @@ use receipt::{Election, NodeId};
 use super::EtcFolder;
 use super::credentials::Credentials;
 
+/// No timeouts of consensus are known to work for machines that are further apart.
+pub const SLOWEST_ROUND_TRIP_MS: u64 = 80;
+
 /// The values for `node.toml`. The template `settings.toml` explains them.
 #[derive(Debug)]
 pub struct NodeSettings<'a> {
@@ -47,10 +50,10 @@ impl NodeSettings<'_> {
     ) -> CliResult<PathBuf> {
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
-        let mut credentials = Credentials::find(narrator, from, self.id)?;
+        let mut credentials = Credentials::find(narrator, from, self.id, election)?;
         let typed_passphrase = credentials.decrypt(&ask_passphrase)?;
-        credentials.check(self.id, election, self.host, now)?;
-        credentials.warn_of_expiry(narrator, election);
+        credentials.check(self.host, now)?;
+        credentials.warn_of_expiry(narrator);
         let passphrase = credentials.passphrase(ask_passphrase, typed_passphrase)?;
         for WitnessAddress { id, .. } in self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
@@ -88,7 +91,7 @@ impl NodeSettings<'_> {
             listen = bracket_ipv6(&self.listen.to_string()),
             pages = toml::Value::from(self.pages.to_vec()),
             desks = self.desks_section(),
-            raft = crate::raft_timeouts(self.round_trip_ms),
+            raft = raft_timeouts(self.round_trip_ms),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
             host = bracket_ipv6(self.host),
@@ -116,9 +119,23 @@ impl NodeSettings<'_> {
             None => "# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\"".to_owned(),
         };
         let readers = self.readers.as_deref().map(toml::Value::from);
-        let readers = readers.map(|it| format!("\nreaders = {it}"));
-        format!("[publisher]\n{calendar}{}", readers.unwrap_or_default())
+        let readers = readers.map_or_default(|it| format!("\nreaders = {it}"));
+        format!("[publisher]\n{calendar}{readers}")
     }
+}
+
+/// The section `[raft]` of a node's configuration, or nothing if the defaults fit. These are the rows of "Machines far
+/// apart" in `docs/configuration.md`.
+pub fn raft_timeouts(round_trip_ms: u64) -> String {
+    let [heartbeat, min, max] = match round_trip_ms {
+        ..=10 => return String::new(),
+        11..=45 => [80, 250, 350],
+        _ => [320, 1000, 1400],
+    };
+    format!(
+        "\n# For round trips of {round_trip_ms} ms. Use the same on all nodes.\n[raft]\nheartbeat_ms = {heartbeat}\n\
+         election_min_ms = {min}\nelection_max_ms = {max}\n"
+    )
 }
 
 /// A host as it is written before a colon.

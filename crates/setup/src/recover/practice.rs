@@ -197,14 +197,14 @@ pub async fn run_recovery_nodes(
 ) -> CliResult<()> {
     let node_folder = |node: &NodeLine| folder.join("nodes").join(node.id.as_str());
     let folders: Vec<PathBuf> = manifest.nodes.iter().map(node_folder).collect();
-    for folder in folders.iter().filter(|it| !is_running(it)) {
+    for folder in folders.iter().filter(|it| !is_node_running(it)) {
         spawn_node(folder)?;
     }
     let stop = format!("kill $(cat {}/nodes/*/pid)", shell::path(folder));
     narrator.say(&format!(
         "the new nodes run in the background; `{stop}` stops them"
     ));
-    let find_stopped = async || match folders.iter().find(|it| !is_running(it)) {
+    let find_stopped = async || match folders.iter().find(|it| !is_node_running(it)) {
         None if View::fetch(connections).await.silent().next().is_some() => Err(()),
         stopped => Ok(stopped.cloned()),
     };
@@ -220,8 +220,8 @@ pub async fn run_recovery_nodes(
     Err(failure.why_each(log.lines().next_back()))
 }
 
-/// A node inherits a lock with its log file.
-fn is_running(folder: &Path) -> bool {
+/// Whether the node in this folder runs. It has inherited a lock with its log file.
+pub fn is_node_running(folder: &Path) -> bool {
     let log = File::open(folder.join("log"));
     log.is_ok_and(|log| matches!(log.try_lock(), Err(TryLockError::WouldBlock)))
 }

@@ -8,7 +8,7 @@ use rehearsal::plan_tables::{read_players, read_precincts, read_sheets};
 use rehearsal::{CALLERS_PDF, DRILL_LEADER_PDF, Drill, PlanSettings, UnitChoice, VerifiedLog};
 use serde::Serialize;
 
-use super::log;
+use super::{expect_rehearsal, node_source, read_log};
 use crate::cli::block_on;
 use crate::cli::headquarters::publish::require_county_in;
 use crate::cli::shared::output::counted;
@@ -97,14 +97,11 @@ struct PlanSummary {
 
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
-        log::expect_rehearsal(&self.remote.trust)?;
+        expect_rehearsal(&self.remote.trust)?;
         file_io::expect_empty(&self.out).advise("give a new folder with --out DIR")?;
-        let players = self
-            .players
-            .map(|file| read_players(&file, warn))
-            .transpose()?;
-        let source = log::node_source(self.remote, self.reader);
-        let drill = block_on(log::read(output, &source, |log| {
+        let players = self.players.map(|it| read_players(&it, warn)).transpose()?;
+        let source = node_source(self.remote, self.reader);
+        let drill = block_on(read_log(output, &source, |log| {
             let settings = PlanSettings {
                 folder: self.out,
                 chairs: self.chairs,
@@ -128,14 +125,9 @@ impl UnitOptions {
     fn choice(self, log: &VerifiedLog<'_>) -> CliResult<UnitChoice> {
         let rules = &log.rules()?;
         let roster = &log.roster()?;
-        let counties = self
-            .county
-            .iter()
-            .map(|name| require_county_in(roster, name));
+        let counties = self.county.iter().map(|it| require_county_in(roster, it));
         let except = self.except.map(|file| read_precincts(&file, roster, warn));
-        let true_sheets = self
-            .sheets
-            .map(|file| read_sheets(&file, rules, roster, warn));
+        let true_sheets = self.sheets.map(|it| read_sheets(&it, rules, roster, warn));
         Ok(UnitChoice {
             counties: counties.collect::<CliResult<_>>()?,
             share: self.share,
@@ -159,9 +151,8 @@ fn show(output: Output, drill: &Drill) -> CliResult {
     let plan = &drill.saved.plan;
     let units = &plan.units;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
-    let played_units = count(|it| it.player.is_some());
     let summary = PlanSummary {
-        folder: drill.folder.display().to_string(),
+        folder: drill.folder.root().display().to_string(),
         seed: plan.seed,
         minutes: plan.minutes,
         units: units.len(),
@@ -170,14 +161,13 @@ fn show(output: Output, drill: &Drill) -> CliResult {
         photographs: count(|it| it.photograph.is_some()),
     };
     output.result("tally.drill-plan/v1", &summary, || {
-        let callers = if played_units > 0 {
-            format!(
+        let callers = match count(|it| it.player.is_some()) {
+            0 => String::new(),
+            chairs => format!(
                 "Players  print {}: the figures of {}\n",
-                drill.quoted_path(CALLERS_PDF),
-                counted(played_units, "chair")
-            )
-        } else {
-            String::new()
+                drill.folder.quoted_path(CALLERS_PDF),
+                counted(chairs, "chair")
+            ),
         };
         format!(
             "Planned {} in {}, with seed {}. Nothing was sent.\n\
@@ -189,17 +179,15 @@ fn show(output: Output, drill: &Drill) -> CliResult {
             counted(summary.faults, "mistake"),
             counted(summary.calls, "call"),
             counted(summary.photographs, "photograph"),
-            drill.quoted_path(DRILL_LEADER_PDF),
+            drill.folder.quoted_path(DRILL_LEADER_PDF),
             drill.command("run"),
         )
     })
 }
 
 fn parse_share(text: &str) -> Result<(usize, usize), &'static str> {
-    let parts = text
-        .strip_suffix('%')
-        .map(|percent| (percent, "100"))
-        .or_else(|| text.split_once('/'));
+    let percent = text.strip_suffix('%').map(|percent| (percent, "100"));
+    let parts = percent.or_else(|| text.split_once('/'));
     let number = |text: &str| text.trim().parse::<u16>().ok().map(usize::from);
     let share = parts.and_then(|(part, whole)| number(part).zip(number(whole)));
     share

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::Args;
 use rehearsal::{CHAIRS_LIST, Drill, DrillNarrator, DrillRun, format_clock};
 
-use super::log;
+use super::{expect_rehearsal, node_source, read_log};
 use crate::cli::block_on;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, warn};
@@ -40,11 +40,11 @@ pub(crate) struct RunDrill {
 
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
-        let drill = Drill::open(&self.folder, log::expect_rehearsal(&self.remote.trust)?)?;
+        let drill = Drill::open(&self.folder, expect_rehearsal(&self.remote.trust)?)?;
         let run = DrillRun::open(&drill, self.chairs.as_deref())?;
-        let source = log::node_source(self.remote, self.reader);
+        let source = node_source(self.remote, self.reader);
         let report = block_on(async {
-            let units = log::read(output, &source, |log| run.choose_units(output, log)).await?;
+            let units = read_log(output, &source, |log| run.choose_units(output, log)).await?;
             let network = &source.remote.network;
             let desks = network.desk_client()?;
             run.play(output, &units, network.connect()?, desks, self.at_once)
@@ -78,12 +78,12 @@ impl DrillNarrator for Output {
             format_clock(now),
             format_clock(drill.saved.plan.length())
         ));
-        if drill.folder.join(CHAIRS_LIST).exists() {
+        if drill.folder.has(CHAIRS_LIST) {
             self.say(&format!(
                 "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
                  tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
                 format_clock(drill.saved.plan.last_arrival()),
-                drill.quoted_path(CHAIRS_LIST),
+                drill.folder.quoted_path(CHAIRS_LIST),
                 drill.caucuses_end()?
             ));
         }

@@ -8,7 +8,7 @@ use proto::v1;
 use rehearsal::{Drill, ScoreInputs};
 use results::{Download, Format};
 
-use super::log;
+use super::{expect_rehearsal, read_log};
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::block_on;
 use crate::cli::shared::{Advise, CliError, CliResult, Exit, Output, table, trust};
@@ -42,13 +42,12 @@ const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(mut self, output: Output) -> CliResult {
-        let fingerprint = log::expect_rehearsal(&self.source.remote.trust)?;
+        let fingerprint = expect_rehearsal(&self.source.remote.trust)?;
         let mut inputs = ScoreInputs::read(Drill::open(&self.folder, fingerprint)?)?;
         block_on(async {
             inputs.exports = self.fetch_exports(output).await?;
             for _ in 0..FETCH_ATTEMPTS {
-                if let Some(page) = log::read(output, &self.source, |log| inputs.score(log)).await?
-                {
+                if let Some(page) = read_log(output, &self.source, |log| inputs.score(log)).await? {
                     page.write_pdf()?;
                     output.result("tally.drill-score/v1", &page.score, || page.text(table))?;
                     return Ok(page.exit());

@@ -6,7 +6,7 @@ use caucus::ElectionRules;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::shell;
 use jiff::tz::TimeZone;
-use rehearsal::local::{Ports, Rehearsal, Settings};
+use rehearsal::local::{Ports, Rehearsal, SETTINGS_FILE, Settings};
 use setup::folder::Folder;
 use tlog::UnixSeconds;
 
@@ -28,34 +28,26 @@ impl Rehearse {
         folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports);
         ports.expect_free()?;
-        let opens = self.requested_opening()?;
-        let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
+        let requested = self.requested_opening()?;
+        let opens = requested.unwrap_or_else(|| SystemClock::start().unix());
         let imported = self.import_precinct_list(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
-        folder.fill(|hidden| self.write_files(output, hidden, &imported, ports))
-    }
-
-    fn write_files(
-        &self,
-        output: Output,
-        folder: &Folder,
-        imported: &ImportResult,
-        ports: Ports,
-    ) -> CliResult<()> {
-        let inputs = Folder::at(folder.path(INPUTS));
-        imported.write(inputs.root())?;
-        let opens = self.requested_opening()?;
-        Step::new("election new --election rehearsal")
-            .option("--development", folder.root())
-            .option("--roster", inputs.path("roster.txt"))
-            .option("--rules", inputs.path("rules.txt"))
-            .protection_flags(&imported.rules)
-            .options("--opens", opens.map(|opens| opens.get().to_string()))
-            .run(output)?;
-        let list_hash = self.list_file().map(file_io::hash).transpose()?;
-        Settings::new(list_hash, ports, &inputs.path("staff.csv"))?.save(folder)?;
-        folder.remove(INPUTS)
+        folder.fill(|hidden| {
+            let inputs = Folder::at(hidden.path(INPUTS));
+            imported.write(inputs.root())?;
+            Step::new("election new --election rehearsal")
+                .option("--development", hidden.root())
+                .option("--roster", inputs.path("roster.txt"))
+                .option("--rules", inputs.path("rules.txt"))
+                .protection_flags(&imported.rules)
+                .options("--opens", requested.map(|opens| opens.get().to_string()))
+                .run(output)?;
+            let list_hash = self.list_file().map(file_io::hash).transpose()?;
+            let settings = Settings::new(list_hash, ports, &inputs.path("staff.csv"))?;
+            hidden.write_toml(SETTINGS_FILE, &settings)?;
+            hidden.remove(INPUTS)
+        })
     }
 
     /// Fails if the command line asks for another election than the one in the folder.
@@ -129,9 +121,5 @@ fn read_sample(options: &ImportOptions, output: Output) -> CliResult<ImportResul
     let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
     let list = folder.path().join("sample.csv");
     file_io::write_new(&list, include_bytes!("sample.csv"))?;
-    let quiet = Output {
-        quiet: true,
-        ..output
-    };
-    options.read(&list, quiet)
+    options.read(&list, output.with_quiet(true))
 }

@@ -86,12 +86,8 @@ pub(super) fn draw(
     folder.run_if_changed("sheets", &format!("{changes:?}"), || remove(&SHEETS))?;
     if !CARDS_AND_GUIDES.iter().all(|file| folder.has(file)) {
         print::cards_and_guides(output, folder, "chairs", addresses, paper)?;
-        let pdf = cards::draw(
-            &rehearsal.election,
-            &rehearsal.cards()?,
-            Some(addresses),
-            paper,
-        )?;
+        let cards = rehearsal.cards()?;
+        let pdf = cards::draw(&rehearsal.election, &cards, Some(addresses), paper)?;
         folder.write(print::HEADQUARTERS_CARDS, pdf)?;
     }
     if SHEETS.iter().all(|file| folder.has(file)) {
@@ -99,15 +95,9 @@ pub(super) fn draw(
     }
     let needs_nodes = changes.is_none_or(|changes| !changes.is_empty());
     let nodes = needs_nodes.then(|| cluster(rehearsal));
-    let key = rehearsal.reader_key_file();
-    print::sheets(
-        output,
-        folder,
-        nodes.as_ref(),
-        key.as_deref(),
-        addresses,
-        paper,
-    )
+    let key_file = rehearsal.reader_key_file();
+    let read_key = key_file.as_deref();
+    print::sheets(output, folder, nodes.as_ref(), read_key, addresses, paper)
 }
 
 /// The texts of the acts that change the sheets. Only the log has them all. `None` if no node has sent it.

@@ -8,7 +8,7 @@ use setup::folder::Folder;
 use super::cluster;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::block_on;
-use crate::cli::guided::drill::{ScoreDrill, log, write_plan};
+use crate::cli::guided::drill::{ScoreDrill, node_source, read_log, write_plan};
 use crate::cli::shared::{BundleFlags, CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag};
 
 /// Plans a drill unless there is one, and loads the players' numbers. Only its first start may publish.
@@ -25,7 +25,7 @@ pub(super) fn prepare(
     } else {
         output.say("planning the drill");
         rehearsal.folder.remove(DRILL_FOLDER)?;
-        block_on(log::read(output, &log_source(rehearsal)?, |log| {
+        block_on(read_log(output, &log_source(rehearsal)?, |log| {
             write_plan(output, log, &rehearsal.drill_settings(log, minutes)?)
         }))?;
     }
@@ -35,10 +35,8 @@ pub(super) fn prepare(
         }
         cluster
             .step("publish --all --yes --reason drill")
-            .options(
-                "--key",
-                [1, 2].map(|it| rehearsal.key_file("publisher", it)),
-            )
+            .option("--key", rehearsal.key_file("publisher", 1))
+            .option("--key", rehearsal.key_file("publisher", 2))
             .option("--outbox", rehearsal.folder.path(DRILL_OUTBOX))
             .run(output)
     })?;
@@ -81,10 +79,8 @@ fn log_source(rehearsal: &Rehearsal) -> CliResult<LogSource> {
             fingerprint: Some(rehearsal.fingerprint()),
         },
     };
-    Ok(log::node_source(
-        remote,
-        ReadKeyFlag::new(rehearsal.reader_key_file()),
-    ))
+    let reader = ReadKeyFlag::new(rehearsal.reader_key_file());
+    Ok(node_source(remote, reader))
 }
 
 pub(super) fn score_command(rehearsal: &Rehearsal) -> String {

@@ -2,12 +2,12 @@
 
 use caucus::Slot;
 use cluster_client::{chair, shell};
-use headquarters::Role;
+use headquarters::Role::{Operator, Publisher, Reviewer, Supervisor};
 use rehearsal::local::{Proxy, Rehearsal};
 use serde::Serialize;
 
 use super::documents::{Documents, MANUAL_PATH};
-use super::{card_addresses, drill};
+use super::{Rehearse, card_addresses, drill};
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::{CliResult, Output, Passphrases, container};
 
@@ -40,56 +40,53 @@ struct DeskLink {
     link: String,
 }
 
-/// Who reports in a rehearsal.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Mode {
-    ByHand,
-    Drill { minutes: u16, publishes: bool },
-}
-
-pub(super) fn show(
-    output: Output,
-    rehearsal: &Rehearsal,
-    (proxy, documents): (&Proxy, &Documents),
-    mode: Mode,
-) -> CliResult {
-    let addresses = card_addresses(proxy);
-    let fingerprint = rehearsal.fingerprint();
-    let reissued = rehearsal.units_with_later_cards()?;
-    let unit = rehearsal.user_unit()?;
-    let link = |extension: &str, address: &str| {
-        let name = format!("chairs/{}.{extension}", unit.id);
-        let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
-        key.map(|key| chair::page_url_with_key(address, &key, fingerprint))
-    };
-    let health = proxy.public_address(rehearsal.settings.ports.health_address());
-    let manual = documents.manual.as_ref();
-    let welcome = Welcome {
-        folder: rehearsal.folder.root().display().to_string(),
-        fingerprint: fingerprint.to_string(),
-        unit: unit.id.to_string(),
-        precinct: unit.name.clone(),
-        chair: link("key", &addresses.first)?,
-        secretary: link("s.key", &addresses.for_slot(Slot::S).first)?,
-        headquarters: desk_links(rehearsal, &addresses.first)?,
-        later_cards: reissued.iter().map(ToString::to_string).collect(),
-        pages: addresses.first,
-        second_pages: addresses.second,
-        readers: addresses.readers_address.unwrap_or_default(),
-        health: format!("http://{health}/"),
-        manual: manual.map(|page| page.display().to_string()),
-        manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
-        print_url: format!("http://{health}/{}/index.html", documents.print_path),
-    };
-    output.result("tally.rehearsal/v1", &welcome, || {
-        let text = match mode {
-            Mode::ByHand => welcome.text(rehearsal, proxy),
-            Mode::Drill { publishes, .. } => welcome.drill_text(rehearsal, publishes),
+impl Rehearse {
+    pub(super) fn welcome(
+        &self,
+        output: Output,
+        rehearsal: &Rehearsal,
+        proxy: &Proxy,
+        documents: &Documents,
+    ) -> CliResult {
+        let addresses = card_addresses(proxy);
+        let fingerprint = rehearsal.fingerprint();
+        let reissued = rehearsal.units_with_later_cards()?;
+        let unit = rehearsal.user_unit()?;
+        let link = |extension: &str, address: &str| {
+            let name = format!("chairs/{}.{extension}", unit.id);
+            let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
+            key.map(|key| chair::page_url_with_key(address, &key, fingerprint))
         };
-        let warning =
-            is_temporary(rehearsal, proxy).then_some(include_str!("welcome-container.txt"));
-        text + warning.unwrap_or_default()
-    })
+        let health = proxy.public_address(rehearsal.settings.ports.health_address());
+        let manual = documents.manual.as_ref();
+        let welcome = Welcome {
+            folder: rehearsal.folder.root().display().to_string(),
+            fingerprint: fingerprint.to_string(),
+            unit: unit.id.to_string(),
+            precinct: unit.name.clone(),
+            chair: link("key", &addresses.first)?,
+            secretary: link("s.key", &addresses.for_slot(Slot::S).first)?,
+            headquarters: desk_links(rehearsal, &addresses.first)?,
+            later_cards: reissued.iter().map(ToString::to_string).collect(),
+            pages: addresses.first,
+            second_pages: addresses.second,
+            readers: addresses.readers_address.unwrap_or_default(),
+            health: format!("http://{health}/"),
+            manual: manual.map(|page| page.display().to_string()),
+            manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
+            print_url: format!("http://{health}/{}/index.html", documents.print_path),
+        };
+        output.result("tally.rehearsal/v1", &welcome, || {
+            let text = if self.drill {
+                welcome.drill_text(rehearsal, self.import.protections.embargo)
+            } else {
+                welcome.text(rehearsal, proxy)
+            };
+            let warning =
+                is_temporary(rehearsal, proxy).then_some(include_str!("welcome-container.txt"));
+            text + warning.unwrap_or_default()
+        })
+    }
 }
 
 /// Whether the rehearsal's folder is deleted with its container.
@@ -100,13 +97,7 @@ pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
 /// Two people of each role are enough for every act.
 fn desk_links(rehearsal: &Rehearsal, pages: &str) -> CliResult<Vec<DeskLink>> {
     let cards = rehearsal.cards()?;
-    let roles = [
-        Role::Publisher,
-        Role::Operator,
-        Role::Reviewer,
-        Role::Supervisor,
-    ]
-    .into_iter();
+    let roles = [Publisher, Operator, Reviewer, Supervisor].into_iter();
     let chosen = roles.flat_map(|role| cards.iter().filter(move |card| card.role == role).take(2));
     let links = chosen.map(|card| DeskLink {
         name: card.name.clone(),
@@ -138,18 +129,15 @@ impl Welcome {
         desks.collect::<Vec<_>>().join("\n")
     }
 
-    fn drill_text(&self, rehearsal: &Rehearsal, publishes: bool) -> String {
-        let publication = if publishes {
-            ""
-        } else {
-            "\n   The public gets no figure until both publishers choose \"Show results\"."
-        };
+    fn drill_text(&self, rehearsal: &Rehearsal, has_embargo: bool) -> String {
+        let unpublished =
+            "\n   The public gets no figure until both publishers choose \"Show results\".";
         format!(
             include_str!("welcome-drill.txt"),
             title = rehearsal.election.latest().rules().title(),
             readers = self.readers,
             health = self.health,
-            publication = publication,
+            publication = if has_embargo { unpublished } else { "" },
             desks = self.desk_lines(),
             folder = shell::path(rehearsal.folder.root().components().as_path()),
             precinct = self.precinct,
@@ -161,7 +149,7 @@ impl Welcome {
     }
 
     fn text(&self, rehearsal: &Rehearsal, proxy: &Proxy) -> String {
-        let phones = if proxy.serves_phones() {
+        let phones = if proxy.lan.is_some() {
             "scan a card on this network. There is no certificate, so offline reload and\n            \
              security keys do not work, and others on the network can read what is sent"
         } else if proxy.is_in_container() {
@@ -175,7 +163,7 @@ impl Welcome {
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
         };
-        let embargo = rehearsal.reader_key_file().map(|key| {
+        let embargo = rehearsal.reader_key_file().map_or_default(|key| {
             let key = shell::path(key);
             format!("\nEmbargo     unpublished figures need a key: tally results --unreleased --read-key {key}")
         });
@@ -194,7 +182,7 @@ impl Welcome {
             manual = self.manual(),
             later_cards = self.later_cards_warning(),
             folder = folder,
-            embargo = embargo.unwrap_or_default(),
+            embargo = embargo,
             afterwards = afterwards,
             kept = if is_temporary(rehearsal, proxy) {
                 ""

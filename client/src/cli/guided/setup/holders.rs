@@ -12,26 +12,20 @@ use setup::hosting::READ_KEY_FILE;
 use tlog::{KeyName, SignerKey, VerifierKey};
 
 use super::answers::Holder;
-use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
-use super::{Setup, SetupRun};
+use super::next_step::{NextStep, SETUP_COMPUTER, Stage, THIS_OR_OWN_COMPUTER};
+use super::{Setup, SetupRun, manifest};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, file_io, input_files, secrets,
+    CliError, CliResult, Exit, OrFail, Output, container, file_io, input_files, secrets,
 };
 
 /// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
 
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct HolderMarker {
+struct HolderMarker {
     election: String,
-    pub(super) holder: Holder,
-}
-
-pub(super) struct LocalKey {
-    pub(super) file: PathBuf,
-    /// Empty if the holder types the passphrase.
-    pub(super) passphrase_files: Vec<PathBuf>,
+    holder: Holder,
 }
 
 impl SetupRun<'_> {
@@ -90,10 +84,8 @@ impl SetupRun<'_> {
                 self.folder.quoted_path(READ_KEY_FILE)
             ));
         }
-        Ok(Some(format!(
-            "key reader {}",
-            self.folder.read(PUBLIC_KEY_FILE)?
-        )))
+        let key = self.folder.read(PUBLIC_KEY_FILE)?;
+        Ok(Some(format!("key reader {key}")))
     }
 
     fn missing_keys_step(&self, absent: &[&Holder]) -> NextStep {
@@ -168,12 +160,11 @@ impl SetupRun<'_> {
         })?;
         let file = public_key_file(holder, role);
         if self.public_key(holder, role).is_ok_and(|it| it != *key) {
-            return Err(
-                CliError::usage(format!("{} has other keys already", holder.name)).advise(format!(
-                    "if the holder confirms the new ones, delete {} and hand the file in again",
-                    self.folder.quoted_path(&format!("public/{}", holder.id))
-                )),
-            );
+            let what = format!("{} has other keys already", holder.name);
+            return Err(CliError::usage(what).advise(format!(
+                "if the holder confirms the new ones, delete {} and hand the file in again",
+                self.folder.quoted_path(&format!("public/{}", holder.id))
+            )));
         }
         self.output.say(&format!(
             "{}: {role} key {}; compare this id by telephone",
@@ -183,27 +174,20 @@ impl SetupRun<'_> {
         self.folder.write(&file, format!("{key}\n"))
     }
 
-    /// The holder's key, if it is on this computer and the holder is here to open it.
+    /// The file of the holder's key, if it is on this computer and the holder is here to open it.
     pub(super) fn find_local_key(
         &self,
         holder: &Holder,
         role: Role,
         purpose: &str,
-    ) -> CliResult<Option<LocalKey>> {
-        let expected_key = self.public_key(holder, role)?;
+    ) -> CliResult<Option<PathBuf>> {
+        let key = self.public_key(holder, role)?;
         let moved_folders = self.options.keys.iter().map(Folder::at);
         let folders = moved_folders.chain([self.folder_of(holder)]);
         let mut files = folders.map(|folder| folder.path(&key_file(role)));
-        match files
-            .find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == expected_key))
-        {
-            Some(file) if self.confirm_presence(holder, purpose)? => {
-                let passphrase_files = self.options.passphrase_source(&holder.id).files;
-                Ok(Some(LocalKey {
-                    file,
-                    passphrase_files,
-                }))
-            }
+        let is_hers = |file: &PathBuf| keyfile::read(file).is_ok_and(|it| *it.verifier() == key);
+        match files.find(is_hers) {
+            Some(file) if self.confirm_presence(holder, purpose)? => Ok(Some(file)),
             Some(_) | None => Ok(None),
         }
     }
@@ -248,6 +232,47 @@ impl SetupRun<'_> {
     }
 }
 
+impl Setup {
+    /// The part of a holder who works on her own computer: makes her keys, or signs if the folder has a manifest.
+    pub(super) fn run_holder_step(&self, output: Output, dir: &Folder) -> CliResult<NextStep> {
+        let marker: HolderMarker = dir.read_toml(MARKER_FILE)?;
+        let holder @ Holder { name, id, .. } = &marker.holder;
+        let mut state = Vec::new();
+        let (stage, file, text) = if dir.has(manifest::CEREMONY_DIR) {
+            self.require_passphrase_source(output, id)?;
+            let key = dir.path(&key_file(Role::Authority));
+            manifest::sign(self, output, dir, holder, &key)?;
+            state.push(format!("{name} has signed."));
+            let text = manifest::signatures(dir, holder)?;
+            (Stage::Signatures, format!("signatures-{id}.txt"), text)
+        } else {
+            container::expect_persistent(dir.root())?;
+            let mut lines = Vec::new();
+            for (role, key) in marker.make_keys(self, output, dir)? {
+                lines.push(format!("key {role} {key}\n"));
+                state.push(format!("{name}: {role} key {}", key.id()));
+            }
+            (
+                Stage::HolderKeys,
+                format!("public-{id}.txt"),
+                lines.concat(),
+            )
+        };
+        dir.write(&file, text)?;
+        let path = dir.quoted_path(&file);
+        Ok(NextStep {
+            state,
+            stage,
+            who: "the person who sent you this folder".to_owned(),
+            location: SETUP_COMPUTER.to_owned(),
+            instructions: vec![
+                format!("Send back {path}, which has no secret. Keep the rest. That person runs:"),
+                format!("  tally election setup FOLDER --hand-in {file}"),
+            ],
+        })
+    }
+}
+
 impl HolderMarker {
     /// As `tally key new --person HOLDER-ROLE` names it.
     fn key_name(&self, role: Role) -> String {
@@ -255,7 +280,7 @@ impl HolderMarker {
     }
 
     /// Makes the keys that the folder lacks, and returns the public halves of all.
-    pub(super) fn make_keys(
+    fn make_keys(
         &self,
         options: &Setup,
         output: Output,
@@ -271,11 +296,8 @@ impl HolderMarker {
             let passphrase = options.new_passphrase(output, id)?;
             let sealed = missing.into_iter().map(|role| {
                 let key = SecretKey::Signer(new_key(&self.key_name(*role))?);
-                Ok((
-                    key_file(*role),
-                    secrets::seal(&key, &passphrase)?,
-                    Access::Owner,
-                ))
+                let text = secrets::seal(&key, &passphrase)?;
+                Ok((key_file(*role), text, Access::Owner))
             });
             // An interruption between two keys could leave them with different passphrases.
             file_io::add_files(dir.root(), sealed.collect::<CliResult<Vec<_>>>()?)?;

@@ -55,10 +55,8 @@ impl SetupRun<'_> {
     fn ask_ssh_user(&self) -> CliResult<Option<String>> {
         let options = &self.options.hosting;
         if options.recover.is_some() {
-            let missing = || {
-                CliError::usage("the new nodes are installed through `ssh`")
-                    .advise("add --ssh-user USER")
-            };
+            let what = "the new nodes are installed through `ssh`";
+            let missing = || CliError::usage(what).advise("add --ssh-user USER");
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
         }
         // The cluster remembers its nodes' addresses, which have another port.
@@ -98,11 +96,9 @@ impl SetupRun<'_> {
             CliError::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
-        let trusted = [
-            file_io::read(&cluster.ca)?,
-            file_io::read(system_cas.as_ref())?,
-        ];
-        self.folder.write(TRUSTED_CA_FILE, trusted.concat())?;
+        let mut trusted = file_io::read(&cluster.ca)?;
+        trusted.extend(file_io::read(system_cas.as_ref())?);
+        self.folder.write(TRUSTED_CA_FILE, trusted)?;
         let ca = self.folder.path(TRUSTED_CA_FILE);
         let cluster = Cluster { ca, ..cluster };
         let cluster_of = |nodes: Vec<String>| Cluster {
@@ -148,20 +144,14 @@ impl HostedRun<'_> {
         let given_package = setup.options.hosting.package.as_deref();
         let package = Package::copy_into(given_package, &setup.folder, output)?;
         let mut inspection = self.installer.inspect_machines(&package)?;
-        let new: Vec<&Server> = inspection
-            .servers
-            .iter()
-            .filter(|it| it.awaits_install())
-            .collect();
+        let mut new: Vec<&Server> = inspection.servers.iter().collect();
+        new.retain(|it| it.awaits_install());
         let passphrase = (!new.is_empty())
             .then(|| self.confirm_install(&new))
             .transpose()?;
-        self.installer.install(
-            &mut inspection,
-            &package,
-            passphrase.as_deref(),
-            given_package.is_some(),
-        )?;
+        let is_upgrade = given_package.is_some();
+        self.installer
+            .install(&mut inspection, &package, passphrase.as_deref(), is_upgrade)?;
         if !self.installer.has_cluster_started() {
             let faults = inspection.required_faults();
             if !faults.is_empty() {
@@ -211,9 +201,8 @@ impl HostedRun<'_> {
         }
         self.installer.hosting.accepts_terms = true;
         self.installer.save()?;
-        setup
-            .unlock_machines_ca()
-            .map(|(passphrase_text, _)| passphrase_text)
+        let (passphrase, _) = setup.unlock_machines_ca()?;
+        Ok(passphrase)
     }
 
     fn finish_run(&mut self, inspection: &Inspection) -> CliResult<NextStep> {
@@ -228,10 +217,8 @@ impl HostedRun<'_> {
         state.push(self.fetch_copies(inspection)?);
         state.push(self.compare_log()?);
         state.extend(setup.secret_reminders());
-        state.extend(readiness::verdict_lines(
-            &checklist,
-            &setup.resume_command(),
-        ));
+        let command = setup.resume_command();
+        state.extend(readiness::verdict_lines(&checklist, &command));
         let desk_access = match self.installer.hosting.desk_networks.as_slice() {
             [] => {
                 "Setup has left /desk open to every network, so only cards protect it.".to_owned()

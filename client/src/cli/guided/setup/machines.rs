@@ -50,13 +50,9 @@ impl SetupRun<'_> {
     /// Gives the machines whose host names were corrected after signing new certificates, and saves all names.
     pub(super) fn rename_machines(&self) -> CliResult<()> {
         let saved: Answers = self.folder.read_toml(ANSWERS_FILE)?;
-        let machines = self
-            .deployment
-            .machines()
-            .zip(saved.machines.iter().chain(&saved.spare));
-        let renamed: Vec<_> = machines
-            .filter(|(it, old_host)| it.host != **old_host)
-            .collect();
+        let old_hosts = saved.machines.iter().chain(&saved.spare);
+        let mut renamed: Vec<_> = self.deployment.machines().zip(old_hosts).collect();
+        renamed.retain(|(it, old_host)| it.host != **old_host);
         if renamed.is_empty() {
             return self.folder.write_toml(ANSWERS_FILE, &self.answers);
         }
@@ -104,10 +100,8 @@ impl SetupRun<'_> {
             match secrets::open_pem(&file, &secrets::read_text(&file)?, &passphrase_text) {
                 Ok(key) => {
                     let certificate = self.folder.read("ca/ca.crt")?;
-                    return Ok((
-                        passphrase_text,
-                        CertificateAuthority::open(CertificateAndKey { certificate, key })?,
-                    ));
+                    let ca = CertificateAuthority::open(CertificateAndKey { certificate, key })?;
+                    return Ok((passphrase_text, ca));
                 }
                 Err(_) if passphrases.needs_prompt() && tries < MAX_TRIES => {
                     warn("wrong passphrase; type it again");
@@ -132,18 +126,12 @@ impl SetupRun<'_> {
 
 /// Does a machine's part: installs the node and starts its service.
 pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResult<NextStep> {
-    let MachineMarker {
-        id,
-        host,
-        is_spare,
-        time_zone,
-        fingerprint,
-        pages,
-        readers,
-    } = dir.read_toml(MARKER_FILE)?;
+    let machine: MachineMarker = dir.read_toml(MARKER_FILE)?;
+    let MachineMarker { id, host, .. } = &machine;
+    let fingerprint = &machine.fingerprint;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
-    let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
+    let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(id));
     if public_key(&installed, "cosigner.key") != Ok(public_key(dir, "cosigner.key")?) {
         let passphrases = options.require_passphrase_source(output, MACHINES)?;
         let keys = tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")?;
@@ -153,19 +141,20 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
             file_io::write_private(&keys.path().join(name), text.as_bytes())?;
         }
         Step::new("node install")
-            .operand(&id)
-            .option("--host", &host)
-            .option("--time-zone", time_zone)
-            .options("--page", pages)
-            .options("--readers", readers)
+            .operand(id)
+            .option("--host", host)
+            .option("--time-zone", &machine.time_zone)
+            .options("--page", &machine.pages)
+            .options("--readers", &machine.readers)
             .options("--from", [keys.path(), dir.root()])
             .option("--bundle", dir.path("bundle"))
-            .option("--fingerprint", &fingerprint)
+            .option("--fingerprint", fingerprint)
             .run(output)?;
     }
     let service = format!("tally-node@{id}");
     start_service(&service)?;
-    let address = api_address(&host);
+    let address = api_address(host);
+    let is_spare = machine.is_spare;
     let instructions = if is_spare {
         [
             "If a machine is lost, two key holders run this in that folder, after `. ./tally.env`:"

@@ -1,10 +1,12 @@
 //! Drafts the manifest and the versions in which the spare replaces a node, and collects their signatures.
 
+use std::path::Path;
+
 use receipt::leaf::Role;
 use tlog::{Limits, SignedNote};
 
 use super::answers::{Answers, Holder, MIN_SIGNERS};
-use super::holders::{LocalKey, join_names, signature_lines};
+use super::holders::{join_names, signature_lines};
 use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
@@ -102,15 +104,14 @@ impl SetupRun<'_> {
             if signers.len() >= MIN_SIGNERS {
                 break;
             }
-            if let Some(key) =
-                self.find_local_key(holder, Role::Authority, "to proofread and sign")?
-            {
+            let purpose = "to proofread and sign";
+            if let Some(key) = self.find_local_key(holder, Role::Authority, purpose)? {
                 self.output
                     .say(&questions::summary(&self.answers).lines().join("\n"));
                 if self.answers.spare.is_some() {
                     self.output.say(SPARE_NOTICE);
                 }
-                sign(self.options, self.output, &self.folder, holder, key)
+                sign(self.options, self.output, &self.folder, holder, &key)
                     .map_err(|it| self.with_correction_hint(it))?;
                 signers.push(holder);
             } else {
@@ -190,7 +191,8 @@ impl SetupRun<'_> {
     fn import_signature(&self, line: &str) -> CliResult<bool> {
         for version in version_folders(&self.folder) {
             let text = self.folder.read(&format!("{version}/manifest.txt"))?;
-            let Some(note) = signed_note(&text, line) else {
+            let note = format!("{text}\n{line}\n");
+            let Ok(note) = SignedNote::parse_within(note.as_bytes(), Limits::MANIFEST) else {
                 continue;
             };
             for holder in self.holders_of(Role::Authority) {
@@ -206,17 +208,13 @@ impl SetupRun<'_> {
     }
 }
 
-fn signed_note(text: &str, line: &str) -> Option<SignedNote> {
-    SignedNote::parse_within(format!("{text}\n{line}\n").as_bytes(), Limits::MANIFEST).ok()
-}
-
 /// Shows a holder the versions that she has not signed yet, and signs them.
 pub(super) fn sign(
     options: &Setup,
     output: Output,
     folder: &Folder,
     holder: &Holder,
-    key: LocalKey,
+    key_file: &Path,
 ) -> CliResult<()> {
     let versions = unsigned_versions(folder, holder);
     if versions.is_empty() {
@@ -237,33 +235,28 @@ pub(super) fn sign(
         "election sign"
     };
     let text_file = |version: &String| folder.path(version).join("manifest.txt");
-    Step::new(command)
+    let step = Step::new(command)
         .operands(versions.iter().map(text_file))
-        .option("--bundle", folder.path(CEREMONY_DIR))
-        .option("--key", key.file)
-        .options("--passphrase-file", key.passphrase_files)
-        .run_verbose(output)
+        .option("--bundle", folder.path(CEREMONY_DIR));
+    options.with_key(step, holder, key_file).run_verbose(output)
 }
 
 /// A holder's signature line of each version.
 pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> {
-    let notes: CliResult<String> = version_folders(folder)
-        .iter()
-        .map(|it| folder.read(&note_file(it, holder)))
-        .collect();
-    Ok(signature_lines(&notes?)
-        .flat_map(|line| [line, "\n"])
-        .collect())
+    let mut notes = String::new();
+    for version in version_folders(folder) {
+        notes += &folder.read(&note_file(&version, holder))?;
+    }
+    Ok(signature_lines(&notes).flat_map(|it| [it, "\n"]).collect())
 }
 
 fn version_folders(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY_DIR}/successors");
-    let names = folder.list(&successors);
-    let dirs = names.iter().map(|name| format!("{successors}/{name}"));
-    let dirs = dirs.filter(|version| folder.path(version).is_dir());
-    std::iter::once(CEREMONY_DIR.to_owned())
-        .chain(dirs)
-        .collect()
+    let names = folder.list(&successors).into_iter();
+    let dirs = names.map(|name| format!("{successors}/{name}"));
+    let mut versions = vec![CEREMONY_DIR.to_owned()];
+    versions.extend(dirs.filter(|version| folder.path(version).is_dir()));
+    versions
 }
 
 /// The versions whose present text the holder has not signed.

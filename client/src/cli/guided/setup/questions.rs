@@ -92,19 +92,15 @@ impl AnswerOptions {
                 "--holder NAME --holder NAME --holder NAME",
             ),
         ];
-        let missing: Vec<&str> = required
-            .iter()
-            .filter_map(|(is_missing, example)| is_missing.then_some(*example))
-            .collect();
-        if missing.is_empty() || output.can_ask() {
+        let missing = required.into_iter().filter(|(is_missing, _)| *is_missing);
+        let examples: Vec<&str> = missing.map(|(_, example)| example).collect();
+        if examples.is_empty() || output.can_ask() {
             return Ok(());
         }
-        Err(
-            CliError::usage("answers are missing; nothing was written").advise(format!(
-                "run the command at a terminal, or give options like these:\n{}",
-                missing.join("\n")
-            )),
-        )
+        let examples = examples.join("\n");
+        let advice =
+            format!("run the command at a terminal, or give options like these:\n{examples}");
+        Err(CliError::usage("answers are missing; nothing was written").advise(advice))
     }
 
     pub(super) fn resolve(
@@ -196,11 +192,8 @@ impl AnswerOptions {
             let is_among =
                 |address: &str, hosts: &[String]| hosts.iter().any(|it| is_address_of(address, it));
             let is_kept = |it: &String| is_among(it, machines) || !is_among(it, &previous.machines);
-            previous
-                .second_pages
-                .clone()
-                .filter(is_kept)
-                .unwrap_or_default()
+            let address = previous.second_pages.clone();
+            address.filter(is_kept).unwrap_or_default()
         });
         let question = "Second address on the cards, for when the machine behind the first is dead";
         let preset = self.second_pages.clone().or(earlier);
@@ -319,8 +312,7 @@ fn parse_address(text: &str) -> Result<String, String> {
     };
     let address = reqwest::Url::parse(&url)
         .ok()
-        .filter(|it| it.scheme() == "https" && it.path() == "/");
-    let address = address
+        .filter(|it| it.scheme() == "https" && it.path() == "/")
         .ok_or("write an address with https and no path, such as https://report.example.org")?;
     Ok(address.origin().ascii_serialization())
 }
@@ -338,8 +330,8 @@ fn parse_extra_address(text: &str, taken: &[&String]) -> Result<Option<String>, 
 
 /// A log's name should be unique, so it begins with the party's host name if that fits.
 fn log_name(pages: &str, election: &str) -> String {
-    let name_with_host = host_of(pages).map(|host| format!("{host}/{election}"));
-    name_with_host
+    host_of(pages)
+        .map(|host| format!("{host}/{election}"))
         .filter(|name| parse_origin(name).is_ok())
         .unwrap_or_else(|| format!("tally/{election}"))
 }

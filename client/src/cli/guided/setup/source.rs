@@ -1,16 +1,19 @@
 //! Writes roster, rules and answers into the election's folder, or replaces them while nothing is signed.
 
 use caucus::{ElectionRules, Roster};
+use import::election::staff_template;
+use import::precinct_file::warn_of_id_changes;
+use rehearsal::local::read_acts_to_keep;
 
 use super::answers::{ANSWERS_FILE, Answers};
 use super::questions::{opening_time, summary};
 use super::{Setup, manifest};
 use crate::cli::authority::embargo::{self, OpeningTime};
 use crate::cli::authority::safeguards::at_newest_level;
-use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
+use crate::cli::shared::roster_changes::added_units;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Output, container, file_io, input_files, warn,
+    Advise, CliError, CliResult, Output, container, file_io, input_files, trust, warn,
 };
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
@@ -48,12 +51,11 @@ impl Setup {
         let (opens, zone) = opening_time(&answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
         let previous_rules = input_files::read_rules(&folder.path("rules.txt")).ok();
-        let protect = |rules| {
-            self.import
-                .apply_protections(rules, previous_rules.as_ref(), &opening)
+        let protect = |rules, old: Option<&_>| self.import.apply_protections(rules, old, &opening);
+        let imported = match imported {
+            Some((roster, rules)) => Some((roster, protect(rules, previous_rules.as_ref())?)),
+            None => None,
         };
-        let imported = imported.map(|(roster, rules)| protect(rules).map(|rules| (roster, rules)));
-        let imported = imported.transpose()?;
         if is_signed {
             let has_same_answers = previous.is_some_and(|it| it.has_same_manifest(&answers));
             expect_as_signed(folder, imported, has_same_answers)?;
@@ -80,26 +82,15 @@ impl Setup {
             Some(_) => save(folder)?,
         }
         // The answers are saved by now, so they need not be given again.
-        let rules = self.protect_written_rules(folder, &opening)?;
-        embargo::check_ends_after_opening(&rules, opens)?;
-        opening.say_planned_release(output, &rules);
-        Ok(answers)
-    }
-
-    /// An earlier release or a person may have written the folder's rules. They too get the options and the newest level.
-    fn protect_written_rules(
-        &self,
-        folder: &Folder,
-        opening: &OpeningTime,
-    ) -> CliResult<ElectionRules> {
         let written = input_files::read_rules(&folder.path("rules.txt"))?;
-        let rules = self
-            .import
-            .apply_protections(written.clone(), Some(&written), opening)?;
+        // An earlier release or a person may have written these rules. They too get the options and the newest level.
+        let rules = protect(written.clone(), Some(&written))?;
         if rules != written {
             folder.write("rules.txt", rules.to_string())?;
         }
-        Ok(rules)
+        embargo::check_ends_after_opening(&rules, opens)?;
+        opening.say_planned_release(output, &rules);
+        Ok(answers)
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
@@ -136,9 +127,7 @@ impl Setup {
             return Ok(None);
         }
         let loaded = if source.has("bundle") && !source.has(ANSWERS_FILE) {
-            // A rehearsal's time for the first results is not that of the night.
-            let loaded = changes::roster_and_rules(output, &source);
-            loaded.map(|(roster, rules)| (roster, rules.with_first_results(None)))
+            rehearsed_roster_and_rules(output, &source)
         } else {
             roster_and_rules(&source)
         };
@@ -159,24 +148,15 @@ impl Setup {
     ) -> CliResult<()> {
         let old_rules = folder.read("rules.txt").unwrap_or_default();
         let old_roster = input_files::read_roster(&folder.path("roster.txt")).ok();
-        import::precinct_file::warn_of_id_changes(
-            old_roster.filter(|_| !self.source.is_dir()).as_ref(),
-            roster,
-            &[],
-            warn,
-        );
-        for (name, text) in [
-            ("roster.txt", roster.to_string()),
-            ("rules.txt", rules.to_string()),
-        ] {
-            folder.run_if_changed(name, &text, || folder.write(name, &text))?;
-        }
+        let old_roster = old_roster.filter(|_| !self.source.is_dir());
+        warn_of_id_changes(old_roster.as_ref(), roster, &[], warn);
+        let write =
+            |name, text: &str| folder.run_if_changed(name, text, || folder.write(name, text));
+        write("roster.txt", &roster.to_string())?;
+        write("rules.txt", &rules.to_string())?;
         warn_of_lost_lines(&old_rules, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
-            folder.write(
-                "staff.csv",
-                import::election::staff_template(roster.unit_count()),
-            )?;
+            folder.write("staff.csv", staff_template(roster.unit_count()))?;
         }
         if self.source.is_dir() {
             folder.remove(LIST_HASH_FILE)
@@ -225,6 +205,25 @@ fn roster_and_rules(folder: &Folder) -> CliResult<(Roster, ElectionRules)> {
         input_files::read_roster(&folder.path("roster.txt"))?,
         input_files::read_rules(&folder.path("rules.txt"))?,
     ))
+}
+
+/// With the amendments and precincts that people added. They are read from the outbox, so the nodes need not run.
+fn rehearsed_roster_and_rules(output: Output, dir: &Folder) -> CliResult<(Roster, ElectionRules)> {
+    let election = trust::open_at(&dir.path("bundle"), None)?.election;
+    let roster = election.latest().roster();
+    let added = added_units(read_acts_to_keep(dir)?.iter().map(|(_, leaf)| leaf));
+    for unit in &added {
+        output.say(&format!(
+            "the precinct {} ({}) was added in the rehearsal, and is kept",
+            unit.name, unit.id
+        ));
+    }
+    let units = roster.units().chain(&added).cloned();
+    let roster = Roster::new(roster.sections().cloned(), units)
+        .map_err(|why| CliError::usage("the rehearsal's roster cannot be used").why(why))?;
+    // A rehearsal's time for the first results is not that of the night.
+    let rules = election.latest().rules().clone();
+    Ok((roster, rules.with_first_results(None)))
 }
 
 fn already_signed_failure(folder: &Folder) -> CliError {

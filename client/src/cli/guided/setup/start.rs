@@ -1,5 +1,6 @@
 //! The steps after the signatures: waits for the machines, starts the cluster, and makes headquarters' cards.
 
+use admin::health::Verdict;
 use admin::members::View;
 use cluster_client::shell;
 use print::pdf;
@@ -67,15 +68,15 @@ impl SetupRun<'_> {
             };
             step.run(self.output)?;
         }
-        let problems = cluster.wait_until_healthy()?;
+        let faults = |view: &View| Verdict::of_nodes(view).faults();
+        let problems = faults(&cluster.wait_for_view(|view| faults(view).is_empty())?);
         if !problems.is_empty() {
-            let advice = format!(
-                "`. {} && tally doctor` says how to fix it",
-                self.folder.quoted_path("tally.env")
-            );
+            let environment = self.folder.quoted_path("tally.env");
             return Err(CliError::new(Exit::Unhealthy, "the cluster is not healthy")
                 .why_each(problems)
-                .advise(advice));
+                .advise(format!(
+                    "`. {environment} && tally doctor` says how to fix it"
+                )));
         }
         let step = cluster
             .step(if self.options.import.yes {
@@ -111,9 +112,7 @@ impl SetupRun<'_> {
     ) -> CliResult<Option<Step>> {
         for holder in self.holders_of(role) {
             if let Some(key) = self.find_local_key(holder, role, purpose)? {
-                step = step
-                    .option("--key", key.file)
-                    .options("--passphrase-file", key.passphrase_files);
+                step = self.options.with_key(step, holder, &key);
                 count = count.saturating_sub(1);
             }
             if count == 0 {
@@ -219,26 +218,24 @@ impl SetupRun<'_> {
         state: Vec<String>,
         advice: &str,
     ) -> NextStep {
-        let text = format!(
-            include_str!("before_the_night.txt"),
-            fingerprint = cluster.fingerprint,
-            holders = self.folder.quoted_path("holders"),
-            print = self.folder.quoted_path("print"),
-            lists = self.folder.quoted_path(LISTS_FILE),
-        );
+        let folder = &self.folder;
         let text = if self.answers.is_drill {
+            let has_key = folder.has(READ_KEY_FILE);
+            let export = has_key.then(|| format!("  export TALLY_READ_KEY=$PWD/{READ_KEY_FILE}\n"));
             format!(
                 include_str!("before_the_drill.txt"),
-                print = self.folder.quoted_path("print"),
-                folder = shell::path(self.folder.root()),
-                read_key = if self.folder.has(READ_KEY_FILE) {
-                    format!("  export TALLY_READ_KEY=$PWD/{READ_KEY_FILE}\n")
-                } else {
-                    String::new()
-                },
+                print = folder.quoted_path("print"),
+                folder = shell::path(folder.root()),
+                read_key = export.unwrap_or_default(),
             )
         } else {
-            text
+            format!(
+                include_str!("before_the_night.txt"),
+                fingerprint = cluster.fingerprint,
+                holders = folder.quoted_path("holders"),
+                print = folder.quoted_path("print"),
+                lists = folder.quoted_path(LISTS_FILE),
+            )
         };
         let lines = advice.lines().chain(text.lines());
         NextStep {

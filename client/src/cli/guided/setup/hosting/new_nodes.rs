@@ -72,16 +72,16 @@ impl HostedRun<'_> {
         let view = self.cluster.wait_for_view(|_| true)?;
         self.installer.check_recovery(&view, log_copy)?;
         let (passphrase, ca) = setup.unlock_machines_ca()?;
-        let nodes = self.installer.make_recovery_nodes(&passphrase, &ca)?;
-        Step::new("recover manifest")
-            .option("--from", log_copy)
-            .option("--origin", &nodes.origin)
-            .option("--fingerprint", self.cluster.fingerprint.to_string())
-            .option("--out", setup.folder.path(RECOVERY_FOLDER))
-            .options("--line", &nodes.line_files)
-            .run(setup.output)?;
-        let plan = plan_text(&setup.answers, &nodes.origin);
-        let ids = self.installer.adopt_recovery_nodes(&nodes, &plan)?;
+        let ids = self.installer.recover(&passphrase, &ca, |origin, lines| {
+            Step::new("recover manifest")
+                .option("--from", log_copy)
+                .option("--origin", origin)
+                .option("--fingerprint", self.cluster.fingerprint.to_string())
+                .option("--out", setup.folder.path(RECOVERY_FOLDER))
+                .options("--line", lines)
+                .run(setup.output)?;
+            Ok(plan_text(&setup.answers, origin))
+        })?;
         let state = format!(
             "The new nodes {} have their keys. {} has the version that names them, which is not signed yet.",
             ids.join(", "),
@@ -93,21 +93,8 @@ impl HostedRun<'_> {
     pub(super) fn stop_old_nodes(&self) -> CliResult<NextStep> {
         let election = trust::open_at(&self.setup.folder.path("bundle"), None)?.election;
         let versions: Vec<_> = election.versions().iter().map(Version::manifest).collect();
-        let report = self.installer.stop_old_nodes(&versions)?;
-        let stopped = report.stopped.iter();
-        let mut state: Vec<String> = stopped
-            .map(|(id, host)| {
-                format!("The old node {id} on {host} is stopped, and does not start again.")
-            })
-            .collect();
-        if state.is_empty() {
-            state.push("No machine that was reached has an old node.".to_owned());
-        }
-        state.extend(report.unreached.iter().map(|(host, why)| {
-            format!("✗ {host} was not reached: {why}. If that machine comes back, run this again.")
-        }));
         Ok(NextStep {
-            state,
+            state: self.installer.stop_old_nodes(&versions)?,
             stage: Stage::Machines,
             who: "the administrator, with the machines' passphrase".to_owned(),
             location: THIS_COMPUTER.to_owned(),

@@ -7,6 +7,7 @@ use setup::deployment::Deployment;
 use setup::hosting::HostingSettings;
 
 use crate::cli::administrator::node::install::{parse_host, parse_network};
+use crate::cli::shared::dialogue::bad_answer;
 use crate::cli::shared::{CliError, CliResult};
 
 #[derive(Debug, Args)]
@@ -51,11 +52,7 @@ impl HostingOptions {
         };
         let advice =
             "give names such as n1.example.org; for an installation by hand, leave out --ssh-user";
-        Err(
-            CliError::usage("an answer cannot be used; nothing was changed")
-                .why(why)
-                .advise(advice),
-        )
+        Err(bad_answer(why).advise(advice))
     }
 
     /// Replaces earlier answers by the options of this run.
@@ -91,10 +88,8 @@ pub(super) fn parse_user(text: &str) -> Result<String, String> {
 }
 
 fn parse_webhook(text: &str) -> Result<String, String> {
-    let address = reqwest::Url::parse(text)
-        .ok()
-        .filter(|it| matches!(it.scheme(), "http" | "https"));
-    address
-        .map(String::from)
-        .ok_or_else(|| "write an address such as https://ntfy.sh/TOPIC".to_owned())
+    match reqwest::Url::parse(text) {
+        Ok(address) if matches!(address.scheme(), "http" | "https") => Ok(address.into()),
+        Ok(_) | Err(_) => Err("write an address such as https://ntfy.sh/TOPIC".to_owned()),
+    }
 }

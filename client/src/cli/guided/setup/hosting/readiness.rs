@@ -1,5 +1,6 @@
 //! The end of a run: proves that alerts arrive, offers the freeze, and gives the verdict.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -30,12 +31,13 @@ struct Watcher<'w> {
 
 impl Watcher<'_> {
     /// Lets a doctor ask this machine. Without a tunnel, its items stay unchecked.
-    fn add_tunnels(&self, doctor: Step) -> Step {
+    fn add_tunnels(&self, doctor: Step, codes: &BTreeSet<u32>) -> Step {
         match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
             (Ok(prometheus), Ok(alertmanager)) => doctor
                 .option("--prometheus", prometheus.to_string())
                 .option("--alertmanager", alertmanager.to_string())
-                .option("--alert-sender", self.label),
+                .option("--alert-sender", self.label)
+                .options("--alert-code", codes.iter().map(u32::to_string)),
             (Err(error), _) | (_, Err(error)) => {
                 warn(&format!("no tunnel to Prometheus: {error}"));
                 doctor
@@ -75,10 +77,8 @@ impl HostedRun<'_> {
 
     /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
     fn check_cards_on_disk(&self) -> CliResult<Option<Check>> {
-        let files = self.setup.card_files();
-        let files: Vec<String> = files
-            .map(|file| self.setup.folder.quoted_path(file))
-            .collect();
+        let quote = |file| self.setup.folder.quoted_path(file);
+        let files: Vec<String> = self.setup.card_files().map(quote).collect();
         let is_fault = !files.is_empty() && self.is_eve()?;
         let files = files.join(", ");
         let message = format!("the secrets of the cards are still on this disk: {files}");
@@ -115,19 +115,10 @@ impl HostedRun<'_> {
         let Some((first_watcher, other_watchers)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
-        let with_code = |step: Step| {
-            let has_tunnel = step.has_option("--prometheus");
-            let codes = self
-                .installer
-                .hosting
-                .alert_codes
-                .iter()
-                .filter(|_| has_tunnel);
-            step.options("--alert-code", codes.map(u32::to_string))
-        };
-        let mut readiness = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
+        let codes = &self.installer.hosting.alert_codes;
+        let mut readiness = self.run_doctor(first_watcher.add_tunnels(doctor, codes))?;
         for watcher in other_watchers {
-            let doctor = with_code(watcher.add_tunnels(self.doctor_step()));
+            let doctor = watcher.add_tunnels(self.doctor_step(), codes);
             let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
                 [Topic::Alerts, Topic::Backup].contains(&it.topic)
@@ -152,11 +143,9 @@ impl HostedRun<'_> {
         mut readiness: Readiness,
     ) -> CliResult<Readiness> {
         let is_starting = |readiness: &Readiness| {
-            let topics = [Topic::Phones, Topic::Canary, Topic::Alerts];
-            topics
-                .iter()
-                .any(|it| state_of(readiness, *it) == Some(State::Missing))
-                || state_of(readiness, Topic::Backup) != Some(State::Proven)
+            let state = |topic| state_of(readiness, topic);
+            let states = [Topic::Phones, Topic::Canary, Topic::Alerts].map(state);
+            states.contains(&Some(State::Missing)) || state(Topic::Backup) != Some(State::Proven)
         };
         let started_at = Instant::now();
         if is_starting(&readiness) {
@@ -189,8 +178,8 @@ impl HostedRun<'_> {
             return Ok(());
         }
         for watcher in watchers {
-            let readiness =
-                self.run_doctor(watcher.add_tunnels(self.doctor_step()).flag("--test-alert"))?;
+            let doctor = watcher.add_tunnels(self.doctor_step(), &BTreeSet::new());
+            let readiness = self.run_doctor(doctor.flag("--test-alert"))?;
             if let Some(check) = check_of(&readiness, Topic::Alerts) {
                 output.say(&format!("{}: {}", watcher.label, check.says));
             }
@@ -260,21 +249,15 @@ pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String>
     let checks = readiness.checks.iter();
     for check in checks.filter(|it| it.state != State::Proven) {
         let remedy = match (check.topic, check.state) {
-            (Topic::Build, State::Missing) => {
-                format!(
-                    "on the eve, run `{command}` with a key holder; if her folder is on a stick, add --keys DIR"
-                )
-            }
-            (Topic::Alerts, State::NotChecked) => {
-                format!(
-                    "run `{command}` at a terminal, and type the codes of its test alerts; a script gives --alert-code CODE for each"
-                )
-            }
-            (Topic::Alerts | Topic::Backup | Topic::Canary | Topic::Phones, _) => {
-                format!(
-                    "fix any fault that is named above, and run `{command}`; {manual} lists the services"
-                )
-            }
+            (Topic::Build, State::Missing) => format!(
+                "on the eve, run `{command}` with a key holder; if her folder is on a stick, add --keys DIR"
+            ),
+            (Topic::Alerts, State::NotChecked) => format!(
+                "run `{command}` at a terminal, and type the codes of its test alerts; a script gives --alert-code CODE for each"
+            ),
+            (Topic::Alerts | Topic::Backup | Topic::Canary | Topic::Phones, _) => format!(
+                "fix any fault that is named above, and run `{command}`; {manual} lists the services"
+            ),
             (Topic::Nodes | Topic::Build | Topic::Chairs | Topic::Staff, _) => {
                 check.remedy.clone().unwrap_or_default()
             }
