@@ -11,21 +11,17 @@ use std::time::Duration;
 use clap::Parser;
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::cause::causes;
-use cluster_client::clock::SystemClock;
 use cluster_client::connection::{self, Connections, NodeAddress};
-use cluster_client::random::SystemRandom;
 use files::printable;
 use files::printable::journal::{self, Priority};
-use parking_lot::RwLock;
 use receipt::{BundleError, Election, Fingerprint};
-use tlog::{Checkpoint, KeyName, Origin};
+use tlog::{KeyName, Origin};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 
-use super::http::{router, serve};
+use super::http::router;
 use super::memory::{Memory, MemoryError};
-use super::pin::{CosignPolicy, FollowedLog};
-use super::service::WitnessService;
+use super::pin::FollowedLog;
 
 /// How often the bundle is read again, so that a new manifest is followed.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(30);
@@ -118,10 +114,12 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
 }
 
 async fn run_witness(args: Args) -> Result<(), StartFailure> {
+    let open_memory = |origin: &Origin| {
+        let memory = Memory::open(&args.state, origin, &args.name);
+        memory.map_err(|error| StartFailure::Memory(args.state.clone(), error))
+    };
     if let Some(origin) = &args.make_key {
-        let memory = Memory::open(&args.state, origin, &args.name, &mut SystemRandom)
-            .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
-        print(&format!("{}\n", memory.key().verifier()));
+        print_key(&open_memory(origin)?);
         return Ok(());
     }
     // The command line requires both, unless a key is made.
@@ -129,29 +127,22 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
         return Ok(());
     };
     let source = BundleSource::from_args(&args)?;
-    let election = source.open(fingerprint).await?;
-    let followed = FollowedElection {
-        origin: FollowedLog::origin(&election).clone(),
-        current: Arc::new(RwLock::new(Arc::new(election))),
-    };
-    let memory = Memory::open(&args.state, &followed.origin, &args.name, &mut SystemRandom)
-        .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
+    let followed = Arc::new(FollowedLog::new(source.open(fingerprint).await?));
+    let memory = open_memory(&followed.origin)?;
     let listener = TcpListener::bind(listen).await;
     let listener = listener.map_err(|error| StartFailure::Serve(listen, error))?;
     let address = listener.local_addr().unwrap_or(listen);
-    print(&format!("{}\n", memory.key().verifier()));
-    log(
-        Priority::Info,
-        &format!(
-            "follows {} at http://{address}; the line above is the witness's key for the manifest",
-            followed.origin
-        ),
+    print_key(&memory);
+    let text = format!(
+        "follows {} at http://{address}; the line above is the witness's key for the manifest",
+        followed.origin
     );
-    let current = Arc::clone(&followed.current);
-    let reloads = tokio::spawn(reload(source, current));
+    log(Priority::Info, &text);
+    let reloads = tokio::spawn(reload(source, Arc::clone(&followed)));
     let stop = shutdown_signal().map_err(StartFailure::Start)?;
-    let router = router(WitnessService::new(memory), followed, SystemClock::start());
-    let result = serve(listener, router, stop).await;
+    let server = axum::serve(listener, router(memory, followed));
+    // Requests that have begun are still answered.
+    let result = server.with_graceful_shutdown(stop).await;
     reloads.abort();
     result.map_err(|error| StartFailure::Serve(address, error))
 }
@@ -174,36 +165,34 @@ enum BundleSource {
 }
 
 impl BundleSource {
-    fn from_args(args: &Args) -> Result<BundleSource, StartFailure> {
+    fn from_args(args: &Args) -> Result<Self, StartFailure> {
         if let Some(folder) = &args.bundle {
-            return Ok(BundleSource::Folder(folder.clone()));
+            return Ok(Self::Folder(folder.clone()));
         }
         let file = args.ca.clone().unwrap_or_default();
         let ca = std::fs::read(&file).map_err(|error| StartFailure::Read(file, error))?;
-        Ok(BundleSource::Nodes(Connections::open(&args.node, &ca)?))
+        Ok(Self::Nodes(Connections::open(&args.node, &ca)?))
     }
 
     async fn open(&self, fingerprint: Fingerprint) -> Result<Election, StartFailure> {
         match self {
-            BundleSource::Folder(folder) => {
+            Self::Folder(folder) => {
                 let bundle = bundle::read_folder(folder);
                 let bundle = bundle.map_err(|error| StartFailure::Read(folder.clone(), error))?;
                 Ok(Election::open(&bundle, fingerprint)?)
             }
-            BundleSource::Nodes(connections) => {
-                Ok(bundle::fetch(connections, fingerprint).await?.1)
-            }
+            Self::Nodes(nodes) => Ok(bundle::fetch(nodes, fingerprint).await?.1),
         }
     }
 
     /// Reads the election again. Asks several nodes if necessary, because one may be behind.
     async fn reopen(&self, known: &Election) -> Result<Option<Election>, StartFailure> {
         match self {
-            BundleSource::Folder(_) => {
+            Self::Folder(_) => {
                 let fingerprint = Fingerprint::of(*known.genesis());
                 self.open(fingerprint).await.map(Some)
             }
-            BundleSource::Nodes(connections) => {
+            Self::Nodes(connections) => {
                 let newer = bundle::fetch_newer(connections, known).await?;
                 Ok(newer.map(|(_, election)| election))
             }
@@ -211,38 +200,16 @@ impl BundleSource {
     }
 }
 
-/// The election as it was last read.
-struct FollowedElection {
-    origin: Origin,
-    current: Arc<RwLock<Arc<Election>>>,
-}
-
-impl FollowedLog for FollowedElection {
-    fn origin(&self) -> &Origin {
-        &self.origin
-    }
-
-    fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
-        let current = self.current.read();
-        let election = Arc::clone(&current);
-        drop(current);
-        if checkpoint.origin != self.origin {
-            return None;
-        }
-        election.judge(checkpoint)
-    }
-}
-
 /// Reads the bundle at regular intervals. A bundle that is not valid, or that has no more versions in
 /// force, is ignored.
-async fn reload(source: BundleSource, current: Arc<RwLock<Arc<Election>>>) {
+async fn reload(source: BundleSource, followed: Arc<FollowedLog>) {
     loop {
         tokio::time::sleep(RELOAD_INTERVAL).await;
-        let known = Arc::clone(&current.read());
+        let known = Arc::clone(&followed.election.read());
         match source.reopen(&known).await {
             Ok(None) => {}
             Ok(Some(election)) => {
-                let mut current = current.write();
+                let mut current = followed.election.write();
                 if election.in_force_count() > current.in_force_count() {
                     *current = Arc::new(election);
                 }
@@ -268,7 +235,8 @@ fn log(priority: Priority, text: &str) {
     let _: std::io::Result<()> = writeln!(anstream::stderr(), "{prefix}tally-witness: {text}");
 }
 
-/// Writes to standard output, and ignores errors too.
-fn print(text: &str) {
-    let _: std::io::Result<()> = anstream::stdout().write_all(text.as_bytes());
+/// Writes the key's public half to standard output, and ignores errors too.
+fn print_key(memory: &Memory) {
+    let line = format!("{}\n", memory.key().verifier());
+    let _: std::io::Result<()> = anstream::stdout().write_all(line.as_bytes());
 }

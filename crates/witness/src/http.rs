@@ -9,26 +9,22 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::future::Future;
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
 use axum::body::{Body, to_bytes};
 use axum::extract::{Path, State};
+use axum::http::StatusCode;
 use axum::http::header::{CONTENT_TYPE, RETRY_AFTER};
-use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
-use cluster_client::clock::Clock;
-use cluster_client::disk::Disk;
+use cluster_client::clock::{Clock as _, SystemClock};
 use parking_lot::Mutex;
-use tlog::UnixSeconds;
 use tlog::witness::{Decline, MAX_REQUEST_BYTES};
-use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
+use super::memory::Memory;
 use super::pin::FollowedLog;
 use super::service::{WitnessReply, WitnessService};
 
@@ -41,81 +37,61 @@ const SIZE_TYPE: &str = "text/x.tlog.size";
 const PLAIN_TYPE: &str = "text/plain; charset=utf-8";
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-struct Service<D> {
-    witness: Mutex<WitnessService<D>>,
-    followed_log: Box<dyn FollowedLog>,
-    now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
+struct Service {
+    witness: Mutex<WitnessService>,
+    followed_log: Arc<FollowedLog>,
+    clock: SystemClock,
     permits: Semaphore,
     status_counts: Mutex<BTreeMap<u16, u64>>,
 }
 
-type SharedService<D> = Arc<Service<D>>;
-
-pub fn router<D, P, C>(witness: WitnessService<D>, followed_log: P, clock: C) -> Router
-where
-    D: Disk + Send + 'static,
-    P: FollowedLog,
-    C: Clock + Send + 'static,
-{
+pub(crate) fn router(memory: Memory, followed_log: Arc<FollowedLog>) -> Router {
     let service = Arc::new(Service {
-        witness: Mutex::new(witness),
-        followed_log: Box::new(followed_log),
-        now: Box::new(move || clock.unix()),
+        witness: Mutex::new(WitnessService {
+            memory,
+            stop_reason: None,
+        }),
+        followed_log,
+        clock: SystemClock::start(),
         permits: Semaphore::new(MAX_BODIES),
         status_counts: Mutex::default(),
     });
     Router::new()
-        .route("/add-checkpoint", post(add_checkpoint::<D>))
-        .route("/{log}/checkpoint", get(checkpoint::<D>))
-        .route("/metrics", get(metrics::<D>))
-        .route("/livez", get(livez::<D>))
+        .route("/add-checkpoint", post(add_checkpoint))
+        .route("/{log}/checkpoint", get(checkpoint))
+        .route("/metrics", get(metrics))
+        .route("/livez", get(livez))
         .with_state(service)
 }
 
-/// Serves until `stop` is ready. Requests that have begun are still answered.
-pub async fn serve(
-    listener: TcpListener,
-    router: Router,
-    stop: impl Future<Output = ()> + Send + 'static,
-) -> io::Result<()> {
-    axum::serve(listener, router)
-        .with_graceful_shutdown(stop)
-        .await
-}
-
-async fn add_checkpoint<D: Disk + Send + 'static>(
-    State(service): State<SharedService<D>>,
-    body: Body,
-) -> Response {
+async fn add_checkpoint(State(service): State<Arc<Service>>, body: Body) -> Response {
     let response = match service.permits.try_acquire() {
         Err(_) => busy_response(),
-        Ok(_permit) => {
-            match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, MAX_REQUEST_BYTES)).await {
-                Err(_) => text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
-                Ok(Err(_)) => text_response(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
-                Ok(Ok(body)) => {
-                    let service = Arc::clone(&service);
-                    // Blocking thread: the disk is flushed before the answer.
-                    let task = tokio::task::spawn_blocking(move || {
-                        let now = (service.now)();
-                        service
-                            .witness
-                            .lock()
-                            .add_checkpoint(&*service.followed_log, &body, now)
-                    });
-                    task.await.map_or_else(
-                        |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
-                        to_response,
-                    )
-                }
-            }
-        }
+        Ok(_permit) => answer(Arc::clone(&service), body).await,
     };
     let mut status_counts = service.status_counts.lock();
     let count = status_counts.entry(response.status().as_u16()).or_default();
     *count = count.saturating_add(1);
     drop(status_counts);
     response
+}
+
+async fn answer(service: Arc<Service>, body: Body) -> Response {
+    let body = match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, MAX_REQUEST_BYTES)).await {
+        Err(_) => return text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
+        Ok(Err(_)) => return text_response(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
+        Ok(Ok(body)) => body,
+    };
+    // Blocking thread: the disk is flushed before the answer.
+    let task = tokio::task::spawn_blocking(move || {
+        let now = service.clock.unix();
+        let mut witness = service.witness.lock();
+        witness.add_checkpoint(&service.followed_log, &body, now)
+    });
+    match task.await {
+        Ok(reply) => to_response(reply),
+        Err(_) => text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
+    }
 }
 
 fn to_response(answer: WitnessReply) -> Response {
@@ -136,39 +112,33 @@ fn to_response(answer: WitnessReply) -> Response {
     }
 }
 
-async fn checkpoint<D: Disk>(
-    State(service): State<SharedService<D>>,
+async fn checkpoint(
+    State(service): State<Arc<Service>>,
     Path(origin_hash): Path<String>,
 ) -> Response {
-    if origin_hash != tlog::sha256(service.followed_log.origin().as_str().as_bytes()).to_hex() {
+    if origin_hash != tlog::sha256(service.followed_log.origin.as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
-    let newest = service.witness.lock().memory().newest().cloned();
+    let newest = service.witness.lock().memory.newest().cloned();
     match newest {
         Some(newest) => media_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
     }
 }
 
-async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
-    match service.witness.lock().stop_reason() {
+async fn livez(State(service): State<Arc<Service>>) -> Response {
+    match service.witness.lock().stop_reason {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
 }
 
-async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
-    let (size, stopped, contradictions) = {
-        let witness = service.witness.lock();
-        let memory = witness.memory();
-        let size = memory.last_seen().map_or(0, |last| last.size.get());
-        let contradictions = memory.contradictions().map_or(0, |names| names.len());
-        (
-            size,
-            u8::from(witness.stop_reason().is_some()),
-            contradictions,
-        )
-    };
+async fn metrics(State(service): State<Arc<Service>>) -> Response {
+    let witness = service.witness.lock();
+    let size = witness.memory.last_seen().map_or(0, |last| last.size.get());
+    let contradictions = witness.memory.contradictions().map_or(0, |it| it.len());
+    let stopped = u8::from(witness.stop_reason.is_some());
+    drop(witness);
     let mut text = format!(
         "# HELP tally_outside_witness_size Leaves in the largest tree cosigned.\n\
          # TYPE tally_outside_witness_size gauge\n\
@@ -194,25 +164,23 @@ async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
 
 /// Too many bodies are being read. Each takes at most [`BODY_TIMEOUT`], and most take much less.
 fn busy_response() -> Response {
-    let mut response = text_response(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
-    let one_second = HeaderValue::from_static("1");
-    response.headers_mut().insert(RETRY_AFTER, one_second);
-    response
+    let response = text_response(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
+    ([(RETRY_AFTER, "1")], response).into_response()
 }
 
 fn text_response(status: StatusCode, text: &str) -> Response {
-    let mut line = text.trim_end_matches('\n').to_owned();
-    line.push('\n');
+    let line = format!("{}\n", text.trim_end_matches('\n'));
     media_response(status, PLAIN_TYPE, line.into_bytes())
 }
 
 fn media_response(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
-    let header: [(HeaderName, &str); 1] = [(CONTENT_TYPE, media)];
-    (status, header, body).into_response()
+    (status, [(CONTENT_TYPE, media)], body).into_response()
 }
 
 #[cfg(test)]
 mod tests {
+    use std::io;
+
     use axum::http::Request;
     use futures::FutureExt as _;
     use futures::stream::{self, FuturesUnordered, StreamExt as _};
@@ -222,9 +190,6 @@ mod tests {
     use tower::ServiceExt as _;
 
     use super::*;
-    use crate::memory::Memory;
-    use cluster_client::clock::SystemClock;
-    use cluster_client::random::SeededRandom;
 
     /// So many requests are open that there is no room, and their bodies never arrive.
     #[tokio::test]
@@ -232,14 +197,10 @@ mod tests {
         let fixture = Fixture::small();
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         let folder = tempfile::tempdir().unwrap();
-        let origin = FollowedLog::origin(&election).clone();
+        let followed_log = Arc::new(FollowedLog::new(election));
         let name = KeyName::parse("observer").unwrap();
-        let memory = Memory::open(folder.path(), &origin, &name, &mut SeededRandom::new(1));
-        let witness = router(
-            WitnessService::new(memory.unwrap()),
-            election,
-            SystemClock::start(),
-        );
+        let memory = Memory::open(folder.path(), &followed_log.origin, &name);
+        let witness = router(memory.unwrap(), followed_log);
         let ask = |body| {
             let request = Request::post("/add-checkpoint").body(body).unwrap();
             witness.clone().oneshot(request)

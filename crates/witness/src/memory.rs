@@ -16,8 +16,8 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use cluster_client::disk::{Directory, Disk, read_if_any, write_durably};
-use cluster_client::random::Random;
+use cluster_client::disk::{Directory, Disk as _, read_if_any, write_durably};
+use cluster_client::random::{Random as _, SystemRandom};
 use files::whole::{self, Access};
 use tlog::witness::LastSeen;
 use tlog::{
@@ -35,21 +35,16 @@ const MAX_CONTRADICTIONS: usize = 64;
 const CONTRADICTION: &str = "contradiction-";
 
 #[derive(Debug, thiserror::Error)]
-pub enum MemoryError {
+pub(crate) enum MemoryError {
     #[error("use the witness's folder")]
     Io(#[from] io::Error),
-    /// Another witness runs on the same folder.
     #[error("another witness runs with this folder: stop it first")]
     InUse,
     /// The key or the identity is missing, but other files are not.
     #[error("`{missing}` is missing from the folder: start with a new folder and a new key")]
-    Lost {
-        /// The file.
-        missing: &'static str,
-    },
+    Lost { missing: &'static str },
     #[error("`{file}` cannot be read: start with a new folder and a new key")]
     Damaged { file: &'static str },
-    /// The folder belongs to the witness of another log.
     #[error("this folder follows the log `{0}`: give each log its own folder")]
     OtherLog(String),
     /// The checkpoint is older than what the key signed.
@@ -67,22 +62,21 @@ pub enum MemoryError {
 
 /// The key and the newest checkpoint that it signed.
 #[derive(Debug)]
-pub struct Memory<D> {
-    disk: D,
+pub(crate) struct Memory {
+    disk: Directory,
     key: CosignerKey,
     origin: Origin,
     newest: Option<SignedCheckpoint>,
     // Held until the memory is dropped.
-    lock: Option<File>,
+    _lock: File,
 }
 
-impl Memory<Directory> {
+impl Memory {
     /// Opens the folder of a witness. The first start makes its key, with this name.
-    pub fn open(
+    pub(crate) fn open(
         folder: &Path,
         origin: &Origin,
         name: &KeyName,
-        random: &mut impl Random,
     ) -> Result<Self, MemoryError> {
         let disk = Directory::open(folder)?;
         let lock = File::create(folder.join(LOCK))?;
@@ -96,28 +90,18 @@ impl Memory<Directory> {
                     return Err(MemoryError::Lost { missing: KEY });
                 }
             }
-            let key = CosignerKey::from_seed(name.clone(), random.seed());
+            let key = CosignerKey::from_seed(name.clone(), SystemRandom.seed());
             // The identity comes last: a key that was never announced has signed nothing.
-            whole::write_new(
-                &folder.join(KEY),
-                key.to_secret_text().as_bytes(),
-                Access::Owner,
-            )?;
-            write_durably(
-                &disk,
-                IDENTITY,
-                identity_text(&key, origin, None).as_bytes(),
-            )?;
+            let secret = key.to_secret_text();
+            whole::write_new(&folder.join(KEY), secret.as_bytes(), Access::Owner)?;
+            let identity = identity_text(&key, origin, None);
+            write_durably(&disk, IDENTITY, identity.as_bytes())?;
         }
-        let mut memory = Memory::load(disk, origin)?;
-        memory.lock = Some(lock);
-        Ok(memory)
+        Self::load(disk, origin, lock)
     }
-}
 
-impl<D: Disk> Memory<D> {
     /// Reads an existing memory, and refuses one that is incomplete.
-    pub fn load(disk: D, origin: &Origin) -> Result<Self, MemoryError> {
+    fn load(disk: Directory, origin: &Origin, lock: File) -> Result<Self, MemoryError> {
         let key = read_text(&disk, KEY)?.ok_or(MemoryError::Lost { missing: KEY })?;
         let key =
             CosignerKey::from_secret_text(&key).map_err(|_| MemoryError::Damaged { file: KEY })?;
@@ -127,16 +111,14 @@ impl<D: Disk> Memory<D> {
         if stored_origin != *origin {
             return Err(MemoryError::OtherLog(stored_origin.to_string()));
         }
-        let newest = match read_if_any(&disk, CHECKPOINT)? {
-            None => None,
-            Some(bytes) => Some(
-                SignedCheckpoint::parse(&bytes)
-                    .ok()
-                    .filter(|newest| newest.checkpoint().origin == *origin)
-                    .filter(|newest| own_cosignature_time(&key, newest).is_some())
-                    .ok_or(MemoryError::Damaged { file: CHECKPOINT })?,
-            ),
+        let parse = |bytes: Vec<u8>| {
+            SignedCheckpoint::parse(&bytes)
+                .ok()
+                .filter(|newest| newest.checkpoint().origin == *origin)
+                .filter(|newest| own_cosignature_time(&key, newest).is_some())
+                .ok_or(MemoryError::Damaged { file: CHECKPOINT })
         };
+        let newest = read_if_any(&disk, CHECKPOINT)?.map(parse).transpose()?;
         let remembered = size_and_root(newest.as_ref());
         if remembered.size < signed.size
             || (remembered.size == signed.size && remembered.root != signed.root)
@@ -151,36 +133,33 @@ impl<D: Disk> Memory<D> {
             key,
             origin: stored_origin,
             newest,
-            lock: None,
+            _lock: lock,
         })
     }
 
-    pub const fn key(&self) -> &CosignerKey {
+    pub(crate) const fn key(&self) -> &CosignerKey {
         &self.key
     }
 
-    pub const fn newest(&self) -> Option<&SignedCheckpoint> {
+    pub(crate) const fn newest(&self) -> Option<&SignedCheckpoint> {
         self.newest.as_ref()
     }
 
-    pub fn last_seen(&self) -> Option<LastSeen> {
-        self.newest
-            .as_ref()
-            .map(|newest| size_and_root(Some(newest)))
+    pub(crate) fn last_seen(&self) -> Option<LastSeen> {
+        self.newest().map(|newest| size_and_root(Some(newest)))
     }
 
     /// The time of its cosignature. Later cosignatures never state an earlier time.
-    pub fn last_time(&self) -> UnixSeconds {
-        let newest = self.newest.as_ref();
-        newest
+    pub(crate) fn last_time(&self) -> UnixSeconds {
+        self.newest()
             .and_then(|newest| own_cosignature_time(&self.key, newest))
-            .unwrap_or(UnixSeconds::new(0))
+            .unwrap_or_default()
     }
 
     /// Stores a checkpoint that already has this witness's line. The line may leave the process after
     /// this has returned. After an error, nothing more may be signed, because it is unknown what is on
     /// the disk.
-    pub fn remember(&mut self, signed: SignedCheckpoint) -> io::Result<()> {
+    pub(crate) fn remember(&mut self, signed: SignedCheckpoint) -> io::Result<()> {
         write_durably(&self.disk, CHECKPOINT, &signed.to_bytes())?;
         let text = identity_text(&self.key, &self.origin, Some(&signed));
         write_durably(&self.disk, IDENTITY, text.as_bytes())?;
@@ -189,7 +168,7 @@ impl<D: Disk> Memory<D> {
     }
 
     /// Stores a tree head that contradicts the newest one, together with the newest one.
-    pub fn keep_contradiction(&self, other: &SignedCheckpoint) -> io::Result<()> {
+    pub(crate) fn keep_contradiction(&self, other: &SignedCheckpoint) -> io::Result<()> {
         let Some(newest) = &self.newest else {
             return Ok(());
         };
@@ -199,13 +178,11 @@ impl<D: Disk> Memory<D> {
         if names.len() >= MAX_CONTRADICTIONS || names.contains(&name) {
             return Ok(());
         }
-        let mut bytes = newest.to_bytes();
-        bytes.push(b'\n');
-        bytes.extend(other.to_bytes());
+        let bytes = [newest.to_bytes(), other.to_bytes()].join(&b'\n');
         write_durably(&self.disk, &name, &bytes)
     }
 
-    pub fn contradictions(&self) -> io::Result<Vec<String>> {
+    pub(crate) fn contradictions(&self) -> io::Result<Vec<String>> {
         let is_complete =
             |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(whole::UNFINISHED);
         Ok(self.disk.list()?.into_iter().filter(is_complete).collect())
@@ -243,7 +220,7 @@ fn read_identity(text: &str, key: &CosignerKey) -> Option<(Origin, LastSeen)> {
     Some((Origin::parse(origin).ok()?, LastSeen { size, root }))
 }
 
-fn read_text(disk: &impl Disk, file: &'static str) -> Result<Option<String>, MemoryError> {
+fn read_text(disk: &Directory, file: &'static str) -> Result<Option<String>, MemoryError> {
     let utf8 = |bytes| String::from_utf8(bytes).map_err(|_| MemoryError::Damaged { file });
     read_if_any(disk, file)?.map(utf8).transpose()
 }

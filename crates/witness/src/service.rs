@@ -1,6 +1,5 @@
 //! Answers one request after another, and stores each signature before it is sent.
 
-use cluster_client::disk::Disk;
 use tlog::witness::{AddCheckpoint, Decline, RequestError, WitnessDecision};
 use tlog::{SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 
@@ -8,7 +7,7 @@ use super::memory::Memory;
 use super::pin::FollowedLog;
 
 #[derive(Debug)]
-pub enum WitnessReply {
+pub(crate) enum WitnessReply {
     /// This witness's line.
     Cosigned(SignatureLine),
     Malformed(RequestError),
@@ -25,30 +24,15 @@ const STALE_MEMORY: &str = "the witness found its own signature on a larger tree
 
 /// A witness of one log. It answers one request at a time.
 #[derive(Debug)]
-pub struct WitnessService<D> {
-    memory: Memory<D>,
-    stop_reason: Option<&'static str>,
+pub(crate) struct WitnessService {
+    pub(crate) memory: Memory,
+    pub(crate) stop_reason: Option<&'static str>,
 }
 
-impl<D: Disk> WitnessService<D> {
-    pub const fn new(memory: Memory<D>) -> Self {
-        Self {
-            memory,
-            stop_reason: None,
-        }
-    }
-
-    pub const fn memory(&self) -> &Memory<D> {
-        &self.memory
-    }
-
-    pub const fn stop_reason(&self) -> Option<&'static str> {
-        self.stop_reason
-    }
-
-    pub fn add_checkpoint(
+impl WitnessService {
+    pub(crate) fn add_checkpoint(
         &mut self,
-        followed_log: &(impl FollowedLog + ?Sized),
+        followed_log: &FollowedLog,
         body: &[u8],
         now: UnixSeconds,
     ) -> WitnessReply {
@@ -64,15 +48,13 @@ impl<D: Disk> WitnessService<D> {
             return WitnessReply::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
-            self.stop_reason = Some(STALE_MEMORY);
-            return WitnessReply::Stopped(STALE_MEMORY);
+            return self.stop(STALE_MEMORY);
         }
         if self.contradicts(signed)
             && policy.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
-            self.stop_reason = Some(WRITE_FAILED);
-            return WitnessReply::Stopped(WRITE_FAILED);
+            return self.stop(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
@@ -84,12 +66,16 @@ impl<D: Disk> WitnessService<D> {
                 let line = self.memory.key().cosign(&checkpoint, time);
                 let cosigned = with_own_line(&request.checkpoint, &line);
                 if self.memory.remember(cosigned).is_err() {
-                    self.stop_reason = Some(WRITE_FAILED);
-                    return WitnessReply::Stopped(WRITE_FAILED);
+                    return self.stop(WRITE_FAILED);
                 }
                 WitnessReply::Cosigned(line)
             }
         }
+    }
+
+    fn stop(&mut self, why: &'static str) -> WitnessReply {
+        self.stop_reason = Some(why);
+        WitnessReply::Stopped(why)
     }
 
     /// Whether this checkpoint has the size of the newest one, but another root.
