@@ -4,7 +4,7 @@
 use std::convert::Infallible;
 use std::sync::Arc;
 
-use axum::extract::{FromRef, FromRequestParts};
+use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderName, HeaderValue, header};
 use axum::response::{IntoResponseParts, ResponseParts};
@@ -56,19 +56,15 @@ impl ResultsCacheHeaders {
     }
 }
 
-impl<S: Sync> FromRequestParts<S> for ResultsCacheHeaders
-where
-    Arc<Core>: FromRef<S>,
-{
+impl FromRequestParts<Arc<Core>> for ResultsCacheHeaders {
     type Rejection = Infallible;
 
-    async fn from_request_parts(_: &mut Parts, state: &S) -> Result<Self, Infallible> {
-        let core = Arc::<Core>::from_ref(state);
-        let age_ms = confirmed_ms_ago(&core);
+    async fn from_request_parts(_: &mut Parts, core: &Arc<Core>) -> Result<Self, Infallible> {
+        let age_ms = confirmed_ms_ago(core);
         Ok(Self {
             age_ms,
             as_of_seconds: core.clock.millis().get().saturating_sub(age_ms) / 1000,
-            cache_control: is_current(&core).then_some(BRIEF_CACHE),
+            cache_control: is_current(core).then_some(BRIEF_CACHE),
         })
     }
 }

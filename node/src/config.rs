@@ -82,7 +82,6 @@ pub struct Keys {
     pub passphrase_file: Option<PathBuf>,
 }
 
-/// The election that this node serves.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Election {
@@ -96,7 +95,6 @@ pub struct Election {
 #[serde(try_from = "String")]
 pub struct Fingerprint(pub Hash);
 
-/// The public listener.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Api {
@@ -118,7 +116,6 @@ pub struct Api {
     pub pages: Vec<String>,
 }
 
-/// The listener for the other nodes.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Peers {
@@ -135,7 +132,6 @@ pub struct Peers {
     pub ca: PathBuf,
 }
 
-/// The listener for metrics and health checks.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Operations {
@@ -234,7 +230,6 @@ pub struct Witness {
     pub ca: Option<PathBuf>,
 }
 
-/// The format of log lines, and which lines are written.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Log {
@@ -288,7 +283,6 @@ pub struct Raft {
     pub keep_entries: u64,
 }
 
-/// The change to a new release.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Upgrade {
@@ -307,7 +301,6 @@ pub enum ConfigError {
         file: PathBuf,
         /// The line, from 1.
         line: usize,
-        /// What is wrong there.
         reason: String,
     },
     #[error("configuration `{}`: {reason}", file.display())]
@@ -319,7 +312,7 @@ pub enum ConfigError {
 }
 
 impl Config {
-    /// The origins of `pages.nodes`.
+    /// The addresses at which all nodes serve pages without TLS, if they run on one machine.
     pub(crate) fn local_page_origins(&self) -> Vec<String> {
         let nodes = self.pages.iter().flat_map(|pages| &pages.nodes);
         nodes.map(|node| format!("http://{}", node.get())).collect()

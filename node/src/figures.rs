@@ -2,20 +2,17 @@
 //! and all callers share the newest result.
 
 pub(crate) mod contest;
-pub(crate) mod contest_query;
 mod early_reports;
 pub(crate) mod effect;
 pub(crate) mod embargo;
 pub(crate) mod export_cache;
 pub(crate) mod outlook;
-pub(crate) mod paper_cache;
 pub(crate) mod progress;
 pub(crate) mod response_cache;
 pub(crate) mod rows;
 pub(crate) mod snapshot;
 mod summary;
 pub(crate) mod timeline;
-pub(crate) mod timeline_reader;
 pub(crate) mod trace;
 pub(crate) mod unit;
 

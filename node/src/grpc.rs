@@ -2,7 +2,6 @@
 //! reflection services.
 
 mod activity;
-mod bundle;
 mod canvass;
 pub(crate) mod cluster;
 mod effects;
@@ -12,7 +11,6 @@ pub(crate) mod node_status;
 pub(crate) mod peer_service;
 pub(crate) mod receipts;
 pub(crate) mod results;
-mod shared_answer;
 pub(crate) mod status;
 pub(crate) mod submit;
 pub(crate) mod trace;
@@ -40,15 +38,15 @@ use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
 
 use crate::Core;
-use crate::figures::export_cache::ExportCache;
 use crate::figures::response_cache::ResponseCache;
 use crate::front::policy::LARGE_BODY;
+
+type Reply<T> = Result<tonic::Response<T>, tonic::Status>;
 
 /// The shared data of the services. Each file of this folder implements one generated trait for it.
 #[derive(Debug)]
 pub(crate) struct Service {
     core: Arc<Core>,
-    exports: Arc<ExportCache>,
     canvass: ResponseCache<Visibility, CanvassDocument>,
     activity: ResponseCache<(), NodeActivity>,
     /// Allows only one start of a cluster at a time.
@@ -58,7 +56,6 @@ pub(crate) struct Service {
 /// All services, and the handle for reporting their health.
 pub(crate) fn routes(
     core: &Arc<Core>,
-    exports: &Arc<ExportCache>,
 ) -> Result<(Routes, HealthReporter), tonic_reflection::server::Error> {
     let (reporter, health) = tonic_health::server::health_reporter();
     let reflection = tonic_reflection::server::Builder::configure()
@@ -67,7 +64,6 @@ pub(crate) fn routes(
         .build_v1()?;
     let service = Arc::new(Service {
         core: Arc::clone(core),
-        exports: Arc::clone(exports),
         canvass: ResponseCache::default(),
         activity: ResponseCache::default(),
         start_lock: Mutex::default(),

@@ -21,13 +21,15 @@ mod units;
 
 use std::sync::Arc;
 
+use ::results::canvass::PaperStates;
 use assets::runbooks;
 use axum::Router;
-use axum::extract::{FromRef, Request};
+use axum::extract::{Extension, Request};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
 use headquarters::readiness::DoctorChecks;
-use parking_lot::Mutex;
+use ledger::{Fault, Tables, View};
+use parking_lot::{Mutex, MutexGuard};
 use tonic::Status;
 
 use self::events::EventCache;
@@ -35,74 +37,45 @@ use self::results::ResultsCache;
 use self::results_page::PageCache;
 use crate::Core;
 use crate::figures::export_cache::ExportCache;
-use crate::figures::paper_cache::PaperCache;
-use crate::figures::timeline_reader::TimelineReader;
+use crate::figures::timeline::TimelineReader;
 use crate::front::is_grpc;
 use crate::front::policy::{CallPolicy, PAGE, PROBE, RoutePolicies};
 use crate::front::problem::Problem;
 use crate::headquarters::http::desk_cache::DeskCache;
-
 use crate::headquarters::security_keys::Challenges;
 use crate::identity::tls::TlsIdentity;
 
 /// The description of the routes. Tests keep the file equal to the code.
 const OPENAPI: &str = include_str!("../../client/web/openapi.json");
 
-/// The parts that handlers share. Each handler names the ones that it needs, as `State<Arc<Part>>`.
-#[derive(Debug, Clone)]
-pub(crate) struct AppState {
-    core: Arc<Core>,
-    exports: Arc<ExportCache>,
-    results: Arc<ResultsCache>,
-    events: Arc<EventCache>,
-    page: Arc<PageCache>,
-    papers: Arc<PaperCache>,
-    timeline: Arc<TimelineReader>,
-    desk_cache: Arc<DeskCache>,
-    challenges: Arc<Challenges>,
-    machine_checks: Arc<Mutex<DoctorChecks>>,
-    certificate: Arc<TlsIdentity>,
+/// What the handlers of the API keep between calls.
+#[derive(Debug, Default)]
+pub(crate) struct ApiState {
+    pub(crate) exports: ExportCache,
+    pub(crate) timeline: TimelineReader,
+    pub(crate) desk_cache: DeskCache,
+    pub(crate) challenges: Challenges,
+    results: ResultsCache,
+    events: EventCache,
+    page: PageCache,
+    paper_states: Mutex<PaperStates>,
+    machine_checks: Mutex<DoctorChecks>,
 }
 
-impl AppState {
-    pub(crate) fn new(
-        core: &Arc<Core>,
-        exports: &Arc<ExportCache>,
-        certificate: TlsIdentity,
-    ) -> Self {
-        let page = Arc::<PageCache>::default();
-        Self {
-            core: Arc::clone(core),
-            exports: Arc::clone(exports),
-            results: Arc::default(),
-            events: Arc::default(),
-            papers: Arc::clone(&page.papers),
-            page,
-            timeline: Arc::default(),
-            desk_cache: Arc::default(),
-            challenges: Arc::default(),
-            machine_checks: Arc::default(),
-            certificate: Arc::new(certificate),
-        }
+impl ApiState {
+    /// The state of every unit's paper, at least as new as `view`, which must show recorded leaves only, not a preview.
+    pub(crate) fn papers<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+    ) -> Result<MutexGuard<'_, PaperStates>, Fault> {
+        let mut states = self.paper_states.lock();
+        states.update(view)?;
+        Ok(states)
     }
 }
 
-macro_rules! impl_from_ref {
-    ($($field:ident: $part:ty),*) => {$(
-        impl FromRef<AppState> for Arc<$part> {
-            fn from_ref(state: &AppState) -> Self {
-                Self::clone(&state.$field)
-            }
-        }
-    )*};
-}
-
-impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: EventCache, page: PageCache,
-    papers: PaperCache, timeline: TimelineReader, desk_cache: DeskCache, challenges: Challenges,
-    machine_checks: Mutex<DoctorChecks>, certificate: TlsIdentity);
-
 /// The pages and health checks, which are not for programs.
-fn pages() -> Vec<(&'static str, CallPolicy, MethodRouter<AppState>)> {
+fn pages() -> Vec<(&'static str, CallPolicy, MethodRouter<Arc<Core>>)> {
     let page = PAGE.no_figures();
     let probe = PROBE.no_figures();
     vec![
@@ -122,7 +95,7 @@ fn pages() -> Vec<(&'static str, CallPolicy, MethodRouter<AppState>)> {
 }
 
 /// All routes, with the admission rules for each.
-pub(crate) fn router(state: &AppState) -> (Router, RoutePolicies) {
+pub(crate) fn router(core: &Arc<Core>, certificate: TlsIdentity) -> (Router, RoutePolicies) {
     let mut router = Router::new();
     let mut policies = RoutePolicies::new();
     let api_routes = routes::all().map(|route| (route.path, route.policy, route.handler));
@@ -130,7 +103,8 @@ pub(crate) fn router(state: &AppState) -> (Router, RoutePolicies) {
         router = router.route(path, handler);
         policies.insert(path, policy);
     }
-    (router.with_state(state.clone()), policies)
+    let router = router.layer(Extension(certificate));
+    (router.with_state(Arc::clone(core)), policies)
 }
 
 /// The response for an unknown path. Callers of gRPC get a gRPC error.

@@ -37,7 +37,7 @@ use std::time::{Duration, Instant};
 
 use crate::telemetry::Metrics;
 use futures::future::BoxFuture;
-use ledger::{Fault, RuleLevel, View};
+use ledger::{Fault, View};
 use parking_lot::{Mutex, MutexGuard};
 use replica::Role;
 use replica::rocks::{RocksState, TablesSnapshot};
@@ -46,7 +46,8 @@ use tlog::{TreeSize, UnixSeconds};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
-use crate::config::{Config, Desks, Publisher};
+use crate::cluster::bundles::Throttle;
+use crate::config::Config;
 use crate::consensus::peer_calls::PeerCalls;
 use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
 use crate::cosigning::completions::CompletionTracker;
@@ -54,20 +55,20 @@ use crate::cosigning::evidence::Evidence;
 use crate::cosigning::snapshot_check::SnapshotCheck;
 use crate::cosigning::stale_directory::PeerRecords;
 use crate::cosigning::stop::{CosigningStop, StopKind};
-use crate::directory::disk::Disk;
+use crate::directory::open::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
+use crate::http::ApiState;
 use crate::identity::whoami::NodeIdentity;
 use crate::operations::observations::Observations;
 use crate::operations::recent_answers::RecentAnswers;
 use crate::operations::self_test::SelfTester;
-use crate::orders::seen_orders::SeenOrders;
-use crate::process::blocking;
+use crate::orders::authorization::SeenOrders;
+use crate::process::blocking::{self, Interrupted};
 use crate::process::clock::Clock;
 use crate::process::disk_permits::DiskPermits;
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::error_chain;
-use crate::process::throttle::Throttle;
 use crate::submission::{AwaitedReceipts, NextBatch};
 
 pub use process::node_error::NodeError;
@@ -88,26 +89,20 @@ fn build_name() -> &'static str {
     }
 }
 
-/// The replicated state, stored in RocksDB.
 pub(crate) type Replica = replica::Replica<RocksState>;
 
 /// The state that all parts of a running node share.
 #[derive(Debug)]
 pub(crate) struct Core {
     pub(crate) whoami: NodeIdentity,
-    /// The party's name, the day and the time zone, for exported files and pages.
-    pub(crate) publication_config: Publisher,
-    /// The networks from which people may work at headquarters.
-    pub(crate) desk_networks: Desks,
+    pub(crate) config: Config,
     /// Other web servers that serve this election's pages.
     pub(crate) page_origins: Vec<String>,
-    /// The addresses at which all nodes serve pages without TLS, if they run on one machine.
-    pub(crate) http_origins: Vec<String>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) metrics: Arc<Metrics>,
     pub(crate) admission: Admission,
+    pub(crate) api: ApiState,
     pub(crate) replica: Replica,
-    /// This node's data directory and databases.
     pub(crate) disk: Disk,
     /// The files that prove that two views of this log were signed.
     pub(crate) evidence: Evidence,
@@ -119,20 +114,16 @@ pub(crate) struct Core {
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run_id: u64,
     pub(crate) request_ids: RequestIds,
-    /// How long operators can still return to the previous release after an upgrade.
-    pub(crate) rollback_window: Duration,
     /// How far apart the machines are: the configured heartbeat as a multiple of the default one, and at least 1.
     pub(crate) latency_factor: u64,
     /// The rule level that a release must know to use this data directory, as far as this run has written it to disk.
     pub(crate) required_rule_level: AtomicU32,
-    /// Administrators' orders that this node has already seen.
     pub(crate) seen_orders: SeenOrders,
     /// Commands that wait to be proposed.
     pub(crate) next_batch: NextBatch,
     pub(crate) awaited_receipts: AwaitedReceipts,
     pub(crate) recent_answers: RecentAnswers,
     pub(crate) self_tester: SelfTester,
-    /// Limits how often bundles are examined.
     pub(crate) bundle_throttle: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
     pub(crate) shutdown: CancellationToken,
@@ -200,15 +191,14 @@ impl Core {
         let gossip = Gossip::new(whoami.ordinal, whoami.origin.clone());
         let run_id = clock.millis().get();
         Self {
-            publication_config: config.publisher.clone(),
-            desk_networks: config.desks.clone(),
+            config: config.clone(),
             page_origins: [config.api.pages.clone(), config.local_page_origins()].concat(),
-            http_origins: config.local_page_origins(),
             run_id,
             request_ids: RequestIds::new(&whoami.id, run_id),
             clock,
             admission: Admission::new(config.limits, Arc::clone(&metrics)),
             metrics,
+            api: ApiState::default(),
             // All reports on the disk were checked when it was opened.
             snapshot_check: SnapshotCheck::new(replica.state()),
             replica,
@@ -216,7 +206,6 @@ impl Core {
             manifests: ActiveManifests::default(),
             peers,
             peer_records: PeerRecords::default(),
-            rollback_window: Duration::from_secs(config.upgrade.way_back_seconds),
             latency_factor: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms)
                 .max(1),
             required_rule_level: AtomicU32::new(0),
@@ -269,6 +258,15 @@ impl Core {
             .map_err(|error| NodeError::Replica(error.to_string()))
     }
 
+    /// Does `work` on a thread that may block.
+    pub(crate) async fn run_blocking<T: Send + 'static>(
+        self: &Arc<Self>,
+        work: impl FnOnce(&Self) -> T + Send + 'static,
+    ) -> Result<T, Interrupted> {
+        let core = Arc::clone(self);
+        blocking::run(move || work(&core)).await
+    }
+
     /// Reads one consistent state on a thread that may block.
     pub(crate) fn read<T: Send + 'static>(
         self: &Arc<Self>,
@@ -310,8 +308,8 @@ impl Core {
                 ReadPriority::High => core.high_priority_reads.acquire().await.ok(),
                 ReadPriority::Low => core.low_priority_reads.acquire().await.ok(),
             };
-            let task_core = Arc::clone(&core);
-            let read = blocking::run(move || task_core.read_on_this_thread(work)).await;
+            let reading = core.run_blocking(|core| core.read_on_this_thread(work));
+            let read = reading.await;
             Ok(read.map_err(|_interrupted| ReadError::Interrupted)??)
         })
     }
@@ -424,12 +422,6 @@ impl Core {
         self.gossip.lock()
     }
 
-    pub(crate) fn record_rule_level(&self, peer: u64, level: u32) {
-        let level = RuleLevel::new(level);
-        let now = self.uptime();
-        self.observations().record_rule_level(peer, level, now);
-    }
-
     /// Records a peer's clock, received now.
     pub(crate) fn record_clock(&self, peer: u64, clock: UnixSeconds) {
         let own_time = self.clock.since_epoch();
@@ -438,7 +430,11 @@ impl Core {
             .clocks
             .record(peer, clock, own_time, now);
         let skew_seconds = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
-        if let Some(name) = self.member_id(peer) {
+        let name = self.replica.read_status(|status| {
+            let node = status.members.nodes.get(&peer);
+            node.map(|node| node.name.clone())
+        });
+        if let Some(name) = name {
             self.metrics.peer_clock_skew.set(&name, skew_seconds);
         }
     }
@@ -478,13 +474,6 @@ impl Core {
     pub(crate) fn is_leader(&self) -> bool {
         self.replica
             .read_status(|status| status.role == Role::Leader)
-    }
-
-    pub(crate) fn member_id(&self, ordinal: u64) -> Option<String> {
-        self.replica.read_status(|status| {
-            let node = status.members.nodes.get(&ordinal);
-            node.map(|node| node.name.clone())
-        })
     }
 
     /// Stops cosigning permanently, logs the reason and keeps it on disk.

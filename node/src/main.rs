@@ -161,14 +161,9 @@ fn run(options: &Options) -> Result<(), NodeError> {
     let traces = runtime.block_on(async { start_traces(&config) })?;
     let stdout = QueuedOutput::start(std::io::stdout());
     let stdout = stdout.map_err(|error| NodeError::system("start logging", error))?;
-    let format = config.log.format;
-    let log_filter = logging::init(
-        format,
-        &filter_directives(&config),
-        traces.as_ref(),
-        stdout.clone(),
-    )
-    .map_err(|error| NodeError::system("start logging", error))?;
+    let filter = filter_directives(&config);
+    let log_filter = logging::init(config.log.format, &filter, traces.as_ref(), stdout.clone())
+        .map_err(|error| NodeError::system("start logging", error))?;
     let reload = || set_level(&log_filter, &options.config);
     let result = runtime.block_on(run_node(config, reload));
     if let Some(traces) = traces {
@@ -215,7 +210,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
 /// Starts sending traces to the configured collector, if there is one.
 fn start_traces(config: &Config) -> Result<Option<Traces>, NodeError> {
     let collector = config.log.collector.as_ref();
-    let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, files::VERSION));
+    let traces = collector.map(|url| Traces::start(&url.to_string(), &config.id, files::VERSION));
     let traces = traces.transpose();
     traces.map_err(|error| NodeError::system("set up tracing", error))
 }

@@ -9,14 +9,12 @@
 //! comparison with the other nodes (`cosigning::resume_order`). `grpc::cluster` carries out all other orders. The log
 //! records only the change itself.
 
-pub(crate) mod administrators;
 pub(crate) mod allowed_builds;
 pub(crate) mod authorization;
 pub(crate) mod manifest_members;
 pub(crate) mod members;
 pub(crate) mod restrict_builds;
 pub(crate) mod rule_level;
-pub(crate) mod seen_orders;
 
 use proto::v1;
 use tonic::Status;

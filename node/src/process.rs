@@ -11,7 +11,6 @@ pub(crate) mod open_files;
 pub(crate) mod secrets;
 pub(crate) mod system_errors;
 pub(crate) mod tasks;
-pub(crate) mod throttle;
 pub(crate) mod trace_file;
 
 use node_error::NodeError;

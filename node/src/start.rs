@@ -2,7 +2,6 @@
 
 mod observe;
 pub mod service_manager;
-mod summary;
 
 use std::io;
 use std::net::SocketAddr;
@@ -33,9 +32,8 @@ use crate::consensus::threads::ConsensusRuntime;
 use crate::consensus::{incarnations, step_down, write_state};
 use crate::cosigning::witness::WitnessClient;
 use crate::cosigning::{gossip, publish, rounds};
-use crate::directory::disk::Disk;
-use crate::directory::{deleted_files, membership, open};
-use crate::figures::export_cache::ExportCache;
+use crate::directory::open::{self, Disk};
+use crate::directory::{deleted_files, membership};
 use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::RoutePolicies;
 use crate::grpc::peer_service;
@@ -50,7 +48,7 @@ use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
-use crate::process::{blocking, open_files, random};
+use crate::process::{open_files, random};
 use crate::submission::deliver_receipts;
 use crate::{Core, grpc, http};
 
@@ -66,12 +64,11 @@ pub struct RunningNode {
     consensus: ConsensusRuntime,
 }
 
-/// The open ports, with a handle to close each.
 #[derive(Debug)]
 struct Ports {
     api: (Handle<SocketAddr>, JoinHandle<()>),
     /// The operations port and the pages.
-    secondary_handle: Handle<SocketAddr>,
+    secondary: Handle<SocketAddr>,
     stop_peers: CancellationToken,
     other_tasks: Vec<(&'static str, JoinHandle<()>)>,
 }
@@ -130,8 +127,7 @@ impl RunningNode {
         let transport = new_transport(&whoami, incarnation, &peer_credentials, &consensus)?;
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let credentials = Credentials::new(
-            config.api.clone(),
-            config.peers.clone(),
+            &config,
             &peer_credentials,
             Arc::clone(&transport),
             Arc::clone(&clock),
@@ -150,7 +146,7 @@ impl RunningNode {
 
         let credentials = Arc::new(credentials);
         let [api, peers, operations] = listeners.addresses()?;
-        let mut running = Self::serve(core, listeners, &config, credentials, token, consensus)?;
+        let mut running = Self::serve(core, listeners, credentials, token, consensus)?;
         running.trace = trace;
         for witness in witnesses {
             let core = Arc::clone(&running.core);
@@ -163,34 +159,23 @@ impl RunningNode {
     fn serve(
         core: Arc<Core>,
         listeners: Listeners,
-        config: &Config,
         credentials: Arc<Credentials>,
         token: Option<MetricsToken>,
         consensus: ConsensusRuntime,
     ) -> Result<Self, NodeError> {
-        let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
-        let app_state = http::AppState::new(&core, &exports, credentials.api_identity.clone());
-        let (routes, health) = grpc::routes(&core, &exports)
-            .map_err(|error| NodeError::system("describe the API", error))?;
+        let (routes, health) =
+            grpc::routes(&core).map_err(|error| NodeError::system("describe the API", error))?;
         let tasks = Tasks::new(&core.fatal);
         spawn_tasks(&tasks, &core, &health);
         tasks.spawn("credentials", Arc::clone(&credentials).watch());
-        let (pages, policies) = http::router(&app_state);
+        let (pages, policies) = http::router(&core, credentials.api_identity.clone());
         let routes = Routers {
             api: routes.prepare().into_axum_router().merge(pages.clone()),
             operations: operations::router(Arc::clone(&core), token),
             pages,
             policies: Arc::new(policies),
         };
-        let ports = Ports::serve(
-            &core,
-            listeners,
-            config,
-            &credentials,
-            routes,
-            &tasks,
-            &consensus,
-        );
+        let ports = Ports::serve(&core, listeners, &credentials, routes, &tasks, &consensus);
         Ok(Self {
             core,
             tasks,
@@ -226,7 +211,7 @@ impl RunningNode {
 
     /// One line with its role, the members, how many units have reported, and any problems.
     pub fn summary(&self) -> BoxFuture<'_, String> {
-        Box::pin(summary::summary(&self.core))
+        Box::pin(service_manager::summary(&self.core))
     }
 
     /// Returns once consensus, the state machine and the database have each answered. None of them waits for another
@@ -257,9 +242,7 @@ impl RunningNode {
         let _ended = serving.await;
         self.tasks.finish().await;
         ports.stop_peers.cancel();
-        ports
-            .secondary_handle
-            .graceful_shutdown(Some(CLOSE_TIMEOUT));
+        ports.secondary.graceful_shutdown(Some(CLOSE_TIMEOUT));
         core.replica.shutdown().await;
         for (listener, mut handle) in ports.other_tasks {
             // Other nodes keep their connections open and notice the shutdown when the process ends.
@@ -287,19 +270,18 @@ impl Ports {
     fn serve(
         core: &Arc<Core>,
         listeners: Listeners,
-        config: &Config,
         credentials: &Credentials,
         routes: Routers,
         tasks: &Tasks,
         consensus: &ConsensusRuntime,
     ) -> Self {
         let identity = &credentials.api_identity;
-        let api = Port::api(listeners.api, core, config, identity, &routes.policies);
-        let identity = config.operations.tls.then(|| identity.clone());
+        let api = Port::api(listeners.api, core, identity, &routes.policies);
+        let identity = core.config.operations.tls.then(|| identity.clone());
         let operations = Port::operations(listeners.operations, core, identity);
         let mut secondary_ports = vec![("operations", operations, routes.operations)];
         if let Some(listener) = listeners.pages {
-            let port = Port::pages(listener, core, config, &routes.policies);
+            let port = Port::pages(listener, core, &routes.policies);
             secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown_path)));
         }
         let ports = secondary_ports.iter();
@@ -327,7 +309,7 @@ impl Ports {
         }
         Self {
             api: (api_handle, tokio::spawn(api)),
-            secondary_handle,
+            secondary: secondary_handle,
             stop_peers: stopping,
             other_tasks,
         }
@@ -335,8 +317,7 @@ impl Ports {
 }
 
 async fn flush(core: &Arc<Core>) {
-    let core = Arc::clone(core);
-    let flushing = blocking::run(move || {
+    let flushing = core.run_blocking(|core| {
         core.replica.state().sync()?;
         core.disk.checkpoints.flush()?;
         core.disk.log.close()?;

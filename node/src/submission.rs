@@ -14,8 +14,6 @@
 
 mod batches;
 mod leader;
-mod listed_names;
-mod lost_cards;
 mod propose;
 mod receipt;
 mod recovery_gate;

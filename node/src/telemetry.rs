@@ -5,7 +5,6 @@
 //! HTTP here and no policy: the node serves [`Metrics::encode`] on its operations listener and
 //! decides what to log.
 
-mod error;
 mod instruments;
 mod labels;
 pub mod logging;
@@ -13,7 +12,6 @@ mod metrics;
 pub mod output;
 pub mod traces;
 
-pub use error::MetricsError;
 pub use instruments::{
     Counter, CounterByEnum, CounterByName, DurationGauge, DurationGaugeByName, Gauge, GaugeByEnum,
     GaugeByName, Timer,
@@ -22,4 +20,4 @@ pub use labels::{
     CertificateUse, CosignResult, DeskAccess, ForwardResult, ImageRefusal, Label, Lane, NodeCheck,
     ReceiptLevel, RejectReason, SubmissionOutcome,
 };
-pub use metrics::{LabelValues, Metrics};
+pub use metrics::{LabelValues, Metrics, MetricsError};

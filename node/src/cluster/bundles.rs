@@ -1,9 +1,8 @@
 //! Checks bundles from callers that have not been authenticated.
 //!
 //! A call may contain fifteen megabytes of manifests, and every key in them needs its own check. Bundles are therefore
-//! checked one at a time, on threads that serve no calls, for at most half of the time
-//! ([`Throttle`](crate::process::throttle::Throttle)). Keys are only checked in the pinned manifest, and in manifests
-//! that the authority it names has signed.
+//! checked one at a time, on threads that serve no calls, for at most half of the time. Keys are only checked in
+//! the pinned manifest, and in manifests that the authority it names has signed.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -13,12 +12,42 @@ use proto::v1;
 use receipt::Manifest;
 use receipt::leaf::Role;
 use tlog::{Hash, SignedNote};
+use tokio::sync::Mutex;
+use tokio::time::Instant;
 use tonic::Status;
 
 use crate::Core;
 
 /// The largest number of manifest versions in a bundle. Five nodes with four spares have 320 successors, two deep.
 const MAX_VERSIONS: usize = 1_024;
+
+/// The lock for the work, with the time from which it may start again.
+#[derive(Debug, Clone)]
+pub(crate) struct Throttle(Arc<Mutex<Instant>>);
+
+impl Throttle {
+    pub(crate) fn new() -> Self {
+        Self(Arc::new(Mutex::new(Instant::now())))
+    }
+
+    async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Status> {
+        let mut next_start = Arc::clone(&self.0).lock_owned().await;
+        tokio::time::sleep_until(*next_start).await;
+        // The work itself keeps the lock, so that a caller that disconnects does not start the next work early.
+        let task = crate::process::blocking::run(move || {
+            let start = Instant::now();
+            let result = work();
+            let end = Instant::now();
+            *next_start = end.checked_add(end - start).unwrap_or(end);
+            result
+        });
+        task.await
+            .map_err(|_interrupted| Status::unavailable("this node is shutting down"))
+    }
+}
 
 /// Examines a caller's data when it is its turn.
 pub(crate) async fn run_throttled<T, E>(
@@ -113,6 +142,8 @@ fn parse_manifest(note: &SignedNote) -> Result<Manifest, Status> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use receipt::VersionStart;
     use testkit::{Fixture, Person};
 
@@ -202,5 +233,16 @@ mod tests {
             error.contains("1 of the authority's keys signed"),
             "{error}"
         );
+    }
+
+    #[tokio::test]
+    async fn one_is_looked_at_at_a_time_and_for_half_of_the_time() {
+        const WORK: Duration = Duration::from_millis(20);
+        let throttle = Throttle::new();
+        let start = Instant::now();
+        let work = || std::thread::sleep(WORK);
+        let (first, second) = tokio::join!(throttle.run(work), throttle.run(work));
+        first.and(second).unwrap();
+        assert!(start.elapsed() >= WORK * 3);
     }
 }

@@ -2,13 +2,14 @@
 
 use std::net::SocketAddr;
 
+use derive_more::Display;
 use serde::Deserialize;
 
 /// The longest host name with its port. A DNS name has at most 253 characters.
 const MAX_HOST_PORT: usize = 260;
 
 /// A host name or address with a port, as other machines use it.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Display)]
 #[serde(try_from = "String")]
 pub struct HostPort(String);
 
@@ -38,15 +39,9 @@ impl TryFrom<SocketAddr> for Loopback {
 }
 
 /// The address of a witness, without a slash at its end.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Display)]
 #[serde(try_from = "String")]
 pub struct WitnessUrl(String);
-
-impl WitnessUrl {
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-}
 
 impl TryFrom<String> for WitnessUrl {
     type Error = &'static str;
@@ -69,15 +64,9 @@ impl TryFrom<String> for WitnessUrl {
 }
 
 /// A collector that accepts OTLP over gRPC. There is no TLS, so it must run on this machine or behind a safe network.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize, Display)]
 #[serde(try_from = "String")]
 pub struct CollectorUrl(String);
-
-impl CollectorUrl {
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-}
 
 impl TryFrom<String> for CollectorUrl {
     type Error = &'static str;
@@ -105,11 +94,5 @@ impl TryFrom<String> for HostPort {
         } else {
             Err("an address for others is `host:port`")
         }
-    }
-}
-
-impl HostPort {
-    pub fn as_str(&self) -> &str {
-        &self.0
     }
 }

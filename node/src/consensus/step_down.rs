@@ -76,7 +76,6 @@ fn has_only_slow_links(core: &Core) -> Option<bool> {
     (is_majority || !are_slow).then_some(are_slow)
 }
 
-/// Why this node could not use the lead.
 pub(crate) fn reason_not_to_lead(core: &Core) -> Option<&'static str> {
     if core.admission.is_draining() {
         Some("this node is drained")

@@ -159,10 +159,7 @@ impl ActiveManifest {
 
     /// Whether this is a rehearsal. All pages and outputs show that.
     pub(crate) fn is_rehearsal(&self) -> bool {
-        match self.manifest.kind {
-            ElectionKind::Rehearsal => true,
-            ElectionKind::Live => false,
-        }
+        self.manifest.kind == ElectionKind::Rehearsal
     }
 }
 

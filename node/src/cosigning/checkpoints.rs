@@ -74,7 +74,6 @@ pub(crate) struct Checkpoints {
     newest: watch::Sender<Option<Arc<SignedCheckpoint>>>,
     /// A second handle of the file, for writing and flushing. The first is used only for reading.
     writer: File,
-    /// Locked during a write.
     write_lock: Mutex<()>,
     unflushed: Notify,
 }

@@ -144,7 +144,6 @@ fn decide<T: Tables>(
     })
 }
 
-/// Acts on a decision not to sign.
 fn handle_declined(
     core: &Core,
     caller: u64,

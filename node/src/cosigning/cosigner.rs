@@ -296,14 +296,11 @@ impl<F: ChecksummedFile> Cosigner<F> {
 const EMPTY_STATE: &str = "tally-cosigner/v1 nothing\n";
 
 fn warn_of_clock(clock: ClockStatus) {
-    match clock {
-        ClockStatus::Steady => {}
-        ClockStatus::WentBack { seconds } => {
-            tracing::warn!(
-                seconds,
-                "this node's clock went back; it repeats the time of its last signature"
-            );
-        }
+    if let ClockStatus::WentBack { seconds } = clock {
+        tracing::warn!(
+            seconds,
+            "this node's clock went back; it repeats the time of its last signature"
+        );
     }
 }
 

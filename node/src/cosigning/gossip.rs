@@ -176,17 +176,17 @@ pub(crate) fn handle_request(
 
 /// Whether a freeze would stop this build from starting again.
 fn is_build_excluded(core: &Core) -> bool {
-    core.disk
-        .allowed_builds
-        .check_build(crate::build_name())
-        .is_err()
+    let allowed_builds = &core.disk.allowed_builds;
+    allowed_builds.check_build(crate::build_name()).is_err()
 }
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
 fn record_presence(core: &Core, peer: u64, peer_gossip: &GossipResponse) {
     core.observations()
         .record_build_excluded(peer, peer_gossip.excluded);
-    core.record_rule_level(peer, peer_gossip.rule_level);
+    let level = RuleLevel::new(peer_gossip.rule_level);
+    let now = core.uptime();
+    core.observations().record_rule_level(peer, level, now);
     core.record_clock(peer, UnixSeconds::new(peer_gossip.clock_unix_seconds));
 }
 
@@ -271,11 +271,8 @@ fn complete_deferred(core: &Core) {
 
 fn store_completed(core: &Core, signed: SignedCheckpoint) {
     // If the state cannot be read, the read itself ends the node.
-    drop(
-        core.read_on_this_thread(|core, tables| {
-            receive_checkpoint(core, &View::new(tables), signed)
-        }),
-    );
+    let _ = core
+        .read_on_this_thread(|core, tables| receive_checkpoint(core, &View::new(tables), signed));
 }
 
 /// Keeps a checkpoint if enough nodes have signed it. Returns false if too few have.
@@ -298,10 +295,8 @@ fn receive_checkpoint<T: Tables>(
     }
     let last_signed = core.disk.cosigner.last_size();
     if last_signed < size && active.is_signed_by(&signed, core.disk.cosigner.verifier()) {
-        exclude_this_node(
-            core,
-            &stale_directory::lost_signature_reason(size, last_signed),
-        );
+        let reason = stale_directory::lost_signature_reason(size, last_signed);
+        exclude_this_node(core, &reason);
         return Ok(true);
     }
     let own_root = tree_heads::own_root(view, size)?;

@@ -14,7 +14,6 @@ use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::Core;
 use crate::cosigning::checkpoints::Checkpoints;
-use crate::process::blocking;
 
 /// The pause before a checkpoint is sent again to a node that did not accept it.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
@@ -72,8 +71,8 @@ pub(crate) async fn flush(core: Arc<Core>) {
 }
 
 async fn run_disk_io(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
-    let task_core = Arc::clone(core);
-    if let Ok(Err(error)) = blocking::run(move || work(&task_core.disk.checkpoints)).await {
+    let working = core.run_blocking(move |core| work(&core.disk.checkpoints));
+    if let Ok(Err(error)) = working.await {
         tracing::error!(%error, "the published checkpoints could not be written to disk");
         core.fail_on_disk_error(&error);
     }

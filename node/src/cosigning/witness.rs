@@ -105,7 +105,7 @@ impl WitnessClient {
         }
         Ok(Self {
             id: witness.id.clone(),
-            url: format!("{}/add-checkpoint", witness.url.as_str()),
+            url: format!("{}/add-checkpoint", witness.url),
             client: client.build().map_err(|error| ca_error(&error))?,
             old_size: TreeSize::ZERO,
             signed_size: TreeSize::ZERO,

@@ -4,10 +4,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::disk::Disk;
+use super::open::Disk;
 use crate::Core;
 use crate::cosigning::stop::StopKind;
-use crate::process::blocking;
 use crate::process::tasks::every;
 
 const PERIOD: Duration = Duration::from_secs(1);
@@ -18,8 +17,7 @@ pub(crate) async fn watch(core: Arc<Core>) {
     let mut last_missing = None;
     loop {
         tick.tick().await;
-        let task_core = Arc::clone(&core);
-        let missing = blocking::run(move || missing_file(&task_core.disk)).await;
+        let missing = core.run_blocking(|core| missing_file(&core.disk)).await;
         let missing = missing.ok().flatten();
         if let Some(file) = missing.as_ref().filter(|_| missing == last_missing) {
             core.observations().are_files_deleted = true;

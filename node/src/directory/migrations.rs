@@ -16,47 +16,25 @@ pub(super) fn check_headquarters(state: &RocksState) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The kind of a stop whose file has only the sentence.
+/// The kind of a stop whose file has only the sentence, by the beginnings of the reasons in earlier releases.
 pub(crate) fn stop_kind(reason: &str) -> StopKind {
-    let mut entries = STOP_REASONS.iter();
-    let entry = entries.find(|(prefix, _)| reason.starts_with(prefix));
-    entry.map_or(StopKind::Unknown, |(_, kind)| *kind)
+    let begins = |start: &str| reason.starts_with(start);
+    match reason {
+        _ if begins("a majority of the nodes holds another state") => StopKind::OtherState,
+        _ if begins("a majority of the nodes holds another tree") => StopKind::OtherTree,
+        _ if begins("a majority of the nodes computes another root") => StopKind::OtherTree,
+        _ if begins("a majority has cosigned another root") => StopKind::OtherTree,
+        _ if begins("two checkpoints of one size with different roots") => StopKind::TwoCheckpoints,
+        _ if begins("its own tree no longer begins with the tree it signed") => {
+            StopKind::TreeRewritten
+        }
+        _ if begins("this node's own key has signed two histories") => StopKind::KeyMisused,
+        _ if begins("it has signed a tree of ") => StopKind::MemoryLost,
+        _ if begins("the snapshot this node was sent is wrong") => StopKind::SnapshotWrong,
+        _ if begins("the log `") => StopKind::LogReplaced,
+        _ => StopKind::Unknown,
+    }
 }
-
-/// The beginnings of the reasons in earlier releases.
-const STOP_REASONS: [(&str, StopKind); 10] = [
-    (
-        "a majority of the nodes holds another state",
-        StopKind::OtherState,
-    ),
-    (
-        "a majority of the nodes holds another tree",
-        StopKind::OtherTree,
-    ),
-    (
-        "a majority of the nodes computes another root",
-        StopKind::OtherTree,
-    ),
-    ("a majority has cosigned another root", StopKind::OtherTree),
-    (
-        "two checkpoints of one size with different roots",
-        StopKind::TwoCheckpoints,
-    ),
-    (
-        "its own tree no longer begins with the tree it signed",
-        StopKind::TreeRewritten,
-    ),
-    (
-        "this node's own key has signed two histories",
-        StopKind::KeyMisused,
-    ),
-    ("it has signed a tree of ", StopKind::MemoryLost),
-    (
-        "the snapshot this node was sent is wrong",
-        StopKind::SnapshotWrong,
-    ),
-    ("the log `", StopKind::LogReplaced),
-];
 
 #[cfg(test)]
 mod tests {

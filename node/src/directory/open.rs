@@ -22,18 +22,41 @@ use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::cosigning::stale_directory::{self, StaleEvidence};
-use crate::directory::disk::Disk;
 use crate::directory::log_replaced::LogReplacedMark;
 use crate::directory::membership::DirectoryMembership;
 use crate::directory::migrations;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, NodeIdentity, PublicKeys};
-use crate::orders::administrators;
 use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
+use crate::orders::authorization::signed_by_admin;
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::NodeError;
 use crate::process::random;
 use crate::submission::RecoveryGate;
+
+/// The open data directory.
+#[derive(Debug)]
+pub(crate) struct Disk {
+    pub(crate) directory: DataDir,
+    /// Whether the directory takes part in the cluster.
+    pub(crate) membership: Arc<DirectoryMembership>,
+    pub(crate) log_replaced: LogReplacedMark,
+    /// Keeps new notes out of a recovered log until the lost ones are back.
+    pub(crate) recovery_gate: RecoveryGate,
+    /// The freeze that limits which builds may take part.
+    pub(crate) allowed_builds: AllowedBuilds,
+    pub(crate) log: Arc<LogDb>,
+    pub(crate) state: Arc<RocksState>,
+    pub(crate) public_keys: PublicKeys,
+    pub(crate) cosigner: Cosigner,
+    pub(crate) checkpoints: Checkpoints,
+    pub(crate) images: HashedFiles,
+    pub(crate) log_key: tlog::SignerKey,
+    /// The random id of this data directory.
+    pub(crate) incarnation: Incarnation,
+    /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).
+    pub(crate) fatal: Arc<FatalError>,
+}
 
 /// Opens the data directory, and refuses one of another node.
 pub(crate) fn open_disk(
@@ -215,7 +238,7 @@ pub(crate) async fn check_with_members(
     for (_, answer) in answers {
         if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
-            let is_authentic = administrators::have_signed(&view, &signed.note);
+            let is_authentic = signed_by_admin(&view, &signed.note);
             if is_authentic.map_err(NodeError::UnreadableState)? {
                 disk.allowed_builds.save(signed)?;
             }

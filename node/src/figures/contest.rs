@@ -1,6 +1,11 @@
 //! Chooses the contest that a caller asks for, and names it in answers. Caches use only ids that were chosen here, so
 //! a caller cannot fill them with invented ones.
 
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::extract::{FromRequestParts, Query};
+use axum::http::request::Parts;
 use caucus::{ContestHeading, ContestId, ElectionRules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::ContestName;
@@ -94,8 +99,36 @@ pub(crate) fn unit_contests<T: Tables>(
         None => view.unit(id)?.map(|closed| rules.of_unit(&closed.unit)),
     };
     let contest_rules = unit_rules.into_iter().flat_map(ElectionRules::parts);
-    Ok(contest_rules
-        .filter_map(|it| it.contest())
-        .map(|it| it.id)
-        .collect())
+    let contests = contest_rules.filter_map(|it| it.contest());
+    Ok(contests.map(|it| it.id).collect())
+}
+
+/// The contest that `?contest=` names, by default the first. `None` in an election without contests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ContestOrFirst(pub(crate) Option<ContestId>);
+
+/// The contest that `?contest=` names. `None` if it names none, which means all contests.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct ContestOrAll(pub(crate) Option<ContestId>);
+
+impl FromRequestParts<Arc<Core>> for ContestOrFirst {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, core: &Arc<Core>) -> Result<Self, Problem> {
+        choose(core, &contest_param(parts)?).map(Self)
+    }
+}
+
+impl FromRequestParts<Arc<Core>> for ContestOrAll {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, core: &Arc<Core>) -> Result<Self, Problem> {
+        choose_if_named(core, &contest_param(parts)?).map(Self)
+    }
+}
+
+fn contest_param(parts: &Parts) -> Result<String, Problem> {
+    let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
+    let Query(mut query) = query.map_err(|error| Problem::invalid(error.body_text()))?;
+    Ok(query.remove("contest").unwrap_or_default())
 }

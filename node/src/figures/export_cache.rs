@@ -1,6 +1,5 @@
-//! Results as files and as a feed. A publication is computed once for each size of the log and each
-//! contest that a caller asks for. Each of its files is
-//! written and checked once, for all callers and protocols.
+//! Results as files and as a feed. A publication is computed once for each size of the log and each contest that a
+//! caller asks for. Each of its files is written and checked once, for all callers and protocols.
 //!
 //! A file that fails its check is not offered. The failure counts in a metric, and the log names the place in the file.
 //! Nothing else is affected.
@@ -34,7 +33,6 @@ const WRITE_FAILED: &str = "the page could not be written";
 /// The publications, with the newest ones cached.
 #[derive(Debug)]
 pub(crate) struct ExportCache {
-    core: Arc<Core>,
     /// Under `None` the publication of the whole election.
     by_contest: ResponseCache<Option<ContestId>, ExportSet>,
     /// One publication for each contest, all from one size of the log.
@@ -51,142 +49,138 @@ pub(crate) struct ExportSet {
     files: Mutex<BTreeMap<Download, CompressedBytes>>,
 }
 
-impl ExportCache {
-    pub(crate) fn new(core: Arc<Core>) -> Self {
+impl Default for ExportCache {
+    fn default() -> Self {
         Self {
-            core,
             by_contest: ResponseCache::with_capacity(CACHED_CONTESTS),
             all_contests: ResponseCache::default(),
             write_lock: tokio::sync::Mutex::default(),
         }
     }
+}
 
-    /// The current publication from which this contest's file is made.
-    pub(crate) async fn export_set_for(
-        &self,
-        format: Download,
-        contest: Option<ContestId>,
-    ) -> Result<Arc<ExportSet>, Problem> {
-        self.newest(contest.filter(|_| !format.has_all_contests()))
-            .await
+/// The current publication from which this contest's file is made.
+pub(crate) async fn export_set_for(
+    core: &Arc<Core>,
+    format: Download,
+    contest: Option<ContestId>,
+) -> Result<Arc<ExportSet>, Problem> {
+    newest(core, contest.filter(|_| !format.has_all_contests())).await
+}
+
+/// The current publication of one contest, or of the whole election.
+async fn newest(core: &Arc<Core>, contest: Option<ContestId>) -> Result<Arc<ExportSet>, Problem> {
+    let cache = &core.api.exports.by_contest;
+    let compute = async {
+        let read = core
+            .read_low_priority(move |core, view| ExportSet::read(core, &view.of_contest(contest)));
+        let export_set = read.await?.ok_or_else(undated_error)?;
+        Ok((export_set.publication.log.size.get(), export_set))
+    };
+    let size = core.applied_size().get();
+    cache.get(contest, size, Duration::ZERO, compute).await
+}
+
+/// The current publications from which the files of all contests are made. They are read from one state.
+pub(crate) async fn all_export_sets(
+    core: &Arc<Core>,
+    format: Download,
+) -> Result<Vec<Arc<ExportSet>>, Problem> {
+    if format.has_all_contests() {
+        return Ok(vec![newest(core, None).await?]);
     }
-
-    /// The current publication of one contest, or of the whole election.
-    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, Problem> {
-        let core = &self.core;
-        let cache = &self.by_contest;
-        let compute = async {
-            let read = core.read_low_priority(move |core, view| {
-                ExportSet::read(core, &view.of_contest(contest))
-            });
-            let export_set = read.await?.ok_or_else(undated_error)?;
-            Ok((export_set.publication.log.size.get(), export_set))
-        };
-        let size = core.applied_size().get();
-        cache.get(contest, size, Duration::ZERO, compute).await
-    }
-
-    /// The current publications from which the files of all contests are made. They are read from one state.
-    pub(crate) async fn all_export_sets(
-        &self,
-        format: Download,
-    ) -> Result<Vec<Arc<ExportSet>>, Problem> {
-        if format.has_all_contests() {
-            return Ok(vec![self.newest(None).await?]);
-        }
-        let compute = async {
-            let read = self.core.read_low_priority(|core, view| {
-                let views = view.contests()?;
-                let exports = views.iter().map(|view| ExportSet::read(core, view));
-                let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
-                Ok((view.tree_size()?.get(), exports))
-            });
-            let (size, exports) = read.await?;
-            let exports = exports.ok_or_else(undated_error)?.into_iter();
-            Ok::<_, Problem>((size, exports.map(Arc::new).collect()))
-        };
-        let size = self.core.applied_size().get();
-        let exports = self.all_contests.get((), size, Duration::ZERO, compute);
-        Ok(Arc::unwrap_or_clone(exports.await?))
-    }
-
-    /// A file of an export set. It is written and checked when it is first requested.
-    pub(crate) async fn file(
-        &self,
-        export_set: &Arc<ExportSet>,
-        format: Download,
-    ) -> Result<CompressedBytes, Problem> {
-        let _guard = self.write_lock.lock().await;
-        if let Some(file) = export_set.files.lock().get(&format).cloned() {
-            return Ok(file);
-        }
-        let source = Arc::clone(export_set);
-        let writing = blocking::run(move || {
-            let bytes = format.write_checked(&source.publication);
-            bytes.map(CompressedBytes::new)
+    let compute = async {
+        let read = core.read_low_priority(|core, view| {
+            let views = view.contests()?;
+            let exports = views.iter().map(|view| ExportSet::read(core, view));
+            let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
+            Ok((view.tree_size()?.get(), exports))
         });
-        let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
-        let file = written.map_err(|fault| self.report_failure(format, &fault))?;
-        let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
-        export_set.files.lock().insert(format, file.clone());
-        Ok(file)
-    }
+        let (size, exports) = read.await?;
+        let exports = exports.ok_or_else(undated_error)?.into_iter();
+        Ok::<_, Problem>((size, exports.map(Arc::new).collect()))
+    };
+    let size = core.applied_size().get();
+    let cache = &core.api.exports.all_contests;
+    let exports = cache.get((), size, Duration::ZERO, compute);
+    Ok(Arc::unwrap_or_clone(exports.await?))
+}
 
-    /// The changes of a contest's units from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
-    pub(crate) async fn page(
-        &self,
-        contest: Option<ContestId>,
-        cursor: u64,
-        limit: u64,
-    ) -> Result<FeedPage, Problem> {
-        let limit = match limit {
-            0 => MAX_PAGE_LEAVES,
-            limit => limit.min(MAX_PAGE_LEAVES),
-        };
-        let export_set = self.newest(contest).await?;
-        let size = export_set.publication.log.size.get();
-        if cursor > size {
-            let message = "the cursor is after the end of this node's log";
-            return Err(Problem::invalid(message));
-        }
-        let next = cursor.saturating_add(limit).min(size);
-        let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
-        let from = LeafIndex::new(cursor);
-        let lookup = self.core.read_low_priority(move |_, view| {
-            filter_by_contest(view, contest, view.changes(from, leaf_count)?)
-        });
-        let changes = lookup.await?;
-        let publication = &export_set.publication;
-        let feed_changes = results::feed_changes(&changes, &publication.roster);
-        let page = results::feed::page(publication, &feed_changes, from, LeafIndex::new(next));
-        let json = page.map_err(|error| {
-            tracing::error!(%error, "a page of the feed could not be written");
-            Problem::internal(WRITE_FAILED)
-        })?;
-        Ok(FeedPage {
-            page: json.into(),
-            cursor: next,
-            tree_size: size,
-        })
+/// A file of an export set. It is written and checked when it is first requested.
+pub(crate) async fn file(
+    core: &Arc<Core>,
+    export_set: &Arc<ExportSet>,
+    format: Download,
+) -> Result<CompressedBytes, Problem> {
+    let _guard = core.api.exports.write_lock.lock().await;
+    if let Some(file) = export_set.files.lock().get(&format).cloned() {
+        return Ok(file);
     }
+    let source = Arc::clone(export_set);
+    let writing = blocking::run(move || {
+        let bytes = format.write_checked(&source.publication);
+        bytes.map(CompressedBytes::new)
+    });
+    let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
+    let file = written.map_err(|fault| report_failure(core, format, &fault))?;
+    let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
+    export_set.files.lock().insert(format, file.clone());
+    Ok(file)
+}
 
-    /// Counts and logs a file that failed its check.
-    fn report_failure(&self, format: Download, fault: &DownloadFault) -> Problem {
-        self.core.metrics.exports_failed.increment(format.as_str());
-        let (location, cell) = match fault {
-            DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
-            DownloadFault::Press(_) => (None, None),
-        };
-        tracing::error!(
-            format = format.as_str(),
-            place = location,
-            cell,
-            error = %fault,
-            "an export failed its check and is not offered"
-        );
-        let message = format!("the file failed its check and is not offered: {fault}");
-        Problem::internal(message).with_code(tonic::Code::DataLoss)
+/// The changes of a contest's units from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
+pub(crate) async fn page(
+    core: &Arc<Core>,
+    contest: Option<ContestId>,
+    cursor: u64,
+    limit: u64,
+) -> Result<FeedPage, Problem> {
+    let limit = match limit {
+        0 => MAX_PAGE_LEAVES,
+        limit => limit.min(MAX_PAGE_LEAVES),
+    };
+    let export_set = newest(core, contest).await?;
+    let size = export_set.publication.log.size.get();
+    if cursor > size {
+        let message = "the cursor is after the end of this node's log";
+        return Err(Problem::invalid(message));
     }
+    let next = cursor.saturating_add(limit).min(size);
+    let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
+    let from = LeafIndex::new(cursor);
+    let lookup = core.read_low_priority(move |_, view| {
+        filter_by_contest(view, contest, view.changes(from, leaf_count)?)
+    });
+    let changes = lookup.await?;
+    let publication = &export_set.publication;
+    let feed_changes = results::feed_changes(&changes, &publication.roster);
+    let page = results::feed::page(publication, &feed_changes, from, LeafIndex::new(next));
+    let json = page.map_err(|error| {
+        tracing::error!(%error, "a page of the feed could not be written");
+        Problem::internal(WRITE_FAILED)
+    })?;
+    Ok(FeedPage {
+        page: json.into(),
+        cursor: next,
+        tree_size: size,
+    })
+}
+
+fn report_failure(core: &Core, format: Download, fault: &DownloadFault) -> Problem {
+    core.metrics.exports_failed.increment(format.as_str());
+    let (location, cell) = match fault {
+        DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
+        DownloadFault::Press(_) => (None, None),
+    };
+    tracing::error!(
+        format = format.as_str(),
+        place = location,
+        cell,
+        error = %fault,
+        "an export failed its check and is not offered"
+    );
+    let message = format!("the file failed its check and is not offered: {fault}");
+    Problem::internal(message).with_code(tonic::Code::DataLoss)
 }
 
 /// Leaves out the changes of units that do not have the contest.
@@ -227,7 +221,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
         return Ok(None);
     };
     let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
-    let config = &core.publication_config;
+    let config = &core.config.publisher;
     let Some(day) = config.day.map(|day| day.0).or_else(opening_day) else {
         return Ok(None);
     };

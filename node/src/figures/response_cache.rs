@@ -33,7 +33,6 @@ type Slot<T> = Arc<Mutex<Option<CachedResponse<T>>>>;
 #[derive(Debug)]
 struct CachedResponse<T> {
     computed_at: Instant,
-    /// The earliest time for the next computation.
     next_allowed: Instant,
     /// The size of the tree that it was computed from.
     size: u64,

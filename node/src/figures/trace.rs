@@ -118,11 +118,7 @@ fn build<T: Tables>(
         settled: view.is_settled(unit)?,
         findings: findings(view, &unit_view)?,
         story: Some(encode_story(Story::read(view, &unit_view)?)),
-        witnesses: unit_view
-            .confirmations
-            .iter()
-            .map(|leaf| leaf.get())
-            .collect(),
+        witnesses: unit_view.confirmations.iter().map(|it| it.get()).collect(),
         beside: other_reports(view, &unit_view)?,
         paper: view.paper(unit)?.state.to_string(),
         ..empty_trace(view, unit)?

@@ -188,7 +188,7 @@ impl From<Fault> for CallError {
 impl Credential {
     fn from_request(core: &Core, source: CallerNetwork, request: &Parts) -> Option<Self> {
         if let Some(session) = claim::session(&request.headers) {
-            let is_desk_network = networks::check(&core.desk_networks, &request.extensions).is_ok();
+            let is_desk_network = networks::check(&core.config.desks, &request.extensions).is_ok();
             return is_desk_network.then_some(Self::Session(session));
         }
         let note = SignedNote::parse(claim::signed_request(&request.headers)?.as_bytes()).ok()?;

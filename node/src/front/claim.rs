@@ -86,7 +86,6 @@ pub(crate) fn signer_claim<T: Tables>(tables: &T, note: &[u8]) -> Result<Claim, 
     }
 }
 
-/// The content type for programs and pages.
 pub(crate) const JSON: &str = "application/json";
 
 pub(crate) fn session(headers: &HeaderMap) -> Option<SecretHash> {

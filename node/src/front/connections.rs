@@ -80,7 +80,7 @@ struct Deadlines {
 #[derive(Debug)]
 pub(crate) struct ConnectionEntry {
     connections: Arc<Connections>,
-    connection: Arc<Connection>,
+    pub(crate) connection: Arc<Connection>,
 }
 
 /// A call in progress. It ends when this is dropped.
@@ -257,12 +257,6 @@ impl Connection {
     }
 }
 
-impl ConnectionEntry {
-    pub(crate) const fn connection(&self) -> &Arc<Connection> {
-        &self.connection
-    }
-}
-
 impl Drop for ConnectionEntry {
     fn drop(&mut self) {
         self.connections.table.lock().close(self.connection.id);
@@ -305,7 +299,7 @@ mod tests {
     }
 
     fn closing(entries: &[&ConnectionEntry]) -> Vec<bool> {
-        let closing = entries.iter().map(|entry| entry.connection().is_closing());
+        let closing = entries.iter().map(|entry| entry.connection.is_closing());
         closing.collect()
     }
 
@@ -332,7 +326,7 @@ mod tests {
             .collect();
         let mut calls: Vec<CallGuard> = entries
             .iter()
-            .map(|entry| entry.connection().start_call(None))
+            .map(|entry| entry.connection.start_call(None))
             .collect();
         assert_eq!(connections.admit(address(9), now).unwrap_err(), AllBusy);
         drop(calls.remove(1));
@@ -348,11 +342,11 @@ mod tests {
         let at = |seconds| now + Duration::from_secs(seconds);
         let [chair, streaming, idle] =
             [1, 2, 3].map(|it| connections.admit(address(it), at(it.into())).unwrap());
-        chair.connection().record_class(Class::ChairRead);
+        chair.connection.record_class(Class::ChairRead);
         for entry in [&chair, &streaming, &idle] {
-            entry.connection().record_class(Class::PublicRead);
+            entry.connection.record_class(Class::PublicRead);
         }
-        let _stream = streaming.connection().start_call(None);
+        let _stream = streaming.connection.start_call(None);
         let _first = connections.admit(address(4), at(4)).unwrap();
         assert_eq!(closing(&[&chair, &streaming, &idle]), [false, false, true]);
         let _second = connections.admit(address(5), at(5)).unwrap();
@@ -379,10 +373,10 @@ mod tests {
         let at = |seconds| now + Duration::from_secs(seconds);
         let silent = connections.admit(address(1), now).unwrap();
         let idle = connections.admit(address(2), now).unwrap();
-        drop(idle.connection().start_call(None));
+        drop(idle.connection.start_call(None));
         let stalled = connections.admit(address(3), now).unwrap();
-        let _call = stalled.connection().start_call(Some(at(50)));
-        let _stream = stalled.connection().start_call(None);
+        let _call = stalled.connection.start_call(Some(at(50)));
+        let _stream = stalled.connection.start_call(None);
         let all = [&silent, &idle, &stalled];
         for (seconds, expected) in [
             (9, [false, false, false]),

@@ -50,7 +50,6 @@ pub(super) fn preflight_response(
     Some(response)
 }
 
-/// Allows the page to read a response.
 pub(super) fn allow_origin(origin: &HeaderValue, headers: &mut HeaderMap) {
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
     headers.append(header::VARY, HeaderValue::from_static("origin"));

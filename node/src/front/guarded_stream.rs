@@ -42,7 +42,7 @@ impl GuardedStream {
     }
 
     pub(crate) const fn connection(&self) -> &Arc<Connection> {
-        self.entry.connection()
+        &self.entry.connection
     }
 
     /// From now on, the connection counts as busy until it ends.

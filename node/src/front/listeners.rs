@@ -17,7 +17,7 @@ use super::middleware::{PortKind, admit_call};
 use super::policy::RoutePolicies;
 use super::redirect::Redirector;
 use crate::Core;
-use crate::config::{Config, Proxies};
+use crate::config::{Config, Pages, Proxies};
 use crate::identity::tls::TlsIdentity;
 use crate::process::node_error::NodeError;
 use crate::process::tasks::every;
@@ -39,7 +39,6 @@ pub(crate) const MAX_STREAMS: u32 = 64;
 const STREAM_WINDOW: u32 = 64 * 1024;
 const CONNECTION_WINDOW: u32 = 128 * 1024;
 
-/// The largest headers of a call, in bytes.
 pub(crate) const MAX_HEADER_BYTES: u32 = 16 * 1024;
 
 /// How long the headers of a call may take over HTTP/1. This includes the idle time between two calls.
@@ -66,14 +65,12 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 impl Listeners {
     pub(crate) fn bind(config: &Config) -> Result<Self, NodeError> {
+        let bind_pages = |pages: &Pages| bind("pages", pages.listen.get());
         Ok(Self {
             api: bind("api", config.api.listen)?,
             peers: bind("peers", config.peers.listen)?,
             operations: bind("operations", config.operations.listen)?,
-            pages: match &config.pages {
-                Some(pages) => Some(bind("pages", pages.listen.get())?),
-                None => None,
-            },
+            pages: config.pages.as_ref().map(bind_pages).transpose()?,
         })
     }
 
@@ -115,20 +112,19 @@ impl Port {
     pub(crate) fn api(
         listener: TcpListener,
         core: &Arc<Core>,
-        config: &Config,
         identity: &TlsIdentity,
         policies: &Arc<RoutePolicies>,
     ) -> Self {
-        let max_total = config.limits.connections;
+        let max_total = core.config.limits.connections;
         let kind = PortKind::Api(
             Arc::clone(core),
             Some(identity.clone()),
-            Redirector::new(config, Some(identity.clone())),
+            Redirector::new(Some(identity.clone())),
             Arc::clone(policies),
         );
         let mut port = Self::new(listener, max_total, max_total.div_ceil(2), kind);
         port.acceptor.identity = Some(identity.clone());
-        port.acceptor.proxies = config.api.proxies.clone();
+        port.acceptor.proxies = core.config.api.proxies.clone();
         port
     }
 
@@ -149,10 +145,9 @@ impl Port {
     pub(crate) fn pages(
         listener: TcpListener,
         core: &Arc<Core>,
-        config: &Config,
         policies: &Arc<RoutePolicies>,
     ) -> Self {
-        let redirector = Redirector::new(config, None);
+        let redirector = Redirector::new(None);
         let kind = PortKind::Api(Arc::clone(core), None, redirector, Arc::clone(policies));
         Self::new(listener, MAX_PAGES_CONNECTIONS, MAX_PAGES_CONNECTIONS, kind)
     }

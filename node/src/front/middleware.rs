@@ -297,7 +297,6 @@ impl Core {
     }
 }
 
-/// Reads the whole request within the deadline.
 async fn read_body(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<Bytes, CallError> {
     let max_bytes = max_bytes.saturating_add(GRPC_PREFIX_BYTES);
     let content_length = headers.get(header::CONTENT_LENGTH);

@@ -74,7 +74,6 @@ pub(crate) enum Class {
     Operations,
 }
 
-/// The format of a note in a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NoteTransport {
     Grpc,
@@ -99,7 +98,6 @@ pub(crate) const IMAGE_PART: usize = 64 * 1024;
 /// The largest request: a manifest with roster and roll, as large as the largest command, and its frame.
 pub(crate) const LARGE_BODY: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
 
-/// How long a request may take to arrive.
 pub(crate) const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How long a response may take to begin. This is longer than the longest wait for a receipt.

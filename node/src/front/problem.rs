@@ -48,7 +48,6 @@ pub(crate) struct Problem {
     message: String,
     /// What to do. Only HTTP sends it, after the message.
     advice: Option<&'static str>,
-    /// What gRPC sends instead of the message.
     grpc_message: Option<&'static str>,
     /// When a caller of gRPC may retry.
     pushback: Option<Duration>,

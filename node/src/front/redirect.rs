@@ -1,7 +1,6 @@
 //! Sends a visitor from a node that is empty or behind to one that is ready. Browsers pass over an address only if they
 //! cannot connect. They keep the part after `#`, so a chair's card works at the other node.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -18,7 +17,6 @@ use super::policy::{CallPolicy, Class};
 use crate::Core;
 use crate::config::Config;
 use crate::identity::tls::TlsIdentity;
-use crate::process::blocking;
 
 /// How long another node may take to say that it is ready.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -34,8 +32,6 @@ const MAX_ADDRESSES: usize = 16;
 pub(super) struct Redirector {
     /// The port's certificate, if it uses TLS. A visitor stays with the kind of port that it came to.
     identity: Option<TlsIdentity>,
-    nodes_file: PathBuf,
-    ca_file: PathBuf,
     last_search: Mutex<Option<(Instant, Option<Url>)>>,
 }
 
@@ -67,17 +63,15 @@ impl Visit {
 }
 
 impl Redirector {
-    pub(super) fn new(config: &Config, identity: Option<TlsIdentity>) -> Arc<Self> {
+    pub(super) fn new(identity: Option<TlsIdentity>) -> Arc<Self> {
         Arc::new(Self {
             identity,
-            nodes_file: config.nodes_file.clone(),
-            ca_file: config.peers.ca.clone(),
             last_search: Mutex::default(),
         })
     }
 
     /// `None` if no node of this election is ready.
-    pub(super) async fn redirect(self: &Arc<Self>, core: &Core, visit: Visit) -> Option<Response> {
+    pub(super) async fn redirect(&self, core: &Arc<Core>, visit: Visit) -> Option<Response> {
         let mut node = self.ready_node(core).await?;
         // A phone in a rehearsal knows this computer under another address.
         if let (None, Some("127.0.0.1"), Some(host)) = (&self.identity, node.host_str(), visit.host)
@@ -89,7 +83,7 @@ impl Redirector {
         Some((headers, Redirect::temporary(&location)).into_response())
     }
 
-    async fn ready_node(self: &Arc<Self>, core: &Core) -> Option<Url> {
+    async fn ready_node(&self, core: &Arc<Core>) -> Option<Url> {
         // Other visitors wait for this search.
         let mut last_search = self.last_search.lock().await;
         if let Some((ended, node)) = &*last_search
@@ -103,9 +97,8 @@ impl Redirector {
     }
 
     /// The addresses on the cards come first, because security keys work only there.
-    async fn search(self: &Arc<Self>, core: &Core) -> Option<Url> {
-        let redirector = Arc::clone(self);
-        let reading = blocking::run(move || redirector.read_files());
+    async fn search(&self, core: &Arc<Core>) -> Option<Url> {
+        let reading = core.run_blocking(|core| read_files(&core.config));
         let (client, node_list) = reading.await.ok()??;
         let parse = |address: &str| Url::parse(address).ok();
         let on_cards = core.page_origins.iter().filter_map(|it| parse(it));
@@ -132,18 +125,6 @@ impl Redirector {
         let mut hosts = certificate.iter().flat_map(|it| it.hosts.iter());
         hosts.any(|host| address.host_str() == Some(host))
     }
-
-    /// A client that trusts the public authorities and the nodes' own, and the list of nodes, which is optional.
-    fn read_files(&self) -> Option<(Client, String)> {
-        let authorities = Certificate::from_pem_bundle(&std::fs::read(&self.ca_file).ok()?).ok()?;
-        let client = Client::builder()
-            .tls_certs_merge(authorities)
-            .redirect(reqwest::redirect::Policy::none())
-            .timeout(PROBE_TIMEOUT)
-            .no_proxy();
-        let node_list = std::fs::read_to_string(&self.nodes_file).unwrap_or_default();
-        Some((client.build().ok()?, node_list))
-    }
 }
 
 async fn keep_if_ready(core: &Core, client: &Client, address: Url) -> Option<Url> {
@@ -152,4 +133,16 @@ async fn keep_if_ready(core: &Core, client: &Client, address: Url) -> Option<Url
     let genesis = answer.headers().get("tally-genesis")?;
     let is_same_election = *genesis == tlog::b64::encode_hash(&core.whoami.genesis);
     (answer.status().is_success() && is_same_election).then_some(address)
+}
+
+/// A client that trusts the public authorities and the nodes' own, and the list of nodes, which is optional.
+fn read_files(config: &Config) -> Option<(Client, String)> {
+    let authorities = Certificate::from_pem_bundle(&std::fs::read(&config.peers.ca).ok()?).ok()?;
+    let client = Client::builder()
+        .tls_certs_merge(authorities)
+        .redirect(reqwest::redirect::Policy::none())
+        .timeout(PROBE_TIMEOUT)
+        .no_proxy();
+    let node_list = std::fs::read_to_string(&config.nodes_file).unwrap_or_default();
+    Some((client.build().ok()?, node_list))
 }

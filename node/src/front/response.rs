@@ -9,7 +9,11 @@ use serde::Serialize;
 
 pub(crate) use crate::front::claim::JSON;
 use crate::front::claim::media_type;
+use crate::front::problem::Problem;
 pub(crate) use crate::front::problem::{NO_CACHE, TEXT};
+
+/// The answer of a handler.
+pub(crate) type Reply = Result<Response, Problem>;
 
 /// For content that never changes. Caches may keep it for a year, the longest time in use.
 pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
@@ -50,37 +54,30 @@ pub(crate) fn build(
     (headers, bytes.into()).into_response()
 }
 
-/// Content with a tag that changes with it, so that clients that have the current version are not sent it again.
-#[derive(Debug)]
-pub(crate) struct TaggedContent {
-    pub(crate) tag: tlog::Hash,
-    pub(crate) cache_control: &'static str,
-    pub(crate) content_type: &'static str,
-}
-
-impl TaggedContent {
-    /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
-    pub(crate) fn respond(
-        &self,
-        headers: &HeaderMap,
-        body: impl FnOnce() -> (Option<&'static str>, Bytes),
-    ) -> Response {
-        let tag = HeaderValue::try_from(format!("\"{}\"", self.tag.to_hex()));
-        let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
-        let cache_control = HeaderValue::from_static(self.cache_control);
-        let cache_headers = [
-            (header::ETAG, tag.clone()),
-            (header::CACHE_CONTROL, cache_control),
-            (header::VARY, HeaderValue::from_static("accept-encoding")),
-        ];
-        if headers.get(header::IF_NONE_MATCH) == Some(&tag) {
-            return (StatusCode::NOT_MODIFIED, cache_headers).into_response();
-        }
-        let (encoding, bytes) = body();
-        let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
-        let content = build(self.content_type, self.cache_control, bytes);
-        (cache_headers, encoding, content).into_response()
+/// Content with a tag that changes with it, so that a client whose `headers` name the current version is not sent it
+/// again. `body` returns the bytes, and their encoding if they have one.
+pub(crate) fn tagged(
+    content_type: &'static str,
+    cache_control: &'static str,
+    tag: tlog::Hash,
+    headers: &HeaderMap,
+    body: impl FnOnce() -> (Option<&'static str>, Bytes),
+) -> Response {
+    let tag = HeaderValue::try_from(format!("\"{}\"", tag.to_hex()));
+    let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
+    let lifetime = HeaderValue::from_static(cache_control);
+    let cache_headers = [
+        (header::ETAG, tag.clone()),
+        (header::CACHE_CONTROL, lifetime),
+        (header::VARY, HeaderValue::from_static("accept-encoding")),
+    ];
+    if headers.get(header::IF_NONE_MATCH) == Some(&tag) {
+        return (StatusCode::NOT_MODIFIED, cache_headers).into_response();
     }
+    let (encoding, bytes) = body();
+    let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
+    let content = build(content_type, cache_control, bytes);
+    (cache_headers, encoding, content).into_response()
 }
 
 pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {

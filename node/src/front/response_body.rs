@@ -156,7 +156,7 @@ mod tests {
         let now = Instant::now();
         let from = SocketAddr::from(([192, 0, 2, 1], 1));
         let entry = connections.admit(from, now).unwrap();
-        let call = entry.connection().start_call(None);
+        let call = entry.connection.start_call(None);
         let permit = Permits::new(1, 1).take(source(1)).unwrap();
         let mut response = ResponseBody::new(body, Some(call), permit);
         for _ in 0..times {
@@ -165,7 +165,7 @@ mod tests {
             }));
         }
         connections.sweep(Instant::now() + after);
-        entry.connection().is_closing()
+        entry.connection.is_closing()
     }
 
     #[tokio::test]

@@ -7,9 +7,9 @@ use headquarters::readiness::CanaryReports;
 use ledger::{Fault, Tables, View};
 use proto::v1::activity_server::Activity;
 use proto::v1::{GetActivityRequest, NodeActivity, node_activity};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::Service;
+use super::{Reply, Service};
 use crate::figures::progress::Progress;
 use crate::front::networks;
 use crate::headquarters::work;
@@ -21,17 +21,14 @@ const MAX_AGE: Duration = Duration::from_millis(500);
 
 #[tonic::async_trait]
 impl Activity for Service {
-    async fn get_activity(
-        &self,
-        request: Request<GetActivityRequest>,
-    ) -> Result<Response<NodeActivity>, Status> {
+    async fn get_activity(&self, request: Request<GetActivityRequest>) -> Reply<NodeActivity> {
         let core = &self.core;
         let read = core.read_tables(ReadPriority::High, |core, tables| {
             read_activity(core, tables)
         });
         let cached = self.activity.get_fresh(MAX_AGE, read).await?;
         let mut activity = NodeActivity::clone(&cached);
-        if networks::check(&core.desk_networks, request.extensions()).is_err() {
+        if networks::check(&core.config.desks, request.extensions()).is_err() {
             activity.desks = None;
         }
         Ok(Response::new(activity))
@@ -42,7 +39,7 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
     let view = &View::new(tables);
     let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
-    let zone = core.publication_config.time_zone.clone();
+    let zone = core.config.publisher.time_zone.clone();
     let witnesses = core.observations().witnesses.values().cloned().collect();
     Ok(NodeActivity {
         title: title.unwrap_or_default(),

@@ -6,17 +6,14 @@ use std::time::Duration;
 use proto::v1::canvass_server::Canvass;
 use proto::v1::{CanvassDocument, GetCanvassRequest};
 use results::Visibility;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::Service;
 use super::results::catch_up_unless_local;
+use super::{Reply, Service};
 
 #[tonic::async_trait]
 impl Canvass for Service {
-    async fn get_canvass(
-        &self,
-        request: Request<GetCanvassRequest>,
-    ) -> Result<Response<CanvassDocument>, Status> {
+    async fn get_canvass(&self, request: Request<GetCanvassRequest>) -> Reply<CanvassDocument> {
         let GetCanvassRequest { local, unreleased } = request.into_inner();
         catch_up_unless_local(&self.core, local).await?;
         let visibility = if unreleased {

@@ -12,7 +12,7 @@ use receipt::{BuildFreeze, Order, OrderVerb};
 use tlog::SignatureLine;
 use tonic::{Request, Response, Status};
 
-use super::Service;
+use super::{Reply, Service};
 use crate::cluster::{bundles, recovery};
 use crate::cosigning::receipts::versions;
 use crate::cosigning::resume_order;
@@ -44,10 +44,7 @@ impl Service {
 
 #[tonic::async_trait]
 impl Cluster for Service {
-    async fn obey(
-        &self,
-        request: Request<OrderRequest>,
-    ) -> Result<Response<OrderResponse>, Status> {
+    async fn obey(&self, request: Request<OrderRequest>) -> Reply<OrderResponse> {
         let result = match self.handle_order(&request.into_inner().order).await {
             Ok(obeyed) => order_response::Result::Obeyed(obeyed),
             Err(OrderError::Refused(why)) => {
@@ -60,7 +57,7 @@ impl Cluster for Service {
         Ok(Response::new(OrderResponse { result }))
     }
 
-    async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
+    async fn join(&self, request: Request<JoinRequest>) -> Reply<JoinResponse> {
         if self.core.disk.membership.is_admitted() {
             return Err(Status::already_exists(
                 "this node already takes part in a cluster",
@@ -87,10 +84,7 @@ impl Cluster for Service {
         Ok(Response::new(JoinResponse { result }))
     }
 
-    async fn succeed(
-        &self,
-        request: Request<SucceedRequest>,
-    ) -> Result<Response<SucceedResponse>, Status> {
+    async fn succeed(&self, request: Request<SucceedRequest>) -> Reply<SucceedResponse> {
         // A caller who submits a manifest need not have a key of this election.
         let caller = Caller::from_extensions(request.extensions());
         let SucceedRequest { manifest, files } = request.into_inner();

@@ -3,10 +3,10 @@
 use proto::v1::effects_server::Effects;
 use proto::v1::{ActEffect, GetEffectRequest};
 use receipt::Leaf;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::Service;
 use super::results::catch_up_unless_local;
+use super::{Reply, Service};
 use crate::ReadPriority;
 use crate::figures::effect;
 use crate::front::access::Access;
@@ -14,10 +14,7 @@ use crate::grpc::status;
 
 #[tonic::async_trait]
 impl Effects for Service {
-    async fn get_effect(
-        &self,
-        request: Request<GetEffectRequest>,
-    ) -> Result<Response<ActEffect>, Status> {
+    async fn get_effect(&self, request: Request<GetEffectRequest>) -> Reply<ActEffect> {
         let access = Access::from_grpc(&request)?;
         let effect_query =
             effect::EffectQuery::parse(request.get_ref()).map_err(|why| status::invalid(&why))?;

@@ -1,22 +1,24 @@
 //! `Election`: the bundle for verifiers, and the start of a cluster.
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use bytes::Bytes;
-use ledger::{Command, Outcome, RuleLevel};
+use ledger::{Command, Fault, Outcome, RuleLevel, Tables, View};
 use proto::v1::election_server::Election;
 use proto::v1::{
-    Bundle, GetBundleRequest, InitRequest, InitResponse, Initialized, Member, RecoverRequest,
-    Refusal, RetireRequest, RetireResponse, init_response, recover_request,
+    Bundle, GetBundleRequest, InitRequest, InitResponse, Initialized, ManifestVersion, Member,
+    RecoverRequest, Refusal, RetireRequest, RetireResponse, init_response, recover_request,
 };
-use receipt::Manifest;
-use tlog::{LeafIndex, Limits, SignedNote, TreeSize, sha256};
+use receipt::{Manifest, ReceiptLevel};
+use tlog::{Hash, LeafIndex, Limits, SignedNote, TreeSize, sha256};
 use tokio::time::timeout;
 use tonic::{Request, Response, Status};
 
-use super::{Service, bundle};
+use super::{Reply, Service};
 use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::{bundles, recovery};
+use crate::cosigning::receipts::{self, ReceiptLookup};
 use crate::cosigning::stop::StopKind;
 use crate::front::CallError;
 use crate::front::policy::ARRIVAL_TIMEOUT;
@@ -79,17 +81,14 @@ impl Service {
 
 #[tonic::async_trait]
 impl Election for Service {
-    async fn get_bundle(
-        &self,
-        _request: Request<GetBundleRequest>,
-    ) -> Result<Response<Bundle>, Status> {
+    async fn get_bundle(&self, _request: Request<GetBundleRequest>) -> Reply<Bundle> {
         #[expect(
             clippy::redundant_closure,
             reason = "the function alone is not general enough over the borrow of the view"
         )]
         let lookup = self
             .core
-            .read_with(ReadPriority::High, |core, view| bundle::read(core, view));
+            .read_with(ReadPriority::High, |core, view| read_bundle(core, view));
         let bundle = lookup.await?;
         if bundle.manifests.is_empty() {
             return Err(CallError::NoElection.into());
@@ -97,7 +96,7 @@ impl Election for Service {
         Ok(Response::new(bundle))
     }
 
-    async fn admit(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
+    async fn admit(&self, request: Request<InitRequest>) -> Reply<InitResponse> {
         let admitting = async {
             let mut request = request.into_inner();
             let refill = request.refill.take();
@@ -129,29 +128,28 @@ impl Election for Service {
         to_response(admitting.await)
     }
 
-    async fn init(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
+    async fn init(&self, request: Request<InitRequest>) -> Reply<InitResponse> {
+        let core = &self.core;
         let founding = async {
             let (bundle, members, order) = split_request(request.into_inner())?;
-            let checked = bundles::run_throttled(&self.core, move |core| {
+            let checked = bundles::run_throttled(core, move |core| {
                 let start = check_founding(core, bundle, members)?;
                 verify_founding(core, &order, &start.manifest, start.members.hash())?;
                 Ok::<_, OrderError>(start)
             });
             let start = checked.await?;
             let _guard = self.lock_start()?;
-            if self.core.is_initialized() && self.core.applied_size().get() > 0 {
+            if core.is_initialized() && core.applied_size().get() > 0 {
                 let message = "this cluster already has an election";
                 return Err(Status::already_exists(message).into());
             }
-            start.members.admit(&self.core)?;
-            let level = start
-                .members
-                .create_cluster(&self.core, start.required_level);
+            start.members.admit(core)?;
+            let level = start.members.create_cluster(core, start.required_level);
             let level = level.await?;
-            submission::check_log_is_open(&self.core)?;
-            let command = Command::manifest(self.core.command_time(), start.note, start.files);
-            let outcome = submission::record_at_founding(&self.core, command, level).await?;
-            Ok(encode_outcome(&self.core, &outcome))
+            submission::check_log_is_open(core)?;
+            let command = Command::manifest(core.command_time(), start.note, start.files);
+            let outcome = submission::record_at_founding(core, command, level).await?;
+            Ok(encode_outcome(core, &outcome))
         };
         to_response(founding.await)
     }
@@ -159,14 +157,11 @@ impl Election for Service {
     async fn recover(
         &self,
         request: Request<tonic::Streaming<RecoverRequest>>,
-    ) -> Result<Response<InitResponse>, Status> {
+    ) -> Reply<InitResponse> {
         to_response(self.continue_log(request.into_inner()).await)
     }
 
-    async fn retire(
-        &self,
-        request: Request<RetireRequest>,
-    ) -> Result<Response<RetireResponse>, Status> {
+    async fn retire(&self, request: Request<RetireRequest>) -> Reply<RetireResponse> {
         let bundle = request.into_inner().bundle;
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
         let checked = bundles::run_throttled(&self.core, move |core| {
@@ -197,7 +192,7 @@ fn split_request(request: InitRequest) -> Result<(Bundle, Vec<Member>, Bytes), S
     Ok((bundle, request.members, request.order))
 }
 
-fn to_response(result: Result<InitResponse, OrderError>) -> Result<Response<InitResponse>, Status> {
+fn to_response(result: Result<InitResponse, OrderError>) -> Reply<InitResponse> {
     match result {
         Ok(response) => Ok(Response::new(response)),
         Err(OrderError::Refused(why)) => {
@@ -290,4 +285,44 @@ fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest
     Err(Status::permission_denied(
         "this node belongs to another election; see `election.fingerprint` in its configuration",
     ))
+}
+
+/// Every manifest version with the files that it names; empty before the first. Each later version has a receipt that
+/// proves that it is active. The receipts of the authority's amendments are among the files.
+fn read_bundle<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, Fault> {
+    let mut bundle = Bundle::default();
+    let mut file_hashes: BTreeSet<Hash> = BTreeSet::new();
+    for version in view.manifests()? {
+        if let Some(note) = view.leaf(version.index)? {
+            bundle.manifests.push(ManifestVersion {
+                note: note.into(),
+                leaf_index: Some(version.index.get()),
+                receipt: receipt_of(core, view, version.index)?,
+            });
+        }
+        if let Some(manifest) = view.manifest_at(version.index.min_tree_size())? {
+            file_hashes.extend(manifest.named_files());
+        }
+    }
+    for hash in file_hashes {
+        bundle.files.extend(view.file(&hash)?.map(Into::into));
+    }
+    for amend in view.amendments()? {
+        let receipt = receipt_of(core, view, amend.leaf.index)?;
+        if !receipt.is_empty() {
+            bundle.files.push(receipt);
+        }
+    }
+    Ok(bundle)
+}
+
+/// The receipt of a leaf; empty until it is cosigned. Version 1 needs none, because every client has pinned it.
+fn receipt_of<T: Tables>(core: &Core, view: &View<'_, T>, leaf: LeafIndex) -> Result<Bytes, Fault> {
+    if leaf.get() == 0 {
+        return Ok(Bytes::new());
+    }
+    match receipts::build(core, view, leaf, ReceiptLevel::Receipt)? {
+        ReceiptLookup::Receipt(receipt) => Ok(receipt),
+        ReceiptLookup::Pending | ReceiptLookup::Unknown => Ok(Bytes::new()),
+    }
 }

@@ -7,10 +7,10 @@ use proto::v1::{ExportChunk, ExportHead, FeedPage, GetExportRequest, GetFeedRequ
 use results::Download;
 use tonic::{Request, Response, Status};
 
-use super::Service;
 use super::results::catch_up_unless_local;
+use super::{Reply, Service};
 use crate::figures::contest::{self, ContestNames};
-use crate::figures::export_cache::ExportSet;
+use crate::figures::export_cache::{self, ExportSet};
 use crate::grpc::status;
 
 const CHUNK_BYTES: usize = 256 * 1024;
@@ -19,40 +19,34 @@ const CHUNK_BYTES: usize = 256 * 1024;
 impl Exports for Service {
     type GetExportStream = BoxStream<'static, Result<ExportChunk, Status>>;
 
-    async fn get_export(
-        &self,
-        request: Request<GetExportRequest>,
-    ) -> Result<Response<Self::GetExportStream>, Status> {
+    async fn get_export(&self, request: Request<GetExportRequest>) -> Reply<Self::GetExportStream> {
+        let core = &self.core;
         let request = request.into_inner();
         let format = Download::parse(&request.format)
             .ok_or_else(|| status::invalid(Download::FORMATS_HINT))?;
         status::check_contest_choice(&request.contest, request.all_contests)?;
-        catch_up_unless_local(&self.core, request.local).await?;
-        let contest = contest::choose(&self.core, &request.contest)?;
+        catch_up_unless_local(core, request.local).await?;
+        let contest = contest::choose(core, &request.contest)?;
         let exports = if request.all_contests {
-            self.exports.all_export_sets(format).await?
+            export_cache::all_export_sets(core, format).await?
         } else {
-            vec![self.exports.export_set_for(format, contest).await?]
+            vec![export_cache::export_set_for(core, format, contest).await?]
         };
         let mut messages = Vec::new();
         for export_set in exports {
-            let file = self.exports.file(&export_set, format).await?.uncompressed;
+            let file = export_cache::file(core, &export_set, format).await?;
+            let file = file.uncompressed;
             let head = export_head(&export_set, format, &file, request.local);
             messages.extend(chunks(head, file).map(Ok));
         }
         Ok(Response::new(Box::pin(futures::stream::iter(messages))))
     }
 
-    async fn get_feed(
-        &self,
-        request: Request<GetFeedRequest>,
-    ) -> Result<Response<FeedPage>, Status> {
+    async fn get_feed(&self, request: Request<GetFeedRequest>) -> Reply<FeedPage> {
         let request = request.into_inner();
         let contest = contest::choose(&self.core, &request.contest)?;
-        let cursor = request.cursor;
-        let limit = request.limit.into();
-        let page = self.exports.page(contest, cursor, limit).await?;
-        Ok(Response::new(page))
+        let page = export_cache::page(&self.core, contest, request.cursor, request.limit.into());
+        Ok(Response::new(page.await?))
     }
 }
 

@@ -10,9 +10,9 @@ use proto::health::{Cause, SELF_TEST_HEADER, Severity};
 use proto::v1::node_status::{Check, Embargo};
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::Service;
+use super::{Reply, Service};
 use crate::figures::embargo;
 use crate::operations::readiness::{self, ReadinessCheck};
 use crate::operations::self_test::{self, SelfTestResult};
@@ -24,10 +24,7 @@ use crate::{Core, ReadPriority};
 
 #[tonic::async_trait]
 impl StatusService for Service {
-    async fn get_status(
-        &self,
-        request: Request<GetStatusRequest>,
-    ) -> Result<Response<NodeStatus>, Status> {
+    async fn get_status(&self, request: Request<GetStatusRequest>) -> Reply<NodeStatus> {
         let core = &self.core;
         let max_test_age = request.metadata().get(SELF_TEST_HEADER);
         let max_test_age = max_test_age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
@@ -136,8 +133,8 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         draining: core.admission.is_draining(),
         manifest_version: members.map_or(0, ManifestMembers::version),
         admitted: core.disk.membership.is_admitted(),
-        peer_address: whoami.peer_address.as_str().to_owned(),
-        api_address: whoami.api_address.as_str().to_owned(),
+        peer_address: whoami.peer_address.to_string(),
+        api_address: whoami.api_address.to_string(),
         has_leader: Some(core.has_leader()),
         warnings: checks.iter().filter_map(ReadinessCheck::warning).collect(),
         time: Some(core.clock.seconds().get()),

@@ -19,9 +19,10 @@ use replica::grpc::{MAX_MESSAGE_BYTES, PeerGuard, RaftService};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tokio_util::sync::CancellationToken;
-use tonic::{Request, Response, Status};
+use tonic::Request;
 use tracing::{Instrument as _, trace_span};
 
+use super::Reply;
 use crate::cluster::bootstrap;
 use crate::cosigning::{cosign_request, gossip};
 use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
@@ -30,7 +31,6 @@ use crate::front::problem::Problem;
 use crate::grpc::status;
 use crate::headquarters::{images, work};
 use crate::identity::tls::TlsIdentity;
-use crate::process::blocking;
 use crate::{Core, ReadError, submission};
 
 /// Serves consensus and the other calls between nodes.
@@ -77,10 +77,7 @@ struct PeerService {
 
 #[tonic::async_trait]
 impl Peer for PeerService {
-    async fn forward(
-        &self,
-        request: Request<ForwardRequest>,
-    ) -> Result<Response<ForwardResponse>, Status> {
+    async fn forward(&self, request: Request<ForwardRequest>) -> Reply<ForwardResponse> {
         let caller = self.guard.check(&request)?;
         let core = &self.core;
         core.peer_completions.record_forward(caller, core.uptime());
@@ -108,48 +105,41 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(ForwardResponse { result }))
     }
 
-    async fn cosign(
-        &self,
-        request: Request<CosignRequest>,
-    ) -> Result<Response<CosignResponse>, Status> {
+    async fn cosign(&self, request: Request<CosignRequest>) -> Reply<CosignResponse> {
         let caller = self.guard.check(&request)?;
         let request = request.into_inner();
         let tree = cosign_request::parse_request(&request)
             .ok_or_else(|| status::invalid("a root has 32 bytes"))?;
+        let core = &self.core;
         let (line_sender, line_receiver) = oneshot::channel();
         // Without callers, it is enough to complete the last request if no checkpoint follows it.
-        if self.core.awaited_receipts.has_callers() {
-            let core = Arc::clone(&self.core);
+        if core.awaited_receipts.has_callers() {
+            let core = Arc::clone(core);
             let checkpoint = request.checkpoint.clone();
             self.client_runtime
                 .spawn(gossip::complete_checkpoint(core, checkpoint, line_receiver));
         } else {
             drop(line_receiver);
         }
-        let answer = cosign_request::handle(&self.core, caller, tree).await;
+        let answer = cosign_request::handle(core, caller, tree).await;
         match &answer {
             Ok(line) => {
                 if let Err(line) = line_sender.send(line.clone()) {
-                    self.core
-                        .peer_completions
+                    core.peer_completions
                         .defer_request(request.checkpoint, line);
                 }
             }
             Err(Refusal::Mismatch) => {
-                let core = Arc::clone(&self.core);
+                let core = Arc::clone(core);
                 tokio::spawn(gossip::compare_request(core, caller, request.checkpoint));
             }
             Err(_) => {}
         }
-        Ok(self
-            .guard
-            .with_incarnation(cosign_request::encode_response(&self.core, answer)))
+        let response = cosign_request::encode_response(core, answer);
+        Ok(self.guard.with_incarnation(response))
     }
 
-    async fn publish(
-        &self,
-        request: Request<PublishRequest>,
-    ) -> Result<Response<PublishResponse>, Status> {
+    async fn publish(&self, request: Request<PublishRequest>) -> Reply<PublishResponse> {
         let caller = self.guard.check(&request)?;
         let checkpoint = request.into_inner().checkpoint;
         let read = self
@@ -159,19 +149,13 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(PublishResponse {}))
     }
 
-    async fn gossip(
-        &self,
-        request: Request<GossipRequest>,
-    ) -> Result<Response<GossipResponse>, Status> {
+    async fn gossip(&self, request: Request<GossipRequest>) -> Reply<GossipResponse> {
         let caller = self.guard.check(&request)?;
         let answer = gossip::handle_request(&self.core, caller, request.into_inner()).await?;
         Ok(self.guard.with_incarnation(answer))
     }
 
-    async fn read_index(
-        &self,
-        request: Request<ReadIndexRequest>,
-    ) -> Result<Response<ReadIndexResponse>, Status> {
+    async fn read_index(&self, request: Request<ReadIndexRequest>) -> Reply<ReadIndexResponse> {
         self.guard.check(&request)?;
         let result = match self.core.replica.linearize_read().await {
             Ok(()) => {
@@ -187,7 +171,7 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(ReadIndexResponse { result }))
     }
 
-    async fn work(&self, request: Request<WorkRequest>) -> Result<Response<WorkResponse>, Status> {
+    async fn work(&self, request: Request<WorkRequest>) -> Reply<WorkResponse> {
         self.guard.check(&request)?;
         let core = &self.core;
         let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
@@ -207,10 +191,7 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(WorkResponse { result }))
     }
 
-    async fn store_image(
-        &self,
-        request: Request<StoreImageRequest>,
-    ) -> Result<Response<StoreImageResponse>, Status> {
+    async fn store_image(&self, request: Request<StoreImageRequest>) -> Reply<StoreImageResponse> {
         self.guard.check(&request)?;
         let StoreImageRequest { hash, bytes } = request.into_inner();
         let stored = images::store(&self.core, status::parse_hash(&hash)?, bytes).await;
@@ -220,10 +201,7 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(StoreImageResponse {}))
     }
 
-    async fn fetch_image(
-        &self,
-        request: Request<FetchImageRequest>,
-    ) -> Result<Response<FetchImageResponse>, Status> {
+    async fn fetch_image(&self, request: Request<FetchImageRequest>) -> Reply<FetchImageResponse> {
         self.guard.check(&request)?;
         let hash = status::parse_hash(&request.into_inner().hash)?;
         let bytes = images::read_local(&self.core, hash).await;
@@ -231,16 +209,13 @@ impl Peer for PeerService {
         Ok(self.guard.with_incarnation(FetchImageResponse { bytes }))
     }
 
-    async fn agree(
-        &self,
-        request: Request<AgreeRequest>,
-    ) -> Result<Response<AgreeResponse>, Status> {
+    async fn agree(&self, request: Request<AgreeRequest>) -> Reply<AgreeResponse> {
         let caller = self.guard.check(&request)?;
         let request = request.into_inner();
         if !request.is_founded {
             let members_hash = status::parse_hash(&request.members)?;
-            let core = Arc::clone(&self.core);
-            let agreement = blocking::run(move || bootstrap::agree(&core, members_hash)).await;
+            let agree = move |core: &Core| bootstrap::agree(core, members_hash);
+            let agreement = self.core.run_blocking(agree).await;
             agreement.map_err(|_interrupted| ReadError::Interrupted)??;
             tracing::info!(
                 peer = caller,

@@ -8,7 +8,7 @@ use receipt::{ReceiptLevel, ShortCode};
 use tlog::{LeafHash, LeafIndex};
 use tonic::{Request, Response, Status};
 
-use super::Service;
+use super::{Reply, Service};
 use crate::ReadPriority;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::front::access::Access;
@@ -53,10 +53,7 @@ impl Service {
 
 #[tonic::async_trait]
 impl Receipts for Service {
-    async fn get_receipt(
-        &self,
-        request: Request<GetReceiptRequest>,
-    ) -> Result<Response<GetReceiptResponse>, Status> {
+    async fn get_receipt(&self, request: Request<GetReceiptRequest>) -> Reply<GetReceiptResponse> {
         let access = Access::from_grpc(&request)?;
         let GetReceiptRequest { leaf, level } = request.into_inner();
         let level = match v1::Level::try_from(level) {
@@ -81,13 +78,11 @@ impl Receipts for Service {
                 ReceiptLookup::Unknown => ReceiptResult::Unknown(v1::Unknown {}),
             },
         };
-        let mut response = Response::new(GetReceiptResponse {
-            result: Some(result),
-        });
+        let result = Some(result);
+        let mut response = Response::new(GetReceiptResponse { result });
         if matches!(location, LeafLocation::NotInLog) {
-            response
-                .metadata_mut()
-                .insert(proto::ABSENCE_CONFIRMED_HEADER, 1.into());
+            let metadata = response.metadata_mut();
+            metadata.insert(proto::ABSENCE_CONFIRMED_HEADER, 1.into());
         }
         Ok(response)
     }

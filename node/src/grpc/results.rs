@@ -5,11 +5,12 @@
 
 use std::convert::Infallible;
 use std::future::ready;
+use std::marker::PhantomData;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use bytes::Bytes;
+use bytes::{BufMut as _, Bytes};
 use caucus::ContestId;
 use futures::future::BoxFuture;
 use prost::Message;
@@ -20,13 +21,14 @@ use proto::v1::{
 use results::Visibility;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::body::Body;
+use tonic::codec::{Codec, EncodeBuf, Encoder};
 use tonic::codegen::http;
 use tonic::server::{Grpc, NamedService};
 use tonic::{Request, Response, Status};
 use tonic_prost::ProstCodec;
 use tower::service_fn;
 
-use super::shared_answer::{SharedAnswer, SharedCodec};
+use super::Reply;
 use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::{MIN_GAP, ResponseCache};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
@@ -148,10 +150,7 @@ impl ResultsService {
         }
     }
 
-    async fn get_results(
-        &self,
-        request: Request<GetResultsRequest>,
-    ) -> Result<Response<SharedAnswer>, Status> {
+    async fn get_results(&self, request: Request<GetResultsRequest>) -> Reply<SharedAnswer> {
         let access = Access::from_grpc(&request)?;
         let request = request.into_inner();
         status::check_contest_choice(&request.contest, request.all_contests)?;
@@ -163,10 +162,7 @@ impl ResultsService {
         Ok(Response::new(snapshot))
     }
 
-    async fn get_outlook(
-        &self,
-        request: Request<GetOutlookRequest>,
-    ) -> Result<Response<Outlook>, Status> {
+    async fn get_outlook(&self, request: Request<GetOutlookRequest>) -> Reply<Outlook> {
         let request = request.into_inner();
         let wants_all = request.contest.is_empty();
         let contest = contest::choose(&self.core, &request.contest)?;
@@ -192,7 +188,7 @@ impl ResultsService {
     fn watch_results(
         &self,
         request: Request<WatchResultsRequest>,
-    ) -> Result<Response<ReceiverStream<Result<SharedAnswer, Status>>>, Status> {
+    ) -> Reply<ReceiverStream<Result<SharedAnswer, Status>>> {
         let access = Access::from_grpc(&request)?;
         let freshness = request.extensions().get().copied();
         let freshness = freshness.unwrap_or(Freshness::Current);
@@ -251,6 +247,48 @@ async fn watch(
 fn snapshot_pause(streams: usize) -> Duration {
     let streams = u32::try_from(streams).unwrap_or(u32::MAX);
     MIN_GAP.max(PAUSE_PER_STREAM.saturating_mul(streams))
+}
+
+/// The results with every unit have several megabytes, and thousands of clients may request them at the same time. So
+/// they are in two parts: the encoded part that is the same for everyone, and the fields for this caller. Protobuf
+/// fields have no order, so the two parts can simply be concatenated.
+#[derive(Debug, Clone)]
+struct SharedAnswer {
+    common: Bytes,
+    per_caller: ResultsSnapshot,
+}
+
+/// Decodes requests of type `R`, and encodes responses in two parts.
+#[derive(Debug, Default)]
+struct SharedCodec<R>(PhantomData<R>);
+
+impl<R: Message + Default + 'static> Codec for SharedCodec<R> {
+    type Encode = SharedAnswer;
+    type Decode = R;
+    type Encoder = SharedEncoder;
+    type Decoder = <ProstCodec<ResultsSnapshot, R> as Codec>::Decoder;
+
+    fn encoder(&mut self) -> SharedEncoder {
+        SharedEncoder
+    }
+
+    fn decoder(&mut self) -> Self::Decoder {
+        ProstCodec::<ResultsSnapshot, R>::default().decoder()
+    }
+}
+
+#[derive(Debug)]
+struct SharedEncoder;
+
+impl Encoder for SharedEncoder {
+    type Item = SharedAnswer;
+    type Error = Status;
+
+    fn encode(&mut self, answer: SharedAnswer, buffer: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        buffer.put(answer.common);
+        let written = answer.per_caller.encode(buffer);
+        written.map_err(|error| Status::internal(error.to_string()))
+    }
 }
 
 #[cfg(test)]

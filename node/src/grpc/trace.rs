@@ -5,18 +5,15 @@ use proto::v1::trace_server::Trace;
 use proto::v1::{GetUnitRequest, UnitTrace};
 use tonic::{Request, Response, Status};
 
-use super::Service;
 use super::results::catch_up_unless_local;
+use super::{Reply, Service};
 use crate::figures::{contest, trace};
 use crate::front::access::Access;
 use crate::grpc::status;
 
 #[tonic::async_trait]
 impl Trace for Service {
-    async fn get_unit(
-        &self,
-        request: Request<GetUnitRequest>,
-    ) -> Result<Response<UnitTrace>, Status> {
+    async fn get_unit(&self, request: Request<GetUnitRequest>) -> Reply<UnitTrace> {
         let access = Access::from_grpc(&request)?;
         let request = request.into_inner();
         let id = UnitId::parse(&request.unit)

@@ -6,9 +6,9 @@ use proto::v1::{
     GetEntriesResponse, GetInclusionProofRequest, ProofResponse,
 };
 use tlog::{LeafIndex, TreeSize};
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
-use super::Service;
+use super::{Reply, Service};
 use crate::cosigning::receipts::optional_proof;
 use crate::grpc::status;
 
@@ -23,7 +23,7 @@ impl Transparency for Service {
     async fn get_checkpoint(
         &self,
         _request: Request<GetCheckpointRequest>,
-    ) -> Result<Response<GetCheckpointResponse>, Status> {
+    ) -> Reply<GetCheckpointResponse> {
         let core = &self.core;
         let lookup = core.read_low_priority(|_, view| Ok((view.tree_size()?, view.root()?)));
         let (size, root) = lookup.await?;
@@ -35,10 +35,7 @@ impl Transparency for Service {
         }))
     }
 
-    async fn get_entries(
-        &self,
-        request: Request<GetEntriesRequest>,
-    ) -> Result<Response<GetEntriesResponse>, Status> {
+    async fn get_entries(&self, request: Request<GetEntriesRequest>) -> Reply<GetEntriesResponse> {
         let GetEntriesRequest { from, limit } = request.into_inner();
         let limit = match limit {
             0 => MAX_ENTRIES,
@@ -70,7 +67,7 @@ impl Transparency for Service {
     async fn get_inclusion_proof(
         &self,
         request: Request<GetInclusionProofRequest>,
-    ) -> Result<Response<ProofResponse>, Status> {
+    ) -> Reply<ProofResponse> {
         let GetInclusionProofRequest { index, size } = request.into_inner();
         let proof = self.core.read_low_priority(move |_, view| {
             let proof = view.inclusion(LeafIndex::new(index), TreeSize::new(size));
@@ -82,7 +79,7 @@ impl Transparency for Service {
     async fn get_consistency_proof(
         &self,
         request: Request<GetConsistencyProofRequest>,
-    ) -> Result<Response<ProofResponse>, Status> {
+    ) -> Reply<ProofResponse> {
         let GetConsistencyProofRequest { from, to } = request.into_inner();
         let proof = self.core.read_low_priority(move |_, view| {
             let proof = view.consistency(TreeSize::new(from), TreeSize::new(to));
@@ -92,7 +89,7 @@ impl Transparency for Service {
     }
 }
 
-fn proof_response(proof: Option<Vec<tlog::Hash>>) -> Result<Response<ProofResponse>, Status> {
+fn proof_response(proof: Option<Vec<tlog::Hash>>) -> Reply<ProofResponse> {
     let hashes =
         proof.ok_or_else(|| status::invalid("this node's tree has no such size or leaf"))?;
     let hashes = hashes.iter().map(|hash| hash.as_bytes().to_vec().into());

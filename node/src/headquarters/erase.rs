@@ -106,24 +106,21 @@ async fn erase(
     erasure_count: u64,
 ) -> Result<(), EraseError> {
     // The deletions must be in the database before it is rewritten.
-    let rocks_state = Arc::clone(core.replica.state());
     let database = Arc::clone(state);
-    let rewrite = move || {
-        rocks_state.write_pending()?;
+    run_rewrite(core, move |core| {
+        core.replica.state().write_pending()?;
         database.rewrite()
-    };
-    run_rewrite(rewrite).await?;
+    })
+    .await?;
     truncate_log(core).await?;
-    let log = Arc::clone(&core.disk.log);
-    run_rewrite(move || log.rewrite()).await?;
+    run_rewrite(core, |core| core.disk.log.rewrite()).await?;
 
     let images = read(core, |hq| hq.images()).await;
     let images = images.map_err(|_fatal| EraseError::Interrupted)?;
     let hashes = images.iter().filter_map(|it| b64::decode_hash(&it.hash));
     let to_keep: BTreeSet<[u8; 32]> = hashes.map(|hash| *hash.as_bytes()).collect();
-    let core = Arc::clone(core);
     let state = Arc::clone(state);
-    run_disk_io(move || {
+    run_disk_io(core, move |core| {
         core.disk.directory.delete_states_set_aside()?;
         core.metrics.states_set_aside.set(0);
         core.disk.images.retain(&to_keep)?;
@@ -167,23 +164,21 @@ async fn wait_for_status(core: &Core, condition: impl Fn(&ReplicaStatus) -> bool
 }
 
 async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {
-    let core = Arc::clone(core);
-    run_disk_io(move || core.disk.directory.list_snapshots()).await
+    run_disk_io(core, |core| core.disk.directory.list_snapshots()).await
 }
 
 async fn run_rewrite(
-    work: impl FnOnce() -> Result<bool, store::Error> + Send + 'static,
+    core: &Arc<Core>,
+    work: impl FnOnce(&Core) -> Result<bool, store::Error> + Send + 'static,
 ) -> Result<(), EraseError> {
-    if run_disk_io(work).await? {
-        Ok(())
-    } else {
-        Err(EraseError::StillRead)
-    }
+    let is_rewritten = run_disk_io(core, work).await?;
+    is_rewritten.then_some(()).ok_or(EraseError::StillRead)
 }
 
 async fn run_disk_io<T: Send + 'static>(
-    work: impl FnOnce() -> Result<T, store::Error> + Send + 'static,
+    core: &Arc<Core>,
+    work: impl FnOnce(&Core) -> Result<T, store::Error> + Send + 'static,
 ) -> Result<T, EraseError> {
-    let result = crate::process::blocking::run(work).await;
+    let result = core.run_blocking(work).await;
     Ok(result.map_err(|_interrupted| EraseError::Interrupted)??)
 }

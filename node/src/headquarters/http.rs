@@ -3,14 +3,11 @@
 mod access_log;
 pub(crate) mod acts;
 pub(crate) mod calls;
-pub(crate) mod chairs;
 pub(crate) mod desk;
 pub(crate) mod desk_cache;
 pub(crate) mod desk_user;
 pub(crate) mod images;
-pub(crate) mod lookups;
 pub(crate) mod overview;
-pub(crate) mod photographs;
 pub(crate) mod preview;
 mod refusal;
 pub(crate) mod scans;

@@ -14,7 +14,7 @@ use serde::Serialize;
 use crate::Core;
 use crate::figures::CompressedBytes;
 use crate::front::problem::Problem;
-use crate::front::response::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
+use crate::front::response::{JSON, NO_CACHE, accepts_encoding, tagged};
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
@@ -50,12 +50,8 @@ impl CompressedJson {
 
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn respond(&self, headers: &HeaderMap) -> Response {
-        let tagged = TaggedContent {
-            tag: self.tag,
-            cache_control: NO_CACHE,
-            content_type: JSON,
-        };
-        tagged.respond(headers, || smallest_encoding(&self.bytes, headers))
+        let body = || smallest_encoding(&self.bytes, headers);
+        tagged(JSON, NO_CACHE, self.tag, headers, body)
     }
 }
 

@@ -3,13 +3,12 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::response::Response;
 use ledger::AmendView;
 use serde::Serialize;
 use tlog::Hash;
 
 use crate::front::problem::Problem;
-use crate::front::response::{self, IMMUTABLE, TEXT};
+use crate::front::response::{self, IMMUTABLE, Reply, TEXT};
 use crate::{Core, ReadPriority};
 
 /// A manifest version in the list.
@@ -26,7 +25,7 @@ pub(super) struct ManifestVersion {
 }
 
 /// `GET /v1/manifests`
-pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Reply {
     let lookup = core.read_with(ReadPriority::High, |_, view| {
         Ok((view.manifests()?, view.amendments()?))
     });
@@ -49,10 +48,7 @@ pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response,
 
 /// `GET /v1/manifests/{version}`: the note as it was signed. Caches must not keep it, because the next election at this
 /// address also has a version 1.
-pub(super) async fn manifest(
-    State(core): State<Arc<Core>>,
-    Path(version): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn manifest(State(core): State<Arc<Core>>, Path(version): Path<String>) -> Reply {
     let number = tlog::parse_decimal(&version)
         .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
     let lookup = core.read_with(ReadPriority::High, move |_, view| {
@@ -65,10 +61,7 @@ pub(super) async fn manifest(
 }
 
 /// `GET /v1/files/{sha256}`: rules, roster, roll or a policy.
-pub(super) async fn file(
-    State(core): State<Arc<Core>>,
-    Path(hash): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn file(State(core): State<Arc<Core>>, Path(hash): Path<String>) -> Reply {
     let hash = Hash::from_hex(&hash).ok_or_else(|| {
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;

@@ -21,16 +21,16 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::results::visibility;
-use super::results_page::PageCache;
 use crate::Core;
 use crate::consensus::read_barrier;
 use crate::figures::Detail;
-use crate::figures::contest_query::{ContestOrAll, ContestOrFirst};
+use crate::figures::contest::{ContestOrAll, ContestOrFirst};
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, cacheable_json};
 use crate::front::access::Access;
 use crate::front::freshness::Freshness;
 use crate::front::problem::Problem;
+use crate::front::response::Reply;
 
 /// The pause between two events for one page. Together with [`MAX_AGE`], no page is two seconds behind.
 const MIN_GAP: Duration = Duration::from_millis(1_250);
@@ -50,7 +50,7 @@ pub(super) struct EventCache(ResponseCache<(Option<Visibility>, Option<ContestId
 #[derive(Clone)]
 enum Topic {
     Results(Visibility, Access, Option<ContestId>),
-    PageTotals(Arc<PageCache>, Option<ContestId>),
+    PageTotals(Option<ContestId>),
 }
 
 /// One event, encoded once for all clients.
@@ -63,44 +63,33 @@ struct Event {
 /// `GET /v1/results/events?contest=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<EventCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrFirst(contest): ContestOrFirst,
     Extension(freshness): Extension<Freshness>,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let topic = Topic::Results(visibility(&access, &query)?, access, contest);
-    Ok(stream(core, cache, topic, freshness, &headers))
+    Ok(stream(core, topic, freshness, &headers))
 }
 
 /// `GET /v1/page/events?contest=`
 pub(super) async fn page(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<EventCache>>,
-    State(page): State<Arc<PageCache>>,
     ContestOrAll(contest): ContestOrAll,
     Extension(freshness): Extension<Freshness>,
     headers: HeaderMap,
 ) -> Response {
-    let topic = Topic::PageTotals(page, contest);
-    stream(core, cache, topic, freshness, &headers)
+    stream(core, Topic::PageTotals(contest), freshness, &headers)
 }
 
-fn stream(
-    core: Arc<Core>,
-    cache: Arc<EventCache>,
-    topic: Topic,
-    freshness: Freshness,
-    headers: &HeaderMap,
-) -> Response {
+fn stream(core: Arc<Core>, topic: Topic, freshness: Freshness, headers: &HeaderMap) -> Response {
     let last_id = headers.get("last-event-id");
     let last_id = last_id.and_then(|id| tlog::parse_decimal(id.to_str().ok()?));
     let subscriber = Subscriber {
         applied: core.replica.applied_watch(),
         topic,
         core: Arc::clone(&core),
-        cache,
         last_sent: last_id,
         is_confirmed: false,
         send_at: Instant::now(),
@@ -118,14 +107,12 @@ fn stream(
 
 struct Subscriber {
     core: Arc<Core>,
-    cache: Arc<EventCache>,
     applied: watch::Receiver<AppliedPosition>,
     topic: Topic,
     /// The number of leaves of the last event.
     last_sent: Option<u64>,
     /// Whether this node is known not to lag. If it then has fewer leaves than the client, it has another log.
     is_confirmed: bool,
-    /// The earliest time for the next event.
     send_at: Instant,
 }
 
@@ -155,7 +142,7 @@ impl Subscriber {
                 }
             } else if self.last_sent != Some(tree_size) {
                 sleep_until(self.send_at).await;
-                let newest = self.cache.event(&self.core, self.topic.clone());
+                let newest = self.core.api.events.event(&self.core, self.topic.clone());
                 let event = newest.await.ok()?;
                 // The newest event may be a moment old, and no newer than the client's last one.
                 let is_new = is_behind || self.last_sent < Some(event.tree_size);
@@ -180,7 +167,7 @@ impl EventCache {
     async fn event(&self, core: &Arc<Core>, topic: Topic) -> Result<Arc<Event>, Problem> {
         let key = match topic {
             Topic::Results(visibility, _, contest) => (Some(visibility), contest),
-            Topic::PageTotals(_, contest) => (None, contest),
+            Topic::PageTotals(contest) => (None, contest),
         };
         let compute = async {
             let read = core.read_low_priority(move |core, view| {
@@ -189,7 +176,7 @@ impl EventCache {
                     Topic::Results(visibility, ..) => {
                         cacheable_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)
                     }
-                    Topic::PageTotals(page, _) => serde_json::json!(page.totals(core, view)?),
+                    Topic::PageTotals(_) => serde_json::json!(core.api.page.totals(core, view)?),
                 };
                 Ok((view.tree_size()?.get(), json.to_string()))
             });

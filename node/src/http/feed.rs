@@ -5,26 +5,27 @@ use std::sync::Arc;
 
 use axum::extract::{Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::IntoResponse;
 use results::Download;
 
 use super::compressed_json::smallest_encoding;
+use crate::Core;
 use crate::cache_headers::ResultsCacheHeaders;
-use crate::figures::contest_query::ContestOrFirst;
-use crate::figures::export_cache::ExportCache;
+use crate::figures::contest::ContestOrFirst;
+use crate::figures::export_cache;
 use crate::front::problem::Problem;
-use crate::front::response::{JSON, NO_CACHE, TaggedContent};
+use crate::front::response::{JSON, NO_CACHE, Reply, tagged};
 
 /// The size of the log that a file was made from.
 const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
 
 /// `GET /v1/feed?contest=&cursor=&limit=`
 pub(super) async fn page(
-    State(exports): State<Arc<ExportCache>>,
+    State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrFirst(contest): ContestOrFirst,
     cache_headers: ResultsCacheHeaders,
-) -> Result<Response, Problem> {
+) -> Reply {
     let number = |name: &str| match query.get(name) {
         None => Ok(0),
         Some(text) => tlog::parse_decimal(text)
@@ -32,36 +33,33 @@ pub(super) async fn page(
     };
     let cursor = number("cursor")?;
     let limit = number("limit")?;
-    let page = exports.page(contest, cursor, limit).await?;
+    let page = export_cache::page(&core, contest, cursor, limit).await?;
     Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.page).into_response())
 }
 
 /// `GET /v1/exports/{format}?contest=`
 pub(super) async fn file(
-    State(exports): State<Arc<ExportCache>>,
+    State(core): State<Arc<Core>>,
     Path(format): Path<String>,
     ContestOrFirst(contest): ContestOrFirst,
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let format =
         Download::parse(&format).ok_or_else(|| Problem::not_found(Download::FORMATS_HINT))?;
-    let export_set = exports.export_set_for(format, contest).await?;
-    let file = exports.file(&export_set, format).await?;
+    let export_set = export_cache::export_set_for(&core, format, contest).await?;
+    let file = export_cache::file(&core, &export_set, format).await?;
     let name = format.file_name(&export_set.publication);
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\""));
     let disposition = disposition.unwrap_or_else(|_| HeaderValue::from_static("attachment"));
     let size = HeaderValue::from(export_set.publication.log.size.get());
     // The same log always gives the same file, except for the time of its creation.
-    let tagged = TaggedContent {
-        tag: tlog::sha256(&file.uncompressed),
-        cache_control: NO_CACHE,
-        content_type: format.media_type(),
-    };
+    let tag = tlog::sha256(&file.uncompressed);
     let file_headers = [
         (header::CONTENT_DISPOSITION, disposition),
         (TREE_SIZE, size),
     ];
-    let file = tagged.respond(&headers, || smallest_encoding(&file, &headers));
+    let body = || smallest_encoding(&file, &headers);
+    let file = tagged(format.media_type(), NO_CACHE, tag, &headers, body);
     Ok((file_headers, cache_headers, file).into_response())
 }

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Path, Query, State};
-use axum::response::Response;
 use ledger::{Fault, Tables, View};
 use tlog::witness::AddCheckpoint;
 use tlog::{EntryBundle, LeafIndex, Tile, TreeSize};
@@ -14,10 +13,10 @@ use tlog::{EntryBundle, LeafIndex, Tile, TreeSize};
 use crate::Core;
 use crate::cosigning::receipts;
 use crate::front::problem::Problem;
-use crate::front::response::{self, BYTES, IMMUTABLE};
+use crate::front::response::{self, BYTES, IMMUTABLE, Reply};
 
 /// `GET /checkpoint`
-pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Reply {
     let size = core.applied_size();
     let newest = core.disk.checkpoints.newest_within(size);
     let newest = newest.map_err(|error| unreadable(&error))?.ok_or_else(|| {
@@ -27,22 +26,16 @@ pub(super) async fn checkpoint(State(core): State<Arc<Core>>) -> Result<Response
 }
 
 /// `GET /tile/<L>/<N>[.p/<W>]`
-pub(super) async fn tile(
-    State(core): State<Arc<Core>>,
-    Path(path): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn tile(State(core): State<Arc<Core>>, Path(path): Path<String>) -> Reply {
     tile_response(core, &format!("tile/{path}")).await
 }
 
 /// `GET /tile/entries/<N>[.p/<W>]`
-pub(super) async fn entries(
-    State(core): State<Arc<Core>>,
-    Path(path): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn entries(State(core): State<Arc<Core>>, Path(path): Path<String>) -> Reply {
     tile_response(core, &format!("tile/entries/{path}")).await
 }
 
-async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
+async fn tile_response(core: Arc<Core>, path: &str) -> Reply {
     let kind = TileKind::parse(path)?;
     let lookup = core.read_low_priority(move |core, view| {
         let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
@@ -62,7 +55,6 @@ async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem>
     })
 }
 
-/// The content that a path under `/tile/` names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum TileKind {
     Hashes(Tile),
@@ -113,7 +105,7 @@ impl TileKind {
 pub(super) async fn consistency(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
-) -> Result<Response, Problem> {
+) -> Reply {
     let (from, to) = parse_sizes(&query)?;
     let applied = core.applied_size();
     let checkpoint = match to {

@@ -3,17 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use axum::extract::{Query, State};
+use axum::extract::{Extension, Query, State};
 use axum::http::StatusCode;
-use axum::response::Response;
 use reqwest::Url;
 use serde::Serialize;
 use tlog::b64;
 
 use crate::Core;
 use crate::config::ZoneName;
-use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::identity::tls::TlsIdentity;
 use crate::operations::readiness;
 
@@ -80,8 +78,8 @@ pub(super) async fn readyz(
 /// `GET /v1/status`
 pub(super) async fn status(
     State(core): State<Arc<Core>>,
-    State(certificate): State<Arc<TlsIdentity>>,
-) -> Result<Response, Problem> {
+    Extension(certificate): Extension<TlsIdentity>,
+) -> Reply {
     let checks = readiness::current_checks(&core).await;
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
@@ -108,7 +106,7 @@ pub(super) async fn status(
         tree_size,
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
-        plain_pages: core.http_origins.clone(),
+        plain_pages: core.config.local_page_origins(),
         page_hosts: page_hosts(&certificate.current().hosts, &core.page_origins, &nodes),
         nodes,
         rehearsal_directories: if rehearsal {
@@ -116,7 +114,7 @@ pub(super) async fn status(
         } else {
             Vec::new()
         },
-        time_zone: core.publication_config.time_zone.clone(),
+        time_zone: core.config.publisher.time_zone.clone(),
     };
     Ok(response::json(&node))
 }

@@ -21,7 +21,7 @@ use crate::figures::trace;
 use crate::front::access::Access;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::response::{self, ReceiptFormat};
+use crate::front::response::{self, ReceiptFormat, Reply};
 use crate::{Core, ReadPriority};
 
 const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
@@ -33,7 +33,7 @@ pub(super) async fn receipt(
     Path(leaf_id): Path<String>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let level = match query.get("level") {
         None => ReceiptLevel::Receipt,
         Some(text) => ReceiptLevel::parse(text)
@@ -64,7 +64,7 @@ pub(super) async fn receipt_response(
     core: &Arc<Core>,
     receipt: Bytes,
     format: ReceiptFormat,
-) -> Result<Response, Problem> {
+) -> Reply {
     let mut response = match format {
         ReceiptFormat::File => response::text(receipt),
         ReceiptFormat::Json => {
@@ -85,13 +85,11 @@ pub(super) async fn receipt_response(
 async fn level(core: &Arc<Core>, receipt: &UnverifiedReceipt) -> Result<ReceiptLevel, Problem> {
     let signed = receipt.checkpoint();
     let active = core.active_manifest(signed.checkpoint().size).await?;
-    let checkpoint_level = active.map(|active| active.level_of(signed));
-    Ok(match checkpoint_level {
-        Some(CheckpointLevel::Final) => ReceiptLevel::Final,
-        Some(CheckpointLevel::Majority | CheckpointLevel::Witnessable) | None => {
-            ReceiptLevel::Receipt
-        }
-    })
+    if active.is_some_and(|active| active.level_of(signed) == CheckpointLevel::Final) {
+        Ok(ReceiptLevel::Final)
+    } else {
+        Ok(ReceiptLevel::Receipt)
+    }
 }
 
 /// A leaf without a receipt.
@@ -231,7 +229,7 @@ impl From<Head> for HeadJson {
 pub(super) async fn current_report(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
-) -> Result<Response, Problem> {
+) -> Reply {
     let id = unit_id(&unit)?;
     let lookup = core.read_with(ReadPriority::High, move |_, view| {
         let unit_view = view.unit(&id)?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::extract::{Extension, Query, State};
 use axum::http::HeaderMap;
-use axum::response::{IntoResponse, Response};
+use axum::response::IntoResponse;
 use caucus::ContestId;
 use results::Visibility;
 use results::canvass::Canvass;
@@ -14,14 +14,14 @@ use results::canvass::Canvass;
 use super::compressed_json::CompressedJson;
 use crate::Core;
 use crate::cache_headers::ResultsCacheHeaders;
-use crate::figures::contest_query::ContestOrFirst;
+use crate::figures::contest::ContestOrFirst;
 use crate::figures::outlook::{self, OpenUnitFilter};
 use crate::figures::response_cache::ResponseCache;
 use crate::figures::snapshot::{self, cacheable_json};
-use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::{CACHED_SNAPSHOTS, Detail};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
+use crate::front::response::Reply;
 
 /// The largest age of the complete results, the outlook and the timeline. A cache adds up to three seconds, and a hold
 /// must be visible within five.
@@ -54,13 +54,12 @@ impl Default for ResultsCache {
 /// `GET /v1/results?contest=&areas=&units=&unreleased=`
 pub(super) async fn results(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrFirst(contest): ContestOrFirst,
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let units = parse_flag(&query, "units")?;
     let areas = !query.contains_key("areas") || parse_flag(&query, "areas")?;
     let detail = match (units, areas) {
@@ -72,9 +71,9 @@ pub(super) async fn results(
     let compute = CompressedJson::read(&core, contest, move |core, view| {
         snapshot::read(core, view, detail, visibility).map(|it| cacheable_json(&it))
     });
-    let size = core.applied_size().get();
     let key = (detail, visibility, contest);
-    let newest = cache.results.get(key, size, MAX_AGE, compute);
+    let cache = &core.api.results.results;
+    let newest = cache.get(key, core.applied_size().get(), MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
@@ -82,13 +81,12 @@ pub(super) async fn results(
 /// `GET /v1/outlook`
 pub(super) async fn outlook(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrFirst(contest): ContestOrFirst,
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let visibility = visibility(&access, &query)?;
     let (visibility, filter, limit) = match query.get("question").map(String::as_str) {
         None => (visibility, OpenUnitFilter::All, MAX_OPEN_UNITS),
@@ -106,9 +104,9 @@ pub(super) async fn outlook(
     let compute = CompressedJson::read(&core, contest, move |_, view| {
         outlook::read(view, visibility, filter, limit)
     });
-    let size = core.applied_size().get();
     let key = (filter, visibility, contest);
-    let newest = cache.outlook.get(key, size, MAX_AGE, compute);
+    let cache = &core.api.results.outlook;
+    let newest = cache.get(key, core.applied_size().get(), MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
@@ -116,16 +114,15 @@ pub(super) async fn outlook(
 /// `GET /v1/canvass?unreleased=`
 pub(super) async fn canvass(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let visibility = visibility(&access, &query)?;
     let compute = CompressedJson::read(&core, None, move |_, view| Canvass::read(view, visibility));
-    let size = core.applied_size().get();
-    let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
+    let cache = &core.api.results.canvass;
+    let newest = cache.get(visibility, core.applied_size().get(), MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
     Ok((cache_headers.only_if_released(visibility), answer).into_response())
 }
@@ -133,20 +130,18 @@ pub(super) async fn canvass(
 /// `GET /v1/timeline`: the course of the night.
 pub(super) async fn timeline(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<ResultsCache>>,
-    State(reader): State<Arc<TimelineReader>>,
     ContestOrFirst(contest): ContestOrFirst,
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let compute = async {
-        let timeline = reader.read(&core).await?;
+        let timeline = core.api.timeline.read(&core).await?;
         let size = timeline.size.get();
         let read = CompressedJson::read(&core, contest, move |_, view| timeline.to_json(view));
         read.await.map(|(_, json)| (size, json))
     };
-    let size = core.applied_size().get();
-    let newest = cache.timeline.get(contest, size, MAX_AGE, compute);
+    let cache = &core.api.results.timeline;
+    let newest = cache.get(contest, core.applied_size().get(), MAX_AGE, compute);
     Ok((cache_headers.for_page(), newest.await?.respond(&headers)).into_response())
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use axum::extract::{Path, State};
 use axum::http::HeaderMap;
-use axum::response::{IntoResponse as _, Response};
+use axum::response::IntoResponse as _;
 use caucus::ContestId;
 use ledger::{Fault, Tables, View};
 use parking_lot::Mutex;
@@ -15,12 +15,10 @@ use results::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Tota
 
 use super::compressed_json::CompressedJson;
 use crate::cache_headers::ResultsCacheHeaders;
-use crate::figures::paper_cache::PaperCache;
 use crate::figures::response_cache::ResponseCache;
-use crate::figures::timeline_reader::TimelineReader;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::headquarters::http::scans;
 use crate::{Core, ReadPriority};
 
@@ -34,7 +32,6 @@ pub(super) const NEWEST_CORRECTIONS: usize = 4;
 pub(super) struct PageCache {
     documents: ResponseCache<(Document, Option<ContestId>), CompressedJson>,
     colours: Mutex<Colours>,
-    pub(super) papers: Arc<PaperCache>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,8 +55,8 @@ impl PageCache {
         colours.update(view)?;
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
-            totals.time_zone = core.publication_config.time_zone.clone().map(|zone| zone.0);
-            totals.paper = self.papers.read(&view.of_contest(None))?.counts();
+            totals.time_zone = core.config.publisher.time_zone.clone().map(|zone| zone.0);
+            totals.paper = core.api.papers(&view.of_contest(None))?.counts();
         }
         Ok(totals)
     }
@@ -69,65 +66,56 @@ impl PageCache {
         colours.update(view)?;
         Contests::read(view, &colours)
     }
+}
 
-    async fn compute(
-        self: Arc<Self>,
-        core: &Arc<Core>,
-        timeline: &TimelineReader,
-        (document, contest): (Document, Option<ContestId>),
-    ) -> Result<(u64, CompressedJson), Problem> {
-        match document {
-            Document::Totals => {
-                CompressedJson::read(core, contest, move |core, view| self.totals(core, view)).await
-            }
-            Document::Counties => {
-                CompressedJson::read(core, contest, |_, view| Counties::read(view)).await
-            }
-            Document::Precincts => {
-                CompressedJson::read(core, contest, |_, view| Precincts::read(view)).await
-            }
-            Document::Contests => {
-                CompressedJson::read(core, None, move |_, view| self.contests(view)).await
-            }
-            Document::Corrections(limit) => {
-                let timeline = timeline.read(core).await?;
-                let size = timeline.size.get();
-                let read = CompressedJson::read(core, contest, move |_, view| {
-                    timeline.corrections.newest(view, limit)
-                });
-                Ok((size, read.await?.1))
-            }
-            Document::Disputes => {
-                let timeline = timeline.read(core).await?;
-                let size = timeline.size.get();
-                let read = CompressedJson::read(core, contest, move |_, view| {
-                    timeline.disputes.list(view, Visibility::Released)
-                });
-                Ok((size, read.await?.1))
-            }
+async fn compute(
+    core: &Arc<Core>,
+    document: Document,
+    contest: Option<ContestId>,
+) -> Result<(u64, CompressedJson), Problem> {
+    match document {
+        Document::Totals => {
+            CompressedJson::read(core, contest, |core, view| core.api.page.totals(core, view)).await
+        }
+        Document::Counties => {
+            CompressedJson::read(core, contest, |_, view| Counties::read(view)).await
+        }
+        Document::Precincts => {
+            CompressedJson::read(core, contest, |_, view| Precincts::read(view)).await
+        }
+        Document::Contests => {
+            CompressedJson::read(core, None, |core, view| core.api.page.contests(view)).await
+        }
+        Document::Corrections(limit) => {
+            let timeline = core.api.timeline.read(core).await?;
+            let size = timeline.size.get();
+            let read = CompressedJson::read(core, contest, move |_, view| {
+                timeline.corrections.newest(view, limit)
+            });
+            Ok((size, read.await?.1))
+        }
+        Document::Disputes => {
+            let timeline = core.api.timeline.read(core).await?;
+            let size = timeline.size.get();
+            let read = CompressedJson::read(core, contest, move |_, view| {
+                timeline.disputes.list(view, Visibility::Released)
+            });
+            Ok((size, read.await?.1))
         }
     }
 }
-
-/// The parts that the handler of a document needs.
-type Extractors = (
-    State<Arc<Core>>,
-    State<Arc<PageCache>>,
-    State<Arc<TimelineReader>>,
-    ResultsCacheHeaders,
-    HeaderMap,
-);
 
 /// `GET /v1/contests`, and `GET /v1/page/totals`, `counties`, `precincts`, `corrections`, `changes` and `disputes`
 pub(super) async fn document(
     document: Document,
     contest: Option<ContestId>,
-    (State(core), State(cache), State(timeline), cache_headers, headers): Extractors,
-) -> Result<Response, Problem> {
+    (State(core), cache_headers, headers): (State<Arc<Core>>, ResultsCacheHeaders, HeaderMap),
+) -> Reply {
     let key = (document, contest);
-    let compute = Arc::clone(&cache).compute(&core, &timeline, key);
+    let compute = compute(&core, document, contest);
     let size = core.applied_size().get();
-    let newest = cache.documents.get(key, size, MAX_AGE, compute).await?;
+    let cache = &core.api.page.documents;
+    let newest = cache.get(key, size, MAX_AGE, compute).await?;
     Ok((cache_headers.for_page(), newest.respond(&headers)).into_response())
 }
 
@@ -136,7 +124,7 @@ pub(super) async fn precinct(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
     cache_headers: ResultsCacheHeaders,
-) -> Result<Response, Problem> {
+) -> Reply {
     let id = unit_id(&unit)?;
     let lookup = core.read_tables(ReadPriority::Low, move |_, tables| {
         let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {

@@ -5,12 +5,14 @@
     expect(dead_code, reason = "only a test reads the descriptions")
 )]
 
+use std::sync::Arc;
+
 use axum::handler::Handler;
 use axum::routing::{self, MethodRouter};
 use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 
-use super::AppState;
+use crate::Core;
 use crate::front::policy::CallPolicy;
 use crate::front::response::JSON;
 
@@ -20,7 +22,7 @@ pub(super) const TEXT: &str = "text/plain";
 pub(super) struct Route {
     pub(super) path: &'static str,
     pub(super) policy: CallPolicy,
-    pub(super) handler: MethodRouter<AppState>,
+    pub(super) handler: MethodRouter<Arc<Core>>,
     pub(super) method: &'static str,
     pub(super) summary: &'static str,
     pub(super) query: Vec<Parameter>,
@@ -62,7 +64,7 @@ impl Route {
     pub(super) fn get<T: 'static>(
         path: &'static str,
         policy: CallPolicy,
-        handler: impl Handler<T, AppState>,
+        handler: impl Handler<T, Arc<Core>>,
     ) -> Self {
         Self::new("get", path, policy, routing::get(handler))
     }
@@ -70,7 +72,7 @@ impl Route {
     pub(super) fn post<T: 'static>(
         path: &'static str,
         policy: CallPolicy,
-        handler: impl Handler<T, AppState>,
+        handler: impl Handler<T, Arc<Core>>,
     ) -> Self {
         Self::new("post", path, policy, routing::post(handler))
     }
@@ -79,7 +81,7 @@ impl Route {
         method: &'static str,
         path: &'static str,
         policy: CallPolicy,
-        handler: MethodRouter<AppState>,
+        handler: MethodRouter<Arc<Core>>,
     ) -> Self {
         Self {
             path,

@@ -10,15 +10,14 @@ use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, receipts, results, results_page,
     submit, units,
 };
-use crate::figures::contest_query::ContestOrAll;
+use crate::figures::contest::ContestOrAll;
 use crate::front::policy::{
     CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC,
     PUBLIC_RESULTS, RECEIPT,
 };
 use crate::front::response::{self, BYTES, JSON, NO_CACHE};
 use crate::headquarters::http::{
-    acts, calls, chairs, desk, images, lookups, overview, photographs, preview, scans, sheets,
-    statement,
+    acts, calls, desk, images, overview, preview, scans, sheets, statement,
 };
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
@@ -290,7 +289,7 @@ fn headquarters() -> Vec<Route> {
             )
             .security(ANY_CALLER)
             .returns_json("Desk"),
-        Route::get("/v1/headquarters/units/{unit}", DESK, lookups::history)
+        Route::get("/v1/headquarters/units/{unit}", DESK, sheets::history)
             .summary("A precinct's items at headquarters tonight, for signed-in people")
             .security(SIGNED_IN)
             .returns_list("ItemOfUnit"),
@@ -411,7 +410,7 @@ fn overviews() -> Vec<Route> {
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .returns_json("SheetNotes"),
-        Route::get("/v1/headquarters/chairs", DESK, chairs::chairs)
+        Route::get("/v1/headquarters/chairs", DESK, overview::chairs)
             .summary("Each chair's progress and contact details, for signed-in people")
             .security(SIGNED_IN)
             .compressed()
@@ -433,7 +432,7 @@ fn calls_and_images() -> Vec<Route> {
             .summary("A photograph of a sheet, for signed-in people and registrars")
             .security(&[Some("session"), Some("registrar")])
             .returns_bytes(&[BYTES]),
-        Route::get("/v1/headquarters/photographs", DESK, photographs::list)
+        Route::get("/v1/headquarters/photographs", DESK, images::list)
             .summary("Every stored photograph with its precinct, for registrars")
             .security(&[Some("registrar")])
             .returns_list("Photograph"),

@@ -14,7 +14,7 @@ use bytes::Bytes;
 
 use crate::Core;
 use crate::front::networks;
-use crate::front::response::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding, build};
+use crate::front::response::{IMMUTABLE, SHARED_CACHE, accepts_encoding, build, tagged};
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
@@ -40,7 +40,7 @@ pub(super) async fn desk(
     uri: Uri,
     headers: HeaderMap,
 ) -> Response {
-    match networks::check(&state.desk_networks, &extensions) {
+    match networks::check(&state.config.desks, &extensions) {
         Ok(()) => page(state, uri, headers).await,
         Err(outside) => outside.page(),
     }
@@ -75,7 +75,8 @@ pub(super) async fn page(
         let headers = [(header::CACHE_CONTROL, "no-store")];
         return (StatusCode::SERVICE_UNAVAILABLE, headers, Html(NO_LOG_PAGE)).into_response();
     }
-    let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.http_origins));
+    let policy = is_page(path)
+        .then(|| content_policy(&core.api_addresses(), &core.config.local_page_origins()));
     let response = file_response(path, file, policy.as_deref(), &request_headers);
     let Some(policy) = policy else {
         return response;
@@ -120,12 +121,8 @@ fn file_response(
         "board.html" | "feeds.html" => SHARED_CACHE,
         _ => PRIVATE_CACHE,
     };
-    let tagged = TaggedContent {
-        tag: hash,
-        cache_control,
-        content_type: media_type(path),
-    };
-    tagged.respond(request_headers, || {
+    let content_type = media_type(path);
+    tagged(content_type, cache_control, hash, request_headers, || {
         let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
             let compressed = accepts_encoding(request_headers, encoding)
                 .then(|| PageFiles::get(&format!("{path}{suffix}")));

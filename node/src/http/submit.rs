@@ -22,7 +22,7 @@ use super::receipts::{self, HeadJson};
 use crate::Core;
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
-use crate::front::response::{self, ReceiptFormat};
+use crate::front::response::{self, ReceiptFormat, Reply};
 use crate::front::{Caller, SHORT_RETRY};
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
@@ -35,7 +35,7 @@ pub(super) async fn submit(
     extensions: Extensions,
     headers: HeaderMap,
     body: Bytes,
-) -> Result<Response, Problem> {
+) -> Reply {
     let caller = Caller::from_extensions(&extensions);
     let note = submitted_note(&headers, body)?;
     let SubmitAnswer { outcome, receipt } =

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Extension, Path, Query, State};
-use axum::response::Response;
 use caucus::{CountyId, Standing};
 use proto::convert::answer::read_head;
 use proto::v1::{UnitResult, UnitTrace};
@@ -13,13 +12,13 @@ use tlog::b64;
 
 use super::receipts::HeadJson;
 use super::unit_search::UnitSearch;
-use crate::figures::contest_query::ContestOrAll;
+use crate::figures::contest::ContestOrAll;
 use crate::figures::trace;
 use crate::figures::unit::{UnitRow, county_name};
 use crate::front::access::Access;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::headquarters::http::scans::{self, ReleasedScan};
 use crate::{Core, ReadPriority};
 
@@ -33,7 +32,7 @@ pub(super) async fn list(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
     ContestOrAll(contest): ContestOrAll,
-) -> Result<Response, Problem> {
+) -> Reply {
     let county_id = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
     let standing = query.get("standing").map(|word| {
@@ -93,7 +92,7 @@ pub(super) async fn unit(
     Extension(access): Extension<Access>,
     Path(unit): Path<String>,
     ContestOrAll(contest): ContestOrAll,
-) -> Result<Response, Problem> {
+) -> Reply {
     let id = unit_id(&unit)?;
     let traced = trace::read(&core, id.clone(), contest, access.read_access().clone()).await?;
     access.check_unit(&core, &id)?;
@@ -170,10 +169,7 @@ pub(super) struct SheetJson {
 }
 
 /// `GET /v1/units/{unit}/sheet`
-pub(super) async fn sheet(
-    State(core): State<Arc<Core>>,
-    Path(unit): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String>) -> Reply {
     let id = unit_id(&unit)?;
     let read = core.read_with(ReadPriority::High, move |core, view| {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
@@ -232,10 +228,7 @@ pub(super) struct CardOwner {
 }
 
 /// `GET /v1/cards/{key}`: the owner's name, so that people who type a card's code need not type the name as well.
-pub(super) async fn card(
-    State(core): State<Arc<Core>>,
-    Path(key): Path<String>,
-) -> Result<Response, Problem> {
+pub(super) async fn card(State(core): State<Arc<Core>>, Path(key): Path<String>) -> Reply {
     let public_key = tlog::Hash::from_hex(&key)
         .ok_or_else(|| Problem::invalid("a public key has 64 hexadecimal digits"))?;
     let found = core.read_with(ReadPriority::High, move |_, view| {

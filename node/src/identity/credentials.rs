@@ -13,7 +13,7 @@ use replica::grpc::GrpcTransport;
 use tlog::{Hash, sha256};
 
 use crate::NodeError;
-use crate::config::{Api, Peers};
+use crate::config::{Api, Config, Peers};
 use crate::identity::tls::{self, PeerCredentials, PeerName, TlsIdentity};
 use crate::process::blocking;
 use crate::process::clock::Clock;
@@ -58,23 +58,22 @@ enum ReloadTiming {
 impl Credentials {
     /// Reads both certificates. The node does not start if one of them cannot be used.
     pub(crate) fn new(
-        api: Api,
-        peers: Peers,
+        config: &Config,
         credentials: &PeerCredentials,
         transport: Arc<GrpcTransport>,
         clock: Arc<dyn Clock>,
         metrics: Arc<Metrics>,
         secret_policy: SecretFilePolicy,
     ) -> Result<Self, NodeError> {
-        let (api_certificate, api_expires) = tls::load_api(&api, secret_policy)?;
+        let (api_certificate, api_expires) = tls::load_api(&config.api, secret_policy)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
         expiry.set(CertificateUse::Peers, credentials.expires);
-        let hashes = [hash_api_files(&api), hash_peer_files(&peers)];
+        let hashes = [hash_api_files(&config.api), hash_peer_files(&config.peers)];
         Ok(Self {
             name: credentials.name.clone(),
-            api,
-            peers,
+            api: config.api.clone(),
+            peers: config.peers.clone(),
             transport,
             clock,
             metrics,
@@ -97,7 +96,6 @@ impl Credentials {
         }
     }
 
-    /// Checks the files now, and loads new ones immediately.
     pub(crate) fn reload(&self) {
         self.reload_if_changed(ReloadTiming::AtOnce);
     }

@@ -127,11 +127,7 @@ async fn measure_units(core: &Arc<Core>) {
             core.metrics.units.set(standing.as_str(), count);
         }
         if let Some(active) = active {
-            let kind = if active.is_rehearsal() {
-                "rehearsal"
-            } else {
-                "live"
-            };
+            let kind = active.manifest.kind.as_str();
             let election = &core.whoami.election;
             core.metrics.election_info.set_pair(election, kind, 1);
         }

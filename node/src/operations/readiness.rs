@@ -5,7 +5,6 @@
 
 mod clock;
 mod links;
-mod log_time;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -129,7 +128,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         check(NodeCheck::Member, member),
         check(NodeCheck::Cosigning, check_cosigning(core)),
         check(NodeCheck::Clock, ClockOffset::measure(core).check()),
-        check(NodeCheck::LogTime, log_time::check(core)),
+        check(NodeCheck::LogTime, clock::check_log_time(core)),
         check(NodeCheck::Address, check_address(core, &status)),
         check(NodeCheck::Links, links),
         check(NodeCheck::Certificates, check_expiry(core)),
@@ -308,11 +307,11 @@ fn check_address(core: &Core, status: &ReplicaStatus) -> Verdict {
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
 fn compare_addresses(whoami: &NodeIdentity, member: &PeerNode, is_unreachable: bool) -> Verdict {
-    let peers = (whoami.peer_address.as_str(), member.peer_address.as_str());
-    let api = (whoami.api_address.as_str(), member.api_address.as_str());
+    let peers = (whoami.peer_address.to_string(), &member.peer_address);
+    let api = (whoami.api_address.to_string(), &member.api_address);
     let mismatches = [("peers", peers), ("api", api)].into_iter();
     let mismatches: Vec<String> = mismatches
-        .filter(|(_, (configured, listed))| configured != listed)
+        .filter(|(_, (configured, listed))| configured != *listed)
         .map(|(section, (configured, listed))| {
             format!("`{section}.advertise` is {configured}, but the member list has {listed}")
         })

@@ -23,7 +23,6 @@ pub(crate) struct AllowedBuilds {
     newest: Mutex<Option<SignedBuildFreeze>>,
     /// Whether another member has sent its freeze in this run.
     is_up_to_date: AtomicBool,
-    /// Whether the node was ready in this run.
     was_ready: AtomicBool,
 }
 

@@ -1,8 +1,11 @@
 //! Checks whether an order comes from an administrator of this election and is still valid.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use ledger::{Fault, Tables, View};
+use parking_lot::Mutex;
 use receipt::leaf::Role;
 use receipt::{Election, Header, Manifest, Order, OrderVerb};
 use tlog::{Hash, SignedNote, UnixSeconds, VerifierKey};
@@ -11,7 +14,6 @@ use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::consensus::read_barrier;
 use crate::identity::whoami;
-use crate::orders::administrators::{self, signed_by};
 
 /// An order is valid for at most this many seconds after it was signed. That is enough for a slow connection, and too
 /// short for a person who finds the order later.
@@ -26,6 +28,23 @@ pub(crate) struct SignedOrder {
     pub(crate) unconfirmed_for: Option<Duration>,
 }
 
+/// The orders that this process has seen, so that each is carried out only once. They are removed when they expire.
+#[derive(Debug, Default)]
+pub(crate) struct SeenOrders {
+    orders: Mutex<BTreeMap<[u8; 32], UnixSeconds>>,
+    /// Locked while an order is carried out, or while the leader changes the voters by itself.
+    pub(crate) execution_lock: tokio::sync::Mutex<()>,
+}
+
+impl SeenOrders {
+    /// Records an order by the hash of its text. Returns whether it is new.
+    pub(crate) fn insert_new(&self, hash: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
+        let mut orders = self.orders.lock();
+        orders.retain(|_, until| *until >= now);
+        orders.insert(hash, until).is_none()
+    }
+}
+
 /// Reads an order and checks everything except the requested change.
 ///
 /// The order must be signed by an administrator in the newest state of the cluster. A node without contact to the
@@ -38,7 +57,7 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     let age = core.observations().confirmation_age(uptime);
     let unconfirmed_for = confirmed.is_err().then_some(age.unwrap_or(uptime));
     let copy = note.clone();
-    let is_admin = core.read(move |_, view| administrators::have_signed(view, &copy));
+    let is_admin = core.read(move |_, view| signed_by_admin(view, &copy));
     if !is_admin.await? {
         return Err(not_signed_by_administrators().into());
     }
@@ -202,8 +221,28 @@ pub(super) fn not_signed_by_administrators() -> OrderRefusal {
     OrderRefusal::new("no_authority", message, advice)
 }
 
+/// Whether an active administrator has signed, according to this state.
+pub(crate) fn signed_by_admin<T: Tables>(
+    view: &View<'_, T>,
+    note: &SignedNote,
+) -> Result<bool, Fault> {
+    let keys = view.keys_of(Role::Admin)?;
+    let keys = keys.iter().filter_map(|key| VerifierKey::parse(key).ok());
+    Ok(signed_by(note, &keys.collect::<Vec<_>>()))
+}
+
+fn signed_by<'k>(note: &SignedNote, keys: impl IntoIterator<Item = &'k VerifierKey>) -> bool {
+    let lines = note.signatures();
+    keys.into_iter().any(|key| {
+        let mut key_lines = lines.iter().filter(|line| key.is_claimed_by(line));
+        key_lines.any(|line| key.verifies(note.text(), line))
+    })
+}
+
 #[cfg(test)]
 mod tests {
+    use tlog::{KeyName, SignerKey};
+
     use super::*;
 
     #[test]
@@ -222,5 +261,28 @@ mod tests {
                 "{until} {now}"
             );
         }
+    }
+
+    #[test]
+    fn an_order_is_new_once_and_forgotten_when_it_has_run_out() {
+        let at = UnixSeconds::new;
+        let seen = SeenOrders::default();
+        assert!(seen.insert_new([1; 32], at(10), at(5)));
+        assert!(!seen.insert_new([1; 32], at(10), at(10)));
+        assert!(seen.insert_new([2; 32], at(20), at(11)));
+        assert_eq!(seen.orders.lock().len(), 1);
+    }
+
+    #[test]
+    fn only_a_signature_that_verifies_counts() {
+        let key = |seed| SignerKey::from_seed(KeyName::parse("e/hq/admin-1").unwrap(), [seed; 32]);
+        let admin = key(1);
+        let other = key(2);
+        let note = |line| SignedNote::assemble("one\n", vec![line]).unwrap();
+        let keys = [admin.verifier().clone()];
+        assert!(signed_by(&note(admin.sign("one\n")), &keys));
+        assert!(!signed_by(&note(admin.sign("two\n")), &keys));
+        assert!(!signed_by(&note(other.sign("one\n")), &keys));
+        assert!(!signed_by(&note(admin.sign("one\n")), &[]));
     }
 }

@@ -117,8 +117,8 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         return vec![Member {
             ordinal: core.whoami.ordinal,
             name: core.whoami.id.clone(),
-            peer_address: core.whoami.peer_address.as_str().to_owned(),
-            api_address: core.whoami.api_address.as_str().to_owned(),
+            peer_address: core.whoami.peer_address.to_string(),
+            api_address: core.whoami.api_address.to_string(),
             ..Member::default()
         }];
     }

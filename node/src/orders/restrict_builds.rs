@@ -6,11 +6,10 @@ use ledger::{Fault, Tables, View};
 use tonic::Status;
 
 use super::authorization::{
-    MAX_AGE_SECONDS, check_election, malformed, not_signed_by_administrators,
+    MAX_AGE_SECONDS, check_election, malformed, not_signed_by_administrators, signed_by_admin,
 };
 use super::{OrderError, OrderRefusal};
 use crate::Core;
-use crate::orders::administrators;
 use crate::orders::allowed_builds::SignedBuildFreeze;
 
 /// Accepts an administrator's freeze. A node refuses a freeze that excludes its own build, because the administrator
@@ -18,7 +17,7 @@ use crate::orders::allowed_builds::SignedBuildFreeze;
 pub(crate) async fn execute(core: &Arc<Core>, bytes: &[u8]) -> Result<(), OrderError> {
     let signed = verify(core, bytes)?;
     let note = signed.note.clone();
-    let is_authorized = core.read(move |_, view| administrators::have_signed(view, &note));
+    let is_authorized = core.read(move |_, view| signed_by_admin(view, &note));
     if !is_authorized.await? {
         return Err(not_signed_by_administrators().into());
     }
@@ -71,7 +70,7 @@ pub(crate) fn receive<T: Tables>(
         if core.disk.allowed_builds.is_new(&signed.freeze) {
             // Without a state, the administrators' keys are unknown. The other node will send the freeze again.
             if check_election(core, &signed.freeze.header).is_err()
-                || !administrators::have_signed(view, &signed.note)?
+                || !signed_by_admin(view, &signed.note)?
             {
                 return Ok(());
             }

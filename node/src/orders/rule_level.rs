@@ -36,7 +36,8 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     } else if core.disk.allowed_builds.names().len() > 1 {
         NextLevel::SeveralBuildsAllowed
     } else {
-        NextLevel::After(level, core.rollback_window.saturating_sub(supported_for))
+        let way_back = Duration::from_secs(core.config.upgrade.way_back_seconds);
+        NextLevel::After(level, way_back.saturating_sub(supported_for))
     }
 }
 

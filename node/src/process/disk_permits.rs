@@ -28,7 +28,6 @@ impl DiskPermits {
         permit.map(DiskPermit).map_err(|_closed| Interrupted)
     }
 
-    /// Waits for a turn and does `work`.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,

@@ -22,7 +22,6 @@ impl FatalError {
         self.is_set.cancel();
     }
 
-    /// Returns when there is a reason to end.
     pub(crate) async fn wait(&self) {
         self.is_set.cancelled().await;
     }

@@ -15,7 +15,6 @@ pub enum NodeError {
     /// The configuration, or a file it names, cannot be used.
     #[error("{}", with_advice(.0.to_string()))]
     Config(#[from] ConfigError),
-    /// A key or certificate file cannot be used.
     #[error("{what} `{}`: {}", file.display(), with_advice(reason.clone()))]
     Credential {
         /// The expected content of the file.
@@ -53,11 +52,7 @@ pub enum NodeError {
         "this is build {build}, and the cluster is frozen at {}; install that build, or let this one in \
          with `tally cluster upgrade`", .allowed.join(" and ")
     )]
-    BuildNotAllowed {
-        build: String,
-        /// The builds that may take part.
-        allowed: Vec<String>,
-    },
+    BuildNotAllowed { build: String, allowed: Vec<String> },
     #[error("the state in `{}` is inconsistent: {reason}; keep the directory as evidence and replace this node", directory.display())]
     Broken { directory: PathBuf, reason: String },
     /// The state on the disk cannot be read. The reason says what to do.
@@ -82,7 +77,6 @@ pub enum NodeError {
         "the disk failed: {0}; nothing more was acknowledged; check the disk and its free space, then start the node again"
     )]
     Disk(String),
-    /// Consensus could not be started or has stopped.
     #[error("consensus has stopped: {0}")]
     Replica(String),
     /// The operating system refused something else.
@@ -91,13 +85,11 @@ pub enum NodeError {
         action: &'static str,
         source: io::Error,
     },
-    /// A background task panicked because of a bug.
     #[error("a task of the node has panicked; its last log lines name it")]
     Panicked,
 }
 
 impl NodeError {
-    /// The error for a key or certificate file that cannot be used.
     pub(crate) fn credential(
         what: &'static str,
         file: &Path,

@@ -12,6 +12,10 @@ pub(crate) enum Cause {
 
 const CHECK_DISK: &str = "check the disk, then start the node again";
 const MAKE_ROOM: &str = "make room on the disk";
+const REMOUNT: &str = "mount the file system for writing, or change `data_dir`";
+const CHOWN: &str = "the user that runs the node may not use it; `chown` gives it to that user";
+const MOVE_FOLDER: &str = "this is a folder and should be a file; move it away";
+const MOVE_FILE: &str = "a file is in the place of a folder; move it away";
 const CHECK_PATH: &str = "check the path";
 
 /// The system's text, its cause, and what to do.
@@ -19,28 +23,12 @@ const KNOWN_ERRORS: [(&str, Cause, Option<&str>); 13] = [
     ("Input/output error", Cause::Disk, Some(CHECK_DISK)),
     ("No such device", Cause::Disk, Some(CHECK_DISK)),
     ("Stale file handle", Cause::Disk, Some(CHECK_DISK)),
-    (
-        "Read-only file system",
-        Cause::Disk,
-        Some("mount the file system for writing, or change `data_dir`"),
-    ),
+    ("Read-only file system", Cause::Disk, Some(REMOUNT)),
     ("No space left on device", Cause::Disk, Some(MAKE_ROOM)),
     ("Disk quota exceeded", Cause::Disk, Some(MAKE_ROOM)),
-    (
-        "Permission denied",
-        Cause::Setup,
-        Some("the user that runs the node may not use it; `chown` gives it to that user"),
-    ),
-    (
-        "Is a directory",
-        Cause::Setup,
-        Some("this is a folder and should be a file; move it away"),
-    ),
-    (
-        "Not a directory",
-        Cause::Setup,
-        Some("a file is in the place of a folder; move it away"),
-    ),
+    ("Permission denied", Cause::Setup, Some(CHOWN)),
+    ("Is a directory", Cause::Setup, Some(MOVE_FOLDER)),
+    ("Not a directory", Cause::Setup, Some(MOVE_FILE)),
     (
         "Too many levels of symbolic links",
         Cause::Setup,

@@ -1,11 +1,15 @@
 //! Notifies systemd (`sd_notify(3)`) when the node is ready, of the line in `systemctl status`, and that the node still
 //! works. Without a service manager, nothing is sent.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use files::printable;
 use sd_notify::NotifyState;
 
+use crate::Core;
+use crate::operations::readiness::{self, ReadinessCheck};
+use crate::orders::members::role_name;
 use crate::start::RunningNode;
 
 /// The interval between two updates of the line in `systemctl status`.
@@ -36,10 +40,8 @@ pub fn notify_status(text: &str) {
 /// Reports that the process is about to run another program. That program may belong to a release that does not feed
 /// the watchdog.
 pub fn notify_exec(text: &str) {
-    notify(&[
-        NotifyState::Status(&printable::line(text)),
-        NotifyState::WatchdogUsec(0),
-    ]);
+    let text = printable::line(text);
+    notify(&[NotifyState::Status(&text), NotifyState::WatchdogUsec(0)]);
 }
 
 /// Sends reports for as long as it is polled.
@@ -92,5 +94,76 @@ async fn feed_watchdog(node: &RunningNode) {
 fn notify(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
         tracing::warn!(%error, "the service manager could not be notified");
+    }
+}
+
+/// The node's role, its cluster's members, how many units have reported, and any problems.
+pub(super) async fn summary(core: &Arc<Core>) -> String {
+    let status = core.replica.status();
+    let members = status.members.nodes.values();
+    let checks = readiness::checks(core);
+    let counts = core.read(|_, view| {
+        let roster = view.shared_roster()?;
+        let reported = view.unit_counts()?.reported;
+        Ok(roster.map(|it| (reported, u64::try_from(it.unit_count()).unwrap_or(u64::MAX))))
+    });
+    let reports = counts.await.ok().flatten();
+    let members: Vec<&str> = members.map(|member| member.name.as_str()).collect();
+    status_line(role_name(&status), &members, reports, &checks)
+}
+
+/// `reports` contains the number of units that have reported, and the number of all units.
+fn status_line(
+    role: &str,
+    members: &[&str],
+    reports: Option<(u64, u64)>,
+    checks: &[ReadinessCheck],
+) -> String {
+    let mut parts = vec![role.to_owned()];
+    if !members.is_empty() {
+        parts.push(format!("members {}", members.join(", ")));
+    }
+    if let Some((reported, units)) = reports {
+        parts.push(format!("{reported} of {units} units have reported"));
+    }
+    let problems: Vec<String> = checks.iter().filter_map(ReadinessCheck::failure).collect();
+    let warnings: Vec<String> = checks.iter().filter_map(ReadinessCheck::warning).collect();
+    parts.push(if !problems.is_empty() {
+        format!("not ready: {}", problems.join("; "))
+    } else if !warnings.is_empty() {
+        format!("ready, with a warning: {}", warnings.join("; "))
+    } else {
+        "healthy".to_owned()
+    });
+    parts.join("; ")
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::health::Cause;
+
+    use super::*;
+    use crate::operations::readiness::Verdict;
+    use crate::telemetry::NodeCheck;
+
+    #[test]
+    fn the_line_says_what_the_node_does_and_what_is_wrong() {
+        let summary_line =
+            |checks: &[ReadinessCheck]| status_line("leader", &["n1", "n2"], Some((3, 24)), checks);
+        let check = |name, verdict| ReadinessCheck { name, verdict };
+        let beginning = "leader; members n1, n2; 3 of 24 units have reported";
+        assert_eq!(summary_line(&[]), format!("{beginning}; healthy"));
+        let late = check(
+            NodeCheck::Clock,
+            Verdict::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
+        );
+        let expected = format!("{beginning}; ready, with a warning: clock: 61 s behind");
+        assert_eq!(summary_line(std::slice::from_ref(&late)), expected);
+        let alone = check(
+            NodeCheck::Leader,
+            Verdict::Failed(Cause::NoMajority, "no majority".to_owned()),
+        );
+        let expected = format!("{beginning}; not ready: leader: no majority");
+        assert_eq!(summary_line(&[late, alone]), expected);
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use ledger::{Command, Outcome, RuleLevel};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::timeout;
 
@@ -34,12 +34,6 @@ struct Proposal {
     outcome: oneshot::Sender<Result<Outcome, replica::Error>>,
 }
 
-impl NextBatch {
-    fn proposals(&self) -> MutexGuard<'_, Vec<Proposal>> {
-        self.0.lock()
-    }
-}
-
 /// Proposes a command, at once or with the next batch.
 pub(super) async fn propose(
     core: &Arc<Core>,
@@ -47,13 +41,13 @@ pub(super) async fn propose(
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
     if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.latency_factor)
-        && core.next_batch.proposals().is_empty()
+        && core.next_batch.0.lock().is_empty()
     {
         return core.replica.propose_with_level(command, level).await;
     }
     let (outcome, received) = oneshot::channel();
     let is_first = {
-        let mut proposals = core.next_batch.proposals();
+        let mut proposals = core.next_batch.0.lock();
         proposals.push(Proposal {
             command,
             level,
@@ -90,7 +84,7 @@ async fn propose_batch(core: Arc<Core>) {
             _ = status.changed() => {}
         }
     }
-    let batch = std::mem::take(&mut *core.next_batch.proposals());
+    let batch = std::mem::take(&mut *core.next_batch.0.lock());
     let replica = &core.replica;
     let proposing = batch.into_iter().map(|proposal| async move {
         let outcome = replica.propose_with_level(proposal.command, proposal.level);

@@ -10,14 +10,18 @@ use std::sync::Arc;
 
 use crate::telemetry::ForwardResult;
 use crate::telemetry::traces::TARGET;
+use caucus::Refusal;
 use futures::future::BoxFuture;
-use ledger::{Command, CommandBody, Effect, Outcome, RuleLevel};
+use headquarters::Headquarters;
+use ledger::{Command, CommandBody, Effect, Fault, Outcome, RuleLevel, Tables};
+use receipt::Leaf;
 use replica::codec::DecodedEntry;
+use tlog::SignedNote;
 use tokio::runtime::Handle;
 use tracing::{Instrument as _, trace_span};
 
 use super::leader::run_on_leader;
-use super::{RecordError, batches, listed_names, lost_cards};
+use super::{RecordError, batches};
 use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
 
@@ -60,11 +64,9 @@ pub(super) async fn screen_and_record(
     if let Some(outcome) = early_outcome.filter(is_conclusive) {
         return Ok(outcome);
     }
-    let refused = core.read_on_this_thread(|_, tables| {
-        match lost_cards::refuse_lost_card(tables, &command)? {
-            None if authentic => listed_names::refuse_listed_person(tables, &command),
-            refused => Ok(refused),
-        }
+    let refused = core.read_on_this_thread(|_, tables| match refuse_lost_card(tables, &command)? {
+        None if authentic => refuse_listed_person(tables, &command),
+        refused => Ok(refused),
     });
     if let Some(refused) = refused.map_err(RecordError::stopped)? {
         return Ok(refused);
@@ -99,6 +101,40 @@ pub(super) async fn screen_and_record(
     };
     let outcome = run_on_leader(core, local, remote).await;
     outcome.inspect_err(|_| core.replica.record_unanswered_report())
+}
+
+/// Refuses a note that was signed with a card that is out of use. The ledger lists a key until two registrars revoke
+/// it, but anyone who finds a card can derive its key from the printed code.
+fn refuse_lost_card<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
+    let Ok(note) = SignedNote::parse(command.note_bytes()) else {
+        return Ok(None);
+    };
+    // Reading the staff does not depend on the time.
+    let hq = Headquarters::new(tables, 0);
+    Ok(hq.refuses_signer(&note)?.then_some(Outcome::Refused {
+        refusal: Refusal::RevokedKey,
+        head: None,
+    }))
+}
+
+/// Refuses an act whose reason names a person on headquarters' private lists, which the ledger does not have, and
+/// only if it would otherwise be recorded. So a caller cannot test names without a key, and a campaign leaves a signed
+/// dispute in the log for each wrong guess.
+fn refuse_listed_person<T: Tables>(
+    tables: &T,
+    command: &Command,
+) -> Result<Option<Outcome>, Fault> {
+    let Ok((leaf, _)) = Leaf::parse_entry(command.note_bytes()) else {
+        return Ok(None);
+    };
+    if !Headquarters::new(tables, 0).is_listed_person_in(&leaf)? {
+        return Ok(None);
+    }
+    let (outcome, _changes) = ledger::apply(tables, command)?;
+    Ok(outcome.leaf().map(|_| Outcome::Refused {
+        refusal: Refusal::PrivateData,
+        head: None,
+    }))
 }
 
 /// Brings the test entry into the log, in the same way as an authentic note.
@@ -190,9 +226,8 @@ async fn screen_blocking(
     core: &Arc<Core>,
     command: Command,
 ) -> Result<(Command, Option<Outcome>), RecordError> {
-    let task_core = Arc::clone(core);
-    let screening = crate::process::blocking::run(move || {
-        let state = task_core.replica.state();
+    let screening = core.run_blocking(move |core| {
+        let state = core.replica.state();
         let early_outcome = state.read_snapshot(|tables| ledger::precheck(tables, &command));
         early_outcome.map(|early_outcome| (command, early_outcome))
     });

@@ -31,12 +31,8 @@ impl RecoveryGate {
     ) -> Result<(), store::Error> {
         let mut lost_leaves = self.lost_leaves.lock();
         if *lost_leaves != leaves && (!has_log_begun || !lost_leaves.is_empty()) {
-            let text = leaves
-                .iter()
-                .map(Hash::to_hex)
-                .collect::<Vec<_>>()
-                .join("\n")
-                + "\n";
+            let lines: Vec<String> = leaves.iter().map(Hash::to_hex).collect();
+            let text = lines.join("\n") + "\n";
             blocking::in_place(|| self.file.replace_checksummed(&text))?;
             *lost_leaves = leaves;
         }

@@ -7,10 +7,9 @@ use std::time::Duration;
 use prometheus::core::Collector;
 use prometheus::{
     Gauge as FloatGauge, GaugeVec, Histogram, HistogramOpts, IntCounter, IntCounterVec, IntGauge,
-    IntGaugeVec, Opts, Registry,
+    IntGaugeVec, Opts, Registry, Result,
 };
 
-use crate::telemetry::error::MetricsError;
 use crate::telemetry::labels::Label;
 
 /// The limits of the buckets, in seconds. Fsyncs, applies, rounds and receipts all lie between
@@ -19,8 +18,11 @@ const BUCKET_SECONDS: [f64; 16] = [
     0.0005, 0.001, 0.0025, 0.005, 0.01, 0.02, 0.035, 0.05, 0.1, 0.2, 0.35, 0.5, 1.0, 2.5, 5.0, 10.0,
 ];
 
-/// Registers metrics; the first failure stops the construction.
-pub(crate) struct Builder<'r>(pub(crate) &'r Registry);
+/// Makes and registers one metric. Every series whose labels are known exists at zero from then on.
+pub(crate) struct Builder<'r> {
+    pub(crate) registry: &'r Registry,
+    pub(crate) options: Opts,
+}
 
 #[derive(Debug, Clone)]
 pub struct Counter(IntCounter);
@@ -112,9 +114,8 @@ impl<L: Label> GaugeByEnum<L> {
     }
 
     pub fn set(&self, label: L, value: u64) {
-        self.0
-            .with_label_values(&[label.as_str()])
-            .set(saturating_i64(value));
+        let series = self.0.with_label_values(&[label.as_str()]);
+        series.set(saturating_i64(value));
     }
 }
 
@@ -145,66 +146,42 @@ impl GaugeByName {
 }
 
 impl Builder<'_> {
-    pub(crate) fn counter(&self, name: &str, help: &str) -> Result<Counter, MetricsError> {
-        self.register(IntCounter::new(name, help)).map(Counter)
+    pub(crate) fn counter(self) -> Result<Counter> {
+        self.register(IntCounter::with_opts).map(Counter)
     }
 
-    pub(crate) fn gauge(&self, name: &str, help: &str) -> Result<Gauge, MetricsError> {
-        self.register(IntGauge::new(name, help)).map(Gauge)
+    pub(crate) fn gauge(self) -> Result<Gauge> {
+        self.register(IntGauge::with_opts).map(Gauge)
     }
 
-    pub(crate) fn duration_gauge(
-        &self,
-        name: &str,
-        help: &str,
-    ) -> Result<DurationGauge, MetricsError> {
-        self.register(FloatGauge::new(name, help))
-            .map(DurationGauge)
+    pub(crate) fn duration_gauge(self) -> Result<DurationGauge> {
+        self.register(FloatGauge::with_opts).map(DurationGauge)
     }
 
-    pub(crate) fn named_duration_gauge(
-        &self,
-        name: &str,
-        label: &str,
-        help: &str,
-    ) -> Result<DurationGaugeByName, MetricsError> {
-        self.register(GaugeVec::new(Opts::new(name, help), &[label]))
-            .map(DurationGaugeByName)
+    pub(crate) fn named_duration_gauge(self, label: &str) -> Result<DurationGaugeByName> {
+        let family = self.register(|options| GaugeVec::new(options, &[label]));
+        family.map(DurationGaugeByName)
     }
 
-    pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {
-        let options = HistogramOpts::new(name, help).buckets(BUCKET_SECONDS.to_vec());
-        self.register(Histogram::with_opts(options)).map(Timer)
+    pub(crate) fn timer(self) -> Result<Timer> {
+        let histogram = self.register(|options| {
+            Histogram::with_opts(HistogramOpts::from(options).buckets(BUCKET_SECONDS.to_vec()))
+        });
+        histogram.map(Timer)
     }
 
-    pub(crate) fn counter_by<L: Label>(
-        &self,
-        name: &str,
-        label: &str,
-        help: &str,
-    ) -> Result<CounterByEnum<L>, MetricsError> {
-        let CounterByName(family) = self.named_counter(name, label, &L::names(), help)?;
+    pub(crate) fn counter_by<L: Label>(self, label: &str) -> Result<CounterByEnum<L>> {
+        let CounterByName(family) = self.named_counter(label, &L::names())?;
         Ok(CounterByEnum(family, PhantomData))
     }
 
-    pub(crate) fn gauge_by<L: Label>(
-        &self,
-        name: &str,
-        label: &str,
-        help: &str,
-    ) -> Result<GaugeByEnum<L>, MetricsError> {
-        let GaugeByName(family) = self.named_gauge(name, label, &L::names(), help)?;
+    pub(crate) fn gauge_by<L: Label>(self, label: &str) -> Result<GaugeByEnum<L>> {
+        let GaugeByName(family) = self.named_gauge(label, &L::names())?;
         Ok(GaugeByEnum(family, PhantomData))
     }
 
-    pub(crate) fn named_counter(
-        &self,
-        name: &str,
-        label: &str,
-        values: &[&str],
-        help: &str,
-    ) -> Result<CounterByName, MetricsError> {
-        let family = self.register(IntCounterVec::new(Opts::new(name, help), &[label]))?;
+    pub(crate) fn named_counter(self, label: &str, values: &[&str]) -> Result<CounterByName> {
+        let family = self.register(|options| IntCounterVec::new(options, &[label]))?;
         for value in values {
             family.with_label_values(&[value]);
         }
@@ -212,13 +189,11 @@ impl Builder<'_> {
     }
 
     pub(crate) fn named_counter_by<L: Label>(
-        &self,
-        name: &str,
+        self,
         labels: [&str; 2],
         values: &[&str],
-        help: &str,
-    ) -> Result<CounterByName, MetricsError> {
-        let family = self.register(IntCounterVec::new(Opts::new(name, help), &labels))?;
+    ) -> Result<CounterByName> {
+        let family = self.register(|options| IntCounterVec::new(options, &labels))?;
         for value in values {
             for label in L::names() {
                 family.with_label_values(&[value, label]);
@@ -227,14 +202,8 @@ impl Builder<'_> {
         Ok(CounterByName(family))
     }
 
-    pub(crate) fn named_gauge(
-        &self,
-        name: &str,
-        label: &str,
-        values: &[&str],
-        help: &str,
-    ) -> Result<GaugeByName, MetricsError> {
-        let GaugeByName(family) = self.empty_gauge(name, &[label], help)?;
+    pub(crate) fn named_gauge(self, label: &str, values: &[&str]) -> Result<GaugeByName> {
+        let GaugeByName(family) = self.empty_gauge(&[label])?;
         for value in values {
             family.with_label_values(&[value]);
         }
@@ -242,22 +211,17 @@ impl Builder<'_> {
     }
 
     /// A gauge whose labels' values become known later; it has no series until then.
-    pub(crate) fn empty_gauge(
-        &self,
-        name: &str,
-        labels: &[&str],
-        help: &str,
-    ) -> Result<GaugeByName, MetricsError> {
-        self.register(IntGaugeVec::new(Opts::new(name, help), labels))
-            .map(GaugeByName)
+    pub(crate) fn empty_gauge(self, labels: &[&str]) -> Result<GaugeByName> {
+        let family = self.register(|options| IntGaugeVec::new(options, labels));
+        family.map(GaugeByName)
     }
 
     fn register<C: Collector + Clone + 'static>(
-        &self,
-        created: prometheus::Result<C>,
-    ) -> Result<C, MetricsError> {
-        let metric = created?;
-        self.0.register(Box::new(metric.clone()))?;
+        self,
+        make: impl FnOnce(Opts) -> Result<C>,
+    ) -> Result<C> {
+        let metric = make(self.options)?;
+        self.registry.register(Box::new(metric.clone()))?;
         Ok(metric)
     }
 }

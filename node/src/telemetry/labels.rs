@@ -13,8 +13,8 @@ pub trait Label: Copy + 'static {
     }
 }
 
-macro_rules! label {
-    ($(#[$doc:meta])* $name:ident { $($(#[$variant_doc:meta])* $variant:ident = $text:literal,)+ }) => {
+macro_rules! labels {
+    ($($(#[$doc:meta])* $name:ident { $($(#[$variant_doc:meta])* $variant:ident = $text:literal,)+ })+) => {$(
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum $name { $($(#[$variant_doc])* $variant,)+ }
@@ -25,10 +25,10 @@ macro_rules! label {
                 match self { $(Self::$variant => $text,)+ }
             }
         }
-    };
+    )+};
 }
 
-label! {
+labels! {
     /// The result of one call to submit a note.
     SubmissionOutcome {
         /// The first report of its unit.
@@ -55,9 +55,7 @@ label! {
         /// Refused by a limit before any work was done.
         Rejected = "rejected",
     }
-}
 
-label! {
     /// How a person got or lost access to headquarters.
     DeskAccess {
         /// With a card and its PIN, or with a security key.
@@ -71,9 +69,7 @@ label! {
         /// A supervisor took a card out of use.
         Dismissed = "dismissed",
     }
-}
 
-label! {
     /// Why a photograph was not kept.
     ImageRefusal {
         /// The space that is left on the disk is reserved for reports.
@@ -81,9 +77,7 @@ label! {
         /// Writing failed.
         Disk = "disk",
     }
-}
 
-label! {
     /// How a forwarded submission ended.
     ForwardResult {
         /// The leader answered with an outcome.
@@ -93,9 +87,7 @@ label! {
         /// No answer, or the connection failed.
         Failed = "failed",
     }
-}
 
-label! {
     /// One node's answer in a cosigning round.
     CosignResult {
         /// A signature line that verifies.
@@ -116,9 +108,7 @@ label! {
         /// A signature line that does not verify.
         Invalid = "invalid",
     }
-}
 
-label! {
     /// The level of a checkpoint.
     ReceiptLevel {
         /// A majority of nodes cosigned.
@@ -126,9 +116,7 @@ label! {
         /// The strong quorum and an outside witness cosigned.
         Final = "final",
     }
-}
 
-label! {
     /// The callers that share one admission limit.
     Lane {
         /// Notes that name a key in force.
@@ -140,9 +128,7 @@ label! {
         /// Results, receipts, log reads.
         Read = "read",
     }
-}
 
-label! {
     /// Why a call was refused before any work was done.
     RejectReason {
         /// As many calls of this lane as the limit allows are in progress.
@@ -157,18 +143,14 @@ label! {
         /// The node is shutting down.
         Draining = "draining",
     }
-}
 
-label! {
     /// Which listener a certificate belongs to.
     CertificateUse {
         Api = "api",
         /// Between nodes.
         Peers = "peers",
     }
-}
 
-label! {
     /// What a node checks about itself: the lines of `/readyz?verbose`.
     NodeCheck {
         /// The process is not shutting down.

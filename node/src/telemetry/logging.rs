@@ -28,20 +28,14 @@ pub enum LogFormat {
     Auto,
     /// For people.
     Text,
-    /// One JSON object a line.
     Json,
 }
 
-/// Why logging could not be started.
 #[derive(Debug, thiserror::Error)]
 pub enum LoggingError {
     /// The filter does not parse; the text names the directive.
     #[error("log level `{filter}`: {reason}")]
-    Filter {
-        /// What was given.
-        filter: String,
-        reason: String,
-    },
+    Filter { filter: String, reason: String },
     #[error("logging was started twice")]
     AlreadyStarted,
 }
@@ -112,10 +106,10 @@ fn subscriber(
     (subscriber, FilterHandle(handle))
 }
 
-fn text_layer<M>(colours: bool, stream: M) -> BoxedLayer
-where
-    M: for<'a> MakeWriter<'a> + Send + Sync + 'static,
-{
+fn text_layer(
+    colours: bool,
+    stream: impl for<'a> MakeWriter<'a> + Send + Sync + 'static,
+) -> BoxedLayer {
     tracing_subscriber::fmt::layer()
         .fmt_fields(format::debug_fn(write_field).delimited(" "))
         .with_ansi(colours)
@@ -123,10 +117,7 @@ where
         .boxed()
 }
 
-fn json_layer<M>(stream: M) -> BoxedLayer
-where
-    M: for<'a> MakeWriter<'a> + Send + Sync + 'static,
-{
+fn json_layer(stream: impl for<'a> MakeWriter<'a> + Send + Sync + 'static) -> BoxedLayer {
     tracing_subscriber::fmt::layer()
         .json()
         .flatten_event(true)
@@ -145,7 +136,6 @@ fn write_field(writer: &mut Writer<'_>, field: &Field, value: &dyn fmt::Debug) -
     }
 }
 
-/// The stream that log lines are written to.
 struct Stream<O> {
     open: O,
     journal: bool,

@@ -3,9 +3,8 @@
 
 use prometheus::process_collector::ProcessCollector;
 use prometheus::proto::{LabelPair, MetricFamily};
-use prometheus::{Registry, TextEncoder};
+use prometheus::{Opts, Registry, TextEncoder};
 
-use crate::telemetry::error::MetricsError;
 use crate::telemetry::instruments::{
     Builder, Counter, CounterByEnum, CounterByName, DurationGauge, DurationGaugeByName, Gauge,
     GaugeByEnum, GaugeByName, Timer,
@@ -15,6 +14,11 @@ use crate::telemetry::labels::{
     ReceiptLevel, RejectReason, SubmissionOutcome,
 };
 use crate::telemetry::output;
+
+/// The registry refused a metric or could not be written out.
+#[derive(Debug, thiserror::Error)]
+#[error("metrics registry: {0}")]
+pub struct MetricsError(#[from] prometheus::Error);
 
 /// Names that become label values, known when a node starts.
 #[derive(Debug, Clone, Copy)]
@@ -29,7 +33,7 @@ pub struct LabelValues<'a> {
 /// Declares the metrics and how they are made, from one table: a field, its kind, the name and the labels of its
 /// series, and its meaning.
 macro_rules! metrics {
-    (|$names:ident| $($field:ident: $kind:ty = $make:ident $(::<$label:ty>)? ($($series:expr),+), $help:literal;)+) => {
+    (|$names:ident| $($field:ident: $kind:ty = $make:ident $(::<$label:ty>)? ($name:literal $(, $series:expr)*), $help:literal;)+) => {
         /// The metrics of one node. Cheap to share behind an `Arc`; every field is safe to use from any thread.
         #[derive(Debug)]
         pub struct Metrics {
@@ -42,9 +46,9 @@ macro_rules! metrics {
             pub fn new($names: LabelValues<'_>) -> Result<Self, MetricsError> {
                 let registry = Registry::new();
                 registry.register(Box::new(ProcessCollector::for_self()))?;
-                let make = Builder(&registry);
+                let builder = |name: &str, help: &str| Builder { registry: &registry, options: Opts::new(name, help) };
                 let metrics = Self {
-                    $($field: make.$make $(::<$label>)? ($($series,)+ $help)?,)+
+                    $($field: builder($name, $help).$make $(::<$label>)? ($($series),*)?,)+
                     registry,
                 };
                 metrics.build_info.set($names.version, 1);

@@ -28,9 +28,7 @@ pub const HEADER: &str = "traceparent";
 
 /// The connection to a collector, which receives every call until [`Traces::end`].
 #[derive(Debug)]
-pub struct Traces {
-    provider: SdkTracerProvider,
-}
+pub struct Traces(SdkTracerProvider);
 
 impl Traces {
     /// Sends what this node does to the collector at `endpoint`, such as `http://127.0.0.1:4317`. The runtime on which
@@ -51,14 +49,12 @@ impl Traces {
         let provider = SdkTracerProvider::builder()
             .with_resource(resource.build())
             .with_batch_exporter(exporter);
-        Ok(Self {
-            provider: provider.build(),
-        })
+        Ok(Self(provider.build()))
     }
 
     pub(crate) fn layer(&self) -> Box<dyn Layer<Registry> + Send + Sync> {
         tracing_opentelemetry::layer()
-            .with_tracer(self.provider.tracer("tally-node"))
+            .with_tracer(self.0.tracer("tally-node"))
             .with_location(false)
             .with_threads(false)
             .with_filter(Targets::new().with_target(TARGET, Level::TRACE))
@@ -67,7 +63,7 @@ impl Traces {
 
     /// Sends the remaining spans. If the collector does not respond, this does not wait for long.
     pub fn end(self) {
-        if let Err(error) = self.provider.shutdown() {
+        if let Err(error) = self.0.shutdown() {
             tracing::debug!(%error, "the last traces were lost");
         }
     }

@@ -14,7 +14,6 @@ use tlog::{LeafIndex, SignedCheckpoint, TreeSize};
 
 use crate::Core;
 use crate::cosigning::checkpoints::{CheckpointLevel, log_if_unreadable};
-use crate::process::blocking;
 
 /// The number of checkpoints to search forwards from the version's leaf, and backwards from the newest one.
 const SEARCH_FORWARD: usize = 256;
@@ -95,11 +94,9 @@ pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, electi
         if signed.checkpoint().origin != core.whoami.origin {
             continue;
         }
-        let core = Arc::clone(core);
-        let insertion = blocking::run(move || {
-            core.disk
-                .checkpoints
-                .insert(signed, |_| CheckpointLevel::Majority)
+        let insertion = core.run_blocking(|core| {
+            let checkpoints = &core.disk.checkpoints;
+            checkpoints.insert(signed, |_| CheckpointLevel::Majority)
         });
         if let Ok(Err(error)) = insertion.await {
             tracing::warn!(%error, "a checkpoint from the bundle could not be saved");

@@ -7,25 +7,23 @@ use crate::telemetry::{DeskAccess, Lane};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
-use axum::response::Response;
 use headquarters::{
-    Command, DeskAction, DeskReply, DeskRequest, KeyAssertion, KeyStatus, Person, PersonNumber,
-    Refusal, SecretHash, SecurityKey,
+    CodeLookup, Command, DeskAction, DeskReply, DeskRequest, KeyAssertion, KeyStatus, Person,
+    PersonNumber, Refusal, SecretHash, SecurityKey,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
 
 use super::desk::{CallerKind, desk_response};
-use super::desk_cache::DeskCache;
 use super::refusal::refusal_response;
 use super::sign_in::{self, CommandWithSession};
-use super::{access_log, desk_user, lookups};
+use super::{access_log, desk_user};
 use crate::Core;
 use crate::consensus::read_barrier;
 use crate::front::claim::session;
 use crate::front::problem::Problem;
-use crate::front::{Caller, networks, response};
-use crate::headquarters::security_keys::Challenges;
+use crate::front::response::{self, Reply};
+use crate::front::{Caller, networks};
 use crate::headquarters::work;
 
 /// The minimum length of a session: 128 random bits in base64.
@@ -44,16 +42,14 @@ pub(crate) struct KeyChallenge {
 /// `POST /v1/headquarters/acts`
 pub(crate) async fn act(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<DeskCache>>,
-    State(challenges): State<Arc<Challenges>>,
     extensions: Extensions,
     headers: HeaderMap,
     body: Bytes,
-) -> Result<Response, Problem> {
+) -> Reply {
     let request: DeskRequest = serde_json::from_slice(&body)
         .map_err(|error| Problem::invalid(format!("the request must be JSON: {error}")))?;
     if !is_signed(&request) {
-        networks::check(&core.desk_networks, &extensions)?;
+        networks::check(&core.config.desks, &extensions)?;
     }
     if let DeskRequest::Card { key, card } = &request {
         return Ok(match sign_in::look_up_card(&core, key, card).await? {
@@ -62,7 +58,7 @@ pub(crate) async fn act(
         });
     }
     if let DeskRequest::FindCode { code, unit } = request {
-        return lookups::find_code(&core, &headers, code, unit).await;
+        return find_code(&core, &headers, code, unit).await;
     }
     if let DeskRequest::SignIn { card, pin, .. } = &request
         && sign_in::is_trivial_first_pin(&core, card, pin).await?
@@ -70,7 +66,7 @@ pub(crate) async fn act(
         return Ok(refusal_response(&Refusal::TrivialPin));
     }
     if let DeskRequest::Challenge { number } = request {
-        return new_challenge(&core, &challenges, number).await;
+        return new_challenge(&core, number).await;
     }
     if let DeskRequest::Scan { note } = &request
         && has_retired_card(&core, note).await?
@@ -84,7 +80,7 @@ pub(crate) async fn act(
     } else {
         CallerKind::Volunteer
     };
-    let (mut command, session) = to_command(&core, &challenges, request, session(&headers)).await?;
+    let (mut command, session) = to_command(&core, request, session(&headers)).await?;
     let caller = Caller::from_extensions(&extensions);
     if let Command::AskAdmission { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
@@ -95,7 +91,7 @@ pub(crate) async fn act(
             if caller.lane == Lane::Desk {
                 core.admission.record_authenticity(&caller, true);
             }
-            desk_response(&core, &cache, session, caller_kind, item).await
+            desk_response(&core, session, caller_kind, item).await
         }
         DeskReply::Refused(refusal) => {
             if refusal == Refusal::BadSignature {
@@ -135,6 +131,22 @@ async fn execute(core: &Arc<Core>, command: Command) -> Result<DeskReply, Proble
     Ok(answer)
 }
 
+/// Looks up the code that a chair reads out on the telephone.
+async fn find_code(
+    core: &Arc<Core>,
+    headers: &HeaderMap,
+    code: String,
+    unit: Option<String>,
+) -> Reply {
+    let person = desk_user::signed_in_person(core, headers).await?;
+    person.ok_or(Refusal::SignedOut)?;
+    let found = work::read(core, move |hq| hq.find_code(&code, unit.as_deref()));
+    Ok(match found.await? {
+        Ok(found) => response::json(&CodeLookup { found }),
+        Err(refusal) => refusal_response(&refusal),
+    })
+}
+
 /// Whether a card that is out of use has signed a note. The ledger still lists the keys of such cards.
 async fn has_retired_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
     let Ok(note) = tlog::SignedNote::parse(note.as_bytes()) else {
@@ -156,16 +168,12 @@ const fn is_signed(request: &DeskRequest) -> bool {
     )
 }
 
-async fn new_challenge(
-    core: &Arc<Core>,
-    challenges: &Challenges,
-    number: Option<PersonNumber>,
-) -> Result<Response, Problem> {
+async fn new_challenge(core: &Arc<Core>, number: Option<PersonNumber>) -> Reply {
     let credentials = match number {
         Some(number) => security_keys(core, number).await?,
         None => Vec::new(),
     };
-    let challenge = challenges.new_challenge(Instant::now());
+    let challenge = core.api.challenges.new_challenge(Instant::now());
     let response = KeyChallenge {
         challenge: challenge.ok_or_else(|| Problem::unavailable("try again in a minute"))?,
         credentials: credentials.into_iter().map(|key| key.id).collect(),
@@ -185,7 +193,6 @@ async fn security_keys(
 /// The command for the log, with hashes instead of secrets, and the session that it starts or continues.
 async fn to_command(
     core: &Arc<Core>,
-    challenges: &Challenges,
     request: DeskRequest,
     session: Option<SecretHash>,
 ) -> Result<CommandWithSession, Problem> {
@@ -204,7 +211,7 @@ async fn to_command(
             session,
             station,
         } => {
-            check_security_key(core, challenges, number, &touch).await?;
+            check_security_key(core, number, &touch).await?;
             security_key_sign_in(number, hash_new_session(&session)?, station)
         }
         DeskRequest::Knock {
@@ -226,7 +233,7 @@ async fn to_command(
             (command, Some(hash))
         }
         DeskRequest::AddKey(new_key) => {
-            let key = challenges.accept_key(&new_key, Instant::now());
+            let key = core.api.challenges.accept_key(&new_key, Instant::now());
             let key = key.ok_or_else(security_key_error)?;
             let credential = serde_json::to_string(&key).unwrap_or_default();
             session_command(session, DeskAction::AddSecurityKey { credential })?
@@ -252,16 +259,14 @@ async fn to_command(
 /// Refuses a sign-in unless one of the person's security keys has answered a challenge.
 async fn check_security_key(
     core: &Arc<Core>,
-    challenges: &Challenges,
     number: PersonNumber,
     assertion: &KeyAssertion,
 ) -> Result<(), Problem> {
     let keys = security_keys(core, number).await?;
+    let challenges = &core.api.challenges;
     let has_answered = |key| challenges.verify_assertion(assertion, key, Instant::now());
-    if keys
-        .iter()
-        .any(|it| it.id == assertion.id && has_answered(it))
-    {
+    let mut named_keys = keys.iter().filter(|it| it.id == assertion.id);
+    if named_keys.any(has_answered) {
         return Ok(());
     }
     let reason = Some(Refusal::BadSignature.code());

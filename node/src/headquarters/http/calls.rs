@@ -6,26 +6,25 @@ use std::sync::Arc;
 
 use axum::extract::{Path, State};
 use axum::http::{Extensions, HeaderMap, StatusCode};
-use axum::response::Response;
 use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
-use super::desk_cache::{CALLS_MAX_AGE, DeskCache};
+use super::desk_cache::CALLS_MAX_AGE;
+use crate::front::Caller;
 use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
-use crate::front::{Caller, response};
+use crate::front::response::{self, Reply};
 use crate::headquarters::work;
 use crate::{Core, ReadPriority};
 
 /// `GET /v1/units/{unit}/call`. A caller without a signed request gets an empty status.
 pub(crate) async fn call_status(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<DeskCache>>,
     extensions: Extensions,
     headers: HeaderMap,
     Path(unit): Path<String>,
-) -> Result<Response, Problem> {
+) -> Reply {
     let id = unit_id(&unit)?;
     let Some(signed_request) = signed_request(&headers) else {
         return Ok(response::json(&CallStatus::default()));
@@ -40,12 +39,13 @@ pub(crate) async fn call_status(
         Ok((true, View::new(tables).operator_report(&path_unit)?))
     });
     let (is_chair, operator_report) = read.await?;
-    core.admission
-        .record_authenticity(&Caller::from_extensions(&extensions), is_chair);
+    let caller = Caller::from_extensions(&extensions);
+    core.admission.record_authenticity(&caller, is_chair);
     if !is_chair {
         let message = "only the chair of a precinct is told of her call";
         return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
+    let cache = &core.api.desk_cache;
     let read = work::read(&core, |hq| hq.call_progress_by_unit());
     let calls = cache.calls.get_fresh(CALLS_MAX_AGE, read).await?;
     let progress = calls.get(id.as_str());

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::{Extensions, HeaderMap};
-use axum::response::Response;
 use headquarters::{
     DecisionView, Desk, Headquarters, ItemId, KeyStatus, Me, Offer, OfferedKey, Person, Queue,
     Role, SecretHash, SecurityKeyView, Session,
@@ -15,30 +14,28 @@ use ledger::{Fault, RuleLevel, Tables, View};
 use receipt::leaf::Role as KeyRole;
 use tlog::b64;
 
-use super::desk_cache::DeskCache;
 use crate::cache_headers::CONFIRMED_AGO;
 use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::claim::session;
-use crate::front::problem::Problem;
-use crate::front::{networks, response};
+use crate::front::networks;
+use crate::front::response::{self, Reply};
 use crate::headquarters::erase;
 use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters`. A node without a leader answers too, so a header gives the age of its state.
 pub(crate) async fn desk(
     State(core): State<Arc<Core>>,
-    State(cache): State<Arc<DeskCache>>,
     extensions: Extensions,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let session = session(&headers);
-    let caller_kind = match networks::check(&core.desk_networks, &extensions) {
+    let caller_kind = match networks::check(&core.config.desks, &extensions) {
         Ok(()) => CallerKind::Volunteer,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
     };
-    let mut response = desk_response(&core, &cache, session, caller_kind, None).await?;
+    let mut response = desk_response(&core, session, caller_kind, None).await?;
     let age_ms = confirmed_ms_ago(&core);
     response.headers_mut().insert(CONFIRMED_AGO, age_ms.into());
     Ok(response)
@@ -54,12 +51,11 @@ pub(super) enum CallerKind {
 
 pub(super) async fn desk_response(
     core: &Arc<Core>,
-    cache: &DeskCache,
     session: Option<SecretHash>,
     caller_kind: CallerKind,
     new_item: Option<ItemId>,
-) -> Result<Response, Problem> {
-    let waiting_work = cache.waiting_work(core).await?;
+) -> Reply {
+    let waiting_work = core.api.desk_cache.waiting_work(core).await?;
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);

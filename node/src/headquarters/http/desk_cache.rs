@@ -15,7 +15,6 @@ use crate::{Core, ReadError, ReadPriority};
 /// The largest age of the queues on a desk. A desk requests them every two seconds, and after each saved keystroke.
 pub(super) const QUEUES_MAX_AGE: Duration = Duration::from_millis(500);
 
-/// The largest age of a chair's call status.
 pub(super) const CALLS_MAX_AGE: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]

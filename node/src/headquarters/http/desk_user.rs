@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use axum::extract::{FromRef, FromRequestParts};
+use axum::extract::FromRequestParts;
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use headquarters::{KeyStatus, Person, SecretHash};
@@ -16,16 +16,12 @@ use crate::headquarters::work;
 /// The person who calls; `None` without a valid session. Callers outside the networks of headquarters are refused.
 pub(crate) struct DeskUser(pub(crate) Option<Person>);
 
-impl<S: Sync> FromRequestParts<S> for DeskUser
-where
-    Arc<Core>: FromRef<S>,
-{
+impl FromRequestParts<Arc<Core>> for DeskUser {
     type Rejection = Problem;
 
-    async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
-        let core = Arc::<Core>::from_ref(state);
-        networks::check(&core.desk_networks, &parts.extensions)?;
-        signed_in_person(&core, &parts.headers).await.map(Self)
+    async fn from_request_parts(parts: &mut Parts, core: &Arc<Core>) -> Result<Self, Problem> {
+        networks::check(&core.config.desks, &parts.extensions)?;
+        signed_in_person(core, &parts.headers).await.map(Self)
     }
 }
 

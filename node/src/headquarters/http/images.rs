@@ -1,21 +1,25 @@
-//! Photographs of sheets over HTTP. They are uploaded in parts, so that a bad network loses little. Only people who are
-//! signed in at headquarters can see them.
+//! Photographs of sheets over HTTP. They are uploaded in parts, so that a bad network loses little. Only registrars
+//! and people who are signed in at headquarters can see them.
 
 use std::sync::Arc;
 
 use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, header};
-use axum::response::{IntoResponse, Response};
+use axum::response::IntoResponse;
+use ledger::ReadAccess;
+use receipt::leaf::Role;
 use serde::Serialize;
+use tlog::{SignedNote, VerifierKey};
 
 use super::desk_user::DeskUser;
-use super::photographs;
 use crate::Core;
+use crate::front::claim;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::headquarters::images::{ImageError, UploadState, append_part, find};
+use crate::headquarters::work;
 
 /// The progress of an upload.
 #[derive(Serialize)]
@@ -33,7 +37,7 @@ pub(crate) async fn upload_part(
     State(core): State<Arc<Core>>,
     Path((image, offset)): Path<(String, u64)>,
     body: Bytes,
-) -> Result<Response, Problem> {
+) -> Reply {
     let (bytes, stored) = match append_part(&core, image_hash(&image)?, offset, body).await? {
         UploadState::Partial(bytes) => (bytes, false),
         UploadState::Stored => (0, true),
@@ -51,10 +55,10 @@ pub(crate) async fn image(
     Path(image): Path<String>,
     caller: Result<DeskUser, Problem>,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let hash = image_hash(&image)?;
     let caller = caller?;
-    if !photographs::is_registrar(&core, &headers).await? {
+    if !is_registrar(&core, &headers).await? {
         check_viewer(&caller)?;
     }
     let bytes = find(&core, hash).await?;
@@ -72,6 +76,40 @@ pub(super) fn check_viewer(DeskUser(person): &DeskUser) -> Result<(), Problem> {
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
     Ok(())
+}
+
+/// `GET /v1/headquarters/photographs`: for registrars, who save them before the personal data is deleted.
+pub(crate) async fn list(
+    State(core): State<Arc<Core>>,
+    _inside_headquarters: DeskUser,
+    headers: HeaderMap,
+) -> Reply {
+    if !is_registrar(&core, &headers).await? {
+        let message = "the list of photographs needs a request that a registrar has signed";
+        return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
+    }
+    let photographs = work::read(&core, |hq| hq.photographs()).await?;
+    Ok(response::json(&photographs))
+}
+
+/// Whether a registrar's valid request to read came with a call.
+async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Result<bool, Problem> {
+    let request =
+        claim::signed_request(headers).and_then(|it| SignedNote::parse(it.as_bytes()).ok());
+    let Some(request) = request else {
+        return Ok(false);
+    };
+    let checking = core.read_low_priority(move |core, view| {
+        let [line] = request.signatures() else {
+            return Ok(false);
+        };
+        let keys = view.keys_named(Role::Registrar, line.name.as_str())?;
+        let is_signer =
+            |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.is_claimed_by(line));
+        Ok(keys.iter().any(is_signer)
+            && view.read_access(&request, core.clock.seconds())? == Some(ReadAccess::Everything))
+    });
+    Ok(checking.await?)
 }
 
 impl From<ImageError> for Problem {

@@ -1,29 +1,25 @@
-//! `GET /v1/headquarters/room`: the overview for supervisors, in addition to the people and the queues.
+//! Overviews for people at headquarters: the room, the reviews and the chairs.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::State;
-use axum::response::Response;
-use headquarters::{Headquarters, NodeCounts, Overview, Pace, Refusal, Role};
+use headquarters::{ChairsOverview, Headquarters, NodeCounts, Overview, Pace, Refusal, Role};
 use ledger::View;
 
+use super::desk_cache::QUEUES_MAX_AGE;
 use super::desk_user::DeskUser;
 use crate::figures::progress::Progress;
-use crate::figures::timeline_reader::TimelineReader;
-use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
+use crate::headquarters::work;
 use crate::{Core, ReadPriority};
 
-pub(crate) async fn overview(
-    State(core): State<Arc<Core>>,
-    State(timeline): State<Arc<TimelineReader>>,
-    DeskUser(person): DeskUser,
-) -> Result<Response, Problem> {
+/// `GET /v1/headquarters/room`: for supervisors, in addition to the people and the queues.
+pub(crate) async fn overview(State(core): State<Arc<Core>>, DeskUser(person): DeskUser) -> Reply {
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let timeline = timeline.read(&core).await?;
+    let timeline = core.api.timeline.read(&core).await?;
     let now = core.now_seconds();
     let (recent_count, window_seconds) = timeline.recent_reports(now);
     let seconds_since_report = timeline.seconds_since_last_report(now);
@@ -47,12 +43,9 @@ pub(crate) async fn overview(
 }
 
 /// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
-pub(crate) async fn reviews(
-    State(core): State<Arc<Core>>,
-    DeskUser(person): DeskUser,
-) -> Result<Response, Problem> {
+pub(crate) async fn reviews(State(core): State<Arc<Core>>, DeskUser(person): DeskUser) -> Reply {
     person.ok_or(Refusal::SignedOut)?;
-    let lookup = crate::headquarters::work::read(&core, |hq| {
+    let lookup = work::read(&core, |hq| {
         let mut items = hq.open_items()?;
         items.retain(|item| item.queue == headquarters::Queue::Review);
         Ok(items)
@@ -73,4 +66,20 @@ pub(crate) fn node_counts(core: &Core) -> NodeCounts {
         responding,
         is_recording: core.has_leader(),
     }
+}
+
+/// `GET /v1/headquarters/chairs`: their phone list and progress, for people who may have to call them.
+pub(crate) async fn chairs(State(core): State<Arc<Core>>, DeskUser(person): DeskUser) -> Reply {
+    if !person.ok_or(Refusal::SignedOut)?.role.may_call_chairs() {
+        return Err(Refusal::NotYours.into());
+    }
+    let read = work::read(&core, |hq| {
+        Ok(ChairsOverview {
+            chairs: hq.chairs()?,
+            messages: hq.broadcasts()?,
+        })
+    });
+    let cache = &core.api.desk_cache.chairs;
+    let chairs = cache.get_fresh(QUEUES_MAX_AGE, read).await?;
+    Ok(response::json(&*chairs))
 }

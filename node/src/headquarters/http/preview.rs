@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
-use axum::response::Response;
 use caucus::{CountyId, UnitId};
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_gates_set};
 use proto::v1::GetEffectRequest;
@@ -16,12 +15,12 @@ use serde::Serialize;
 use tlog::b64;
 
 use crate::consensus::read_barrier;
-use crate::figures::contest_query::ContestOrFirst;
-use crate::figures::paper_cache::PaperCache;
+use crate::figures::contest::ContestOrFirst;
 use crate::figures::snapshot::cacheable_json;
 use crate::figures::{Detail, effect, snapshot};
+use crate::front::claim;
 use crate::front::problem::Problem;
-use crate::front::{claim, response};
+use crate::front::response::{self, Reply};
 use crate::{Core, ReadPriority};
 
 /// `GET /v1/headquarters/preview?act=&county=&unit=&named=&contest=`
@@ -29,7 +28,7 @@ pub(crate) async fn preview(
     State(core): State<Arc<Core>>,
     ContestOrFirst(contest): ContestOrFirst,
     Query(query): Query<BTreeMap<String, String>>,
-) -> Result<Response, Problem> {
+) -> Reply {
     let unsigned_act = ProposedRelease::from_query(&query)?;
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = unsigned_act.apply(tables)?;
@@ -42,15 +41,14 @@ pub(crate) async fn preview(
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
 pub(crate) async fn page(
     State(core): State<Arc<Core>>,
-    State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
-) -> Result<Response, Problem> {
+) -> Reply {
     let unsigned_act = ProposedRelease::from_query(&query)?;
-    let lookup = core.read_tables(ReadPriority::High, move |_, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = unsigned_act.apply(tables)?;
         let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
-            totals.paper = papers.read(&View::new(tables))?.counts();
+            totals.paper = core.api.papers(&View::new(tables))?.counts();
         }
         Ok(totals)
     });
@@ -58,7 +56,7 @@ pub(crate) async fn page(
 }
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
-pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Reply {
     let lookup = core.read_with(ReadPriority::High, |_, view| {
         let mut totals = results::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
@@ -118,7 +116,7 @@ pub(crate) async fn effect(
     State(core): State<Arc<Core>>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
-) -> Result<Response, Problem> {
+) -> Reply {
     let request = GetEffectRequest {
         text: query.get("text").cloned().unwrap_or_default(),
         with_named: parse_flag(&query, "named")?,
@@ -143,7 +141,7 @@ pub(crate) struct Totals {
 }
 
 /// `GET /v1/headquarters/totals`: the newest totals in the log, if no figure has changed since.
-pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
+pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Reply {
     let newest = core.read_low_priority(|_, view| {
         Ok(match view.newest_totals()? {
             Some(totals) if view.are_totals_current(&totals)? => Some(Totals {

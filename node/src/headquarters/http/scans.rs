@@ -18,7 +18,7 @@ use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::unit::county_name;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
-use crate::front::response::{self, TaggedContent};
+use crate::front::response::{self, Reply, tagged};
 use crate::headquarters::images::find;
 use crate::{Core, ReadPriority};
 
@@ -73,11 +73,7 @@ pub(crate) async fn scan(
     (cache_headers.with_cache_control(cache_control), answer).into_response()
 }
 
-async fn released_copy(
-    core: Arc<Core>,
-    image: &str,
-    headers: &HeaderMap,
-) -> Result<Response, Problem> {
+async fn released_copy(core: Arc<Core>, image: &str, headers: &HeaderMap) -> Reply {
     let not_found = || Problem::not_found("no released scan has this hash");
     let hash = image_hash(image)?;
     let content_type = core.read_tables(ReadPriority::Low, move |_, tables| {
@@ -85,12 +81,8 @@ async fn released_copy(
     });
     let content_type = content_type.await?.ok_or_else(not_found)?;
     let bytes = find(&core, hash).await?.ok_or_else(not_found)?;
-    let tagged = TaggedContent {
-        tag: hash,
-        cache_control: SHORT_CACHE,
-        content_type,
-    };
-    Ok(tagged.respond(headers, || (None, bytes)))
+    let body = || (None, bytes);
+    Ok(tagged(content_type, SHORT_CACHE, hash, headers, body))
 }
 
 /// The media type of a released copy, if the public may see it now.
@@ -110,10 +102,7 @@ fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'st
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.
-pub(crate) async fn list(
-    State(core): State<Arc<Core>>,
-    caller: DeskUser,
-) -> Result<Response, Problem> {
+pub(crate) async fn list(State(core): State<Arc<Core>>, caller: DeskUser) -> Reply {
     check_viewer(&caller)?;
     let lookup = core.read_tables(ReadPriority::High, |core, tables| {
         let scans = Headquarters::new(tables, core.now().get()).scans()?;

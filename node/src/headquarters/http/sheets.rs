@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::response::Response;
 use caucus::Standing;
 use headquarters::{Headquarters, PersonNumber, Refusal, SheetNotes};
 use ledger::{Fault, Tables, View};
@@ -12,11 +11,8 @@ use receipt::leaf::Channel;
 use serde::Serialize;
 
 use super::desk_user::DeskUser;
-use crate::figures::paper_cache::PaperCache;
-use crate::figures::timeline_reader::TimelineReader;
 use crate::figures::unit::UnitRow;
-use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::headquarters::work;
 use crate::{Core, ReadPriority};
 
@@ -40,14 +36,9 @@ pub(crate) struct SheetRow {
 }
 
 /// `GET /v1/headquarters/sheets`
-pub(crate) async fn list(
-    State(core): State<Arc<Core>>,
-    State(timeline): State<Arc<TimelineReader>>,
-    State(papers): State<Arc<PaperCache>>,
-    DeskUser(person): DeskUser,
-) -> Result<Response, Problem> {
+pub(crate) async fn list(State(core): State<Arc<Core>>, DeskUser(person): DeskUser) -> Reply {
     person.ok_or(Refusal::NotYours)?;
-    let history = timeline.read(&core).await?;
+    let history = core.api.timeline.read(&core).await?;
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
@@ -55,7 +46,7 @@ pub(crate) async fn list(
         };
         let comments = hq.comment_counts()?;
         let people = people_names(&hq)?;
-        let papers = papers.read(&View::new(tables))?.clone();
+        let papers = core.api.papers(&View::new(tables))?.clone();
         let precincts = roster.real_units();
         let rows = precincts.map(|unit| {
             let sheet = history.sheets.get(&unit.id);
@@ -95,7 +86,7 @@ pub(crate) async fn sheet(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
     DeskUser(person): DeskUser,
-) -> Result<Response, Problem> {
+) -> Reply {
     person.ok_or(Refusal::NotYours)?;
     let lookup = work::read(&core, move |hq| {
         let mut items = hq.open_items()?;
@@ -107,4 +98,15 @@ pub(crate) async fn sheet(
         })
     });
     Ok(response::json(&lookup.await?))
+}
+
+/// `GET /v1/headquarters/units/{unit}`: for signed-in people.
+pub(crate) async fn history(
+    State(core): State<Arc<Core>>,
+    Path(unit): Path<String>,
+    DeskUser(person): DeskUser,
+) -> Reply {
+    person.ok_or(Refusal::SignedOut)?;
+    let history = work::read(&core, move |hq| hq.items_of_unit(&unit));
+    Ok(response::json(&history.await?))
 }

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use axum::extract::{Query, State};
 use axum::http::StatusCode;
-use axum::response::Response;
 use headquarters::Role;
 use jiff::tz::TimeZone;
 use ledger::{Tables, View};
@@ -14,7 +13,7 @@ use print::statement::{CoveredLog, Document};
 
 use super::desk_user::DeskUser;
 use crate::front::problem::Problem;
-use crate::front::response;
+use crate::front::response::{self, Reply};
 use crate::{Core, ReadPriority};
 
 pub(crate) const MEDIA_TYPE: &str = "application/pdf";
@@ -24,7 +23,7 @@ pub(crate) async fn certified(
     State(core): State<Arc<Core>>,
     DeskUser(person): DeskUser,
     Query(query): Query<BTreeMap<String, String>>,
-) -> Result<Response, Problem> {
+) -> Reply {
     if person.is_none_or(|it| it.role != Role::Publisher) {
         let message = "the statement is for publishers who are signed in";
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
@@ -36,10 +35,10 @@ pub(crate) async fn certified(
     };
     // Drawing replays the whole log, so it waits until the night is over.
     let lookup = core.read_tables(ReadPriority::Low, move |core, tables| {
-        let zone = core.publication_config.time_zone.as_ref();
+        let zone = core.config.publisher.time_zone.as_ref();
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
         let certification = View::new(tables).certification()?;
-        let site_url = core.publication_config.readers.clone();
+        let site_url = core.config.publisher.readers.clone();
         Ok(certification
             .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper_size, site_url)))
     });
