@@ -1,13 +1,5 @@
 //! Replays the published releases as the notes that chairs and headquarters would have signed.
 //!
-//! ```text
-//! keys               the development election's keys: from its folder, or newly made
-//! desk               signs a note and applies it in memory, so that the next one can refer to it
-//! releases           six releases in order: each adds units, and the totals are compared with the published ones
-//! generated_release  a seventh release: every act that can change a figure, from a seed
-//! generator          the units that are left for it, and how each kind of act is done to one
-//! ```
-//!
 //! A note's hash does not depend on its place in a log. So the notes that were applied in memory are sent
 //! to a cluster unchanged and in the same order.
 
@@ -16,12 +8,10 @@ mod generator;
 mod keys;
 mod releases;
 mod replayer;
-mod roster_edits;
-mod sheets;
 
 pub use generated_release::record_generated_release;
 pub use keys::Keys;
-pub use releases::{Mismatch, replay_release};
+pub use releases::replay_release;
 pub use replayer::{AppliedNote, Replayer, Standings};
 
 use caucus::{Refusal, UnitId};

@@ -6,13 +6,15 @@
 //! cannot show: a unit reported by two channels with different figures, one with the same figures, a
 //! report under a wrong unit, one sent twice, and a late one.
 
-use caucus::{FindingCode, Roster};
+use caucus::{ColumnId, Delegates, FindingCode, Roster, Unit, UnitId, UnitKind};
 use receipt::Leaf;
-use receipt::leaf::{Close, Decision, Earlier, KeyReference, Revoke, Role, Scope, YesNo};
+use receipt::leaf::{
+    Close, Decision, Earlier, KeyReference, Revoke, Role, RosterChange, RosterEdit, Scope, YesNo,
+};
+use tlog::{KeyName, SignerKey};
 
-use super::generator::{Change, Generator, reason};
-use super::sheets::with_extra_voter;
-use super::{Error, Replayer, roster_edits};
+use super::generator::{Generator, reason};
+use super::{Error, Replayer};
 
 /// Records the generated release after the units of `roster` have reported.
 pub fn record_generated_release(
@@ -27,7 +29,10 @@ pub fn record_generated_release(
     generator.void_wrong_report()?;
     generator.dispute_and_recount()?;
     generator.replace_keys()?;
-    roster_edits::record_all(&mut generator)?;
+    generator.add_site()?;
+    generator.withdraw_group()?;
+    generator.merge_precincts()?;
+    generator.close_site()?;
     generator.publish_and_close()
 }
 
@@ -43,26 +48,30 @@ impl Generator<'_, '_> {
     /// The same unit by a second channel, with the same figures and with others.
     fn send_second_entries(&mut self) -> Result<(), Error> {
         let unit = self.next_precinct()?;
-        self.report_by_phone("the same by telephone", &unit, Change::None)?;
+        self.report_by_phone("the same by telephone", &unit, self.sheet(&unit)?)?;
         let unit = self.next_precinct()?;
-        self.report_by_phone("other figures by telephone", &unit, Change::ExtraVoter)?;
+        let sheet = self.changed_sheet(&unit)?;
+        self.report_by_phone("other figures by telephone", &unit, sheet)?;
 
         let unit = self.next_precinct()?;
         let operator = self.replayer.keys.one(Role::Operator)?;
-        self.attest("a photograph keyed again", &unit, operator, Change::None)?;
+        let sheet = self.sheet(&unit)?;
+        self.attest("a photograph keyed again", &unit, operator, sheet)?;
         let unit = self.next_precinct()?;
         let secretary = &self.replayer.keys.unit(&unit)?.s;
-        self.attest("the secretary's record", &unit, secretary, Change::None)?;
+        let sheet = self.sheet(&unit)?;
+        self.attest("the secretary's record", &unit, secretary, sheet)?;
         // Another person's record differs, and headquarters decides that the chair is right.
         let unit = self.next_precinct()?;
-        self.attest("another photograph", &unit, operator, Change::ExtraVoter)?;
+        let sheet = self.changed_sheet(&unit)?;
+        self.attest("another photograph", &unit, operator, sheet)?;
         self.accept(&unit, FindingCode::AttestDiffers)
     }
 
     /// A reviewer accepts another record, asks a question, and puts a unit under review.
     fn review_reports(&mut self) -> Result<(), Error> {
         let unit = self.next_precinct()?;
-        let rival = self.report_by_paper("other figures from paper", &unit)?;
+        let rival = self.report_by_paper(&unit)?;
         self.review("a rival taken", &unit, Decision::Take(rival), Vec::new())?;
         let unit = self.next_precinct()?;
         self.review("a question", &unit, Decision::Ask, Vec::new())?;
@@ -80,10 +89,9 @@ impl Generator<'_, '_> {
         self.submit("another unit's figures", &unit, &[key], wrong_sheet)?;
         self.void("reported under a wrong unit", &unit)?;
         self.submit("the right figures", &unit, &[key], right_sheet)?;
-        let last_note = self.replayer.notes().last().cloned();
-        if let Some(last_note) = last_note {
+        if let Some(last) = self.replayer.notes().last().cloned() {
             self.replayer
-                .record_note("the same note again", last_note.unit, last_note.note)?;
+                .record_note("the same note again", last.unit, last.note)?;
         }
         Ok(())
     }
@@ -110,7 +118,7 @@ impl Generator<'_, '_> {
     fn replace_keys(&mut self) -> Result<(), Error> {
         let unit = self.next_precinct()?;
         let keys = self.replayer.keys.unit(&unit)?;
-        let sheet = with_extra_voter(&self.sheet(&unit)?);
+        let sheet = self.changed_sheet(&unit)?;
         self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
         self.enrol(&unit, &keys.a)?;
 
@@ -147,5 +155,83 @@ impl Generator<'_, '_> {
         })?;
         let key = &self.replayer.keys.unit(&late_unit)?.a;
         self.submit("a late report", &late_unit, &[key], sheet)
+    }
+
+    /// A satellite opens, its chair gets a key, and it reports.
+    fn add_site(&mut self) -> Result<(), Error> {
+        let pool = self.roster.units().find_map(|unit| match &unit.kind {
+            UnitKind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
+            UnitKind::Precinct { .. } => None,
+        });
+        let (Some((pool, template)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
+            return Err(Error::UnsuitableNight);
+        };
+        let site = Unit {
+            id: id.clone(),
+            kind: UnitKind::Satellite { pool },
+            name: "A site added on the night".to_owned(),
+        };
+        self.edit_roster("a site added", RosterEdit::Add(site))?;
+        let name = KeyName::parse(&format!("{}/{id}/a", self.replayer.keys.election));
+        let name = name.map_err(|_| Error::UnsuitableNight)?;
+        let key = SignerKey::from_seed(name, *b"the key of a site added at night");
+        self.enrol(&id, &key)?;
+        let sheet = self.sheet(&template)?;
+        self.submit("the added site's report", &id, &[&key], sheet)
+    }
+
+    /// A group withdraws. From then on a precinct's cells of that group are flagged.
+    fn withdraw_group(&mut self) -> Result<(), Error> {
+        let unit = self.next_precinct()?;
+        let sheet = self.sheet(&unit)?;
+        let counts = sheet.column(ColumnId::FIRST).iter();
+        let smallest = counts
+            .filter(|(_, size)| *size > 0)
+            .min_by_key(|(_, size)| *size);
+        let group = smallest.and_then(|(cell, _)| cell.group.clone());
+        let group = group.ok_or(Error::UnsuitableNight)?;
+        self.edit_roster("a group withdrawn", RosterEdit::Withdraw(group))
+    }
+
+    /// Two precincts of one county meet as one.
+    fn merge_precincts(&mut self) -> Result<(), Error> {
+        let from = self.next_precinct()?;
+        let county = self.county_of(&from);
+        let into = loop {
+            let into = self.next_precinct()?;
+            if self.county_of(&into) == county {
+                break into;
+            }
+        };
+        let delegates_of = |unit: &UnitId| {
+            let size = self.roster.unit(unit).and_then(Unit::size);
+            size.map_or(Delegates::ZERO, Delegates::of_sum)
+        };
+        let delegates = delegates_of(&from).checked_add(delegates_of(&into));
+        let delegates = delegates.ok_or(Error::UnsuitableNight)?;
+        self.void("met with another precinct", &from)?;
+        let merge = RosterEdit::Merge {
+            from,
+            into,
+            delegates,
+        };
+        self.edit_roster("two precincts merged", merge)
+    }
+
+    /// A site closes because no caucus was held there.
+    fn close_site(&mut self) -> Result<(), Error> {
+        let unit = self.next_precinct()?;
+        self.void("nobody met there", &unit)?;
+        self.edit_roster("a site closed", RosterEdit::Close(unit))
+    }
+
+    fn edit_roster(&mut self, what: &'static str, edit: RosterEdit) -> Result<(), Error> {
+        self.record_as_two(Role::Registrar, what, |header| {
+            Leaf::Roster(RosterChange {
+                header,
+                edit,
+                reason: reason("decided on the night"),
+            })
+        })
     }
 }

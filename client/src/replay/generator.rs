@@ -3,15 +3,16 @@
 
 use std::vec::IntoIter;
 
-use caucus::{Cell, ColumnId, CountyId, FindingCode, Roster, Slot, UnitId, UnitKind};
+use caucus::{
+    Cell, ColumnId, CountyId, FindingCode, Roster, Slot, Unit, UnitId, UnitKind, Worksheet,
+};
 use receipt::leaf::{
-    Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, FindingName, Gate, KeyPurpose,
-    NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
+    Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, Evidence, Figures, FindingName, Gate,
+    KeyPurpose, MediaType, NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
 };
 use receipt::{Header, Leaf};
 use tlog::{LeafHash, SignerKey, sha256};
 
-use super::sheets::{figures, first_report, photo, with_extra_voter};
 use super::{Error, Replayer};
 
 /// The replayer, and the units that no act has changed yet.
@@ -23,22 +24,14 @@ pub(super) struct Generator<'d, 'k> {
     satellites: IntoIter<UnitId>,
 }
 
-/// How the figures of a second record differ from the first.
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Change {
-    None,
-    ExtraVoter,
-}
-
 impl<'d, 'k> Generator<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
     pub(super) fn new(replayer: &'d mut Replayer<'k>, roster: &'d Roster, seed: u64) -> Self {
         let shuffled_units = |satellite: bool| {
-            let mut units: Vec<UnitId> = roster
-                .units()
-                .filter(|unit| matches!(unit.kind, UnitKind::Satellite { .. }) == satellite)
-                .map(|unit| unit.id.clone())
-                .collect();
+            let is_wanted =
+                |unit: &&Unit| matches!(unit.kind, UnitKind::Satellite { .. }) == satellite;
+            let ids = roster.units().filter(is_wanted).map(|it| it.id.clone());
+            let mut units: Vec<UnitId> = ids.collect();
             units.sort_by_cached_key(|unit| sha256(format!("{seed} {unit}").as_bytes()));
             units.into_iter()
         };
@@ -76,20 +69,17 @@ impl<'d, 'k> Generator<'d, 'k> {
         self.roster.unit(unit)?.section().cloned()
     }
 
-    pub(super) fn sheet(&self, unit: &UnitId) -> Result<caucus::Worksheet, Error> {
+    pub(super) fn sheet(&self, unit: &UnitId) -> Result<Worksheet, Error> {
         self.replayer.sheet(unit)?.ok_or(Error::UnsuitableNight)
     }
 
-    pub(super) fn current_report(&self, unit: &UnitId) -> Result<(LeafHash, u64), Error> {
-        self.replayer.head(unit)?.ok_or(Error::UnsuitableNight)
+    fn report_hash(&self, unit: &UnitId) -> Result<LeafHash, Error> {
+        let (hash, _) = self.replayer.head(unit)?.ok_or(Error::UnsuitableNight)?;
+        Ok(hash)
     }
 
-    fn changed_sheet(&self, unit: &UnitId, change: Change) -> Result<caucus::Worksheet, Error> {
-        let sheet = self.sheet(unit)?;
-        Ok(match change {
-            Change::None => sheet,
-            Change::ExtraVoter => with_extra_voter(&sheet),
-        })
+    pub(super) fn changed_sheet(&self, unit: &UnitId) -> Result<Worksheet, Error> {
+        Ok(with_extra_voter(&self.sheet(unit)?))
     }
 
     /// Records an act that two people of this role sign.
@@ -111,7 +101,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn correct(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
-        let sheet = with_extra_voter(&self.sheet(unit)?);
+        let sheet = self.changed_sheet(unit)?;
         let key = &self.replayer.keys.unit(unit)?.a;
         self.submit(what, unit, &[key], sheet)
     }
@@ -122,7 +112,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         what: &'static str,
         unit: &UnitId,
         signers: &[&SignerKey],
-        sheet: caucus::Worksheet,
+        sheet: Worksheet,
     ) -> Result<(), Error> {
         let current_report = self.replayer.head(unit)?;
         self.replayer.record(what, signers, |header| {
@@ -139,9 +129,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         &mut self,
         what: &'static str,
         unit: &UnitId,
-        change: Change,
+        sheet: Worksheet,
     ) -> Result<(), Error> {
-        let sheet = self.changed_sheet(unit, change)?;
         let voucher = self.replayer.keys.unit(unit)?.vouchers.first().cloned();
         self.record_as_two(Role::Operator, what, |header| {
             Leaf::from(Submission {
@@ -153,13 +142,9 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     /// Two operators enter other figures from the paper sheet.
-    pub(super) fn report_by_paper(
-        &mut self,
-        what: &'static str,
-        unit: &UnitId,
-    ) -> Result<LeafHash, Error> {
-        let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        self.record_as_two(Role::Operator, what, |header| {
+    pub(super) fn report_by_paper(&mut self, unit: &UnitId) -> Result<LeafHash, Error> {
+        let sheet = self.changed_sheet(unit)?;
+        self.record_as_two(Role::Operator, "other figures from paper", |header| {
             let mut report = first_report(header, unit, sheet);
             report.channel = Some(Channel::Paper);
             report.figures.evidence.extend(photo(unit));
@@ -173,15 +158,14 @@ impl<'d, 'k> Generator<'d, 'k> {
         what: &'static str,
         unit: &UnitId,
         key: &SignerKey,
-        change: Change,
+        sheet: Worksheet,
     ) -> Result<(), Error> {
-        let figures = figures(self.changed_sheet(unit, change)?).attested();
         self.replayer.record(what, &[key], |header| {
             Leaf::Attest(Box::new(Attest {
                 header,
                 unit: unit.clone(),
                 channel: Channel::Photo,
-                figures,
+                figures: figures(sheet).attested(),
             }))
         })
     }
@@ -198,7 +182,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         decision: Decision,
         findings: Vec<FindingName>,
     ) -> Result<(), Error> {
-        let (report_hash, _) = self.current_report(unit)?;
+        let report_hash = self.report_hash(unit)?;
         let reviewer = self.replayer.keys.one(Role::Reviewer)?;
         self.replayer.record(what, &[reviewer], |header| {
             Leaf::Review(Review {
@@ -213,7 +197,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
-        let (report_hash, _) = self.current_report(unit)?;
+        let report_hash = self.report_hash(unit)?;
         self.record_as_two(Role::Registrar, what, |header| {
             Leaf::Void(Void {
                 header,
@@ -225,7 +209,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
-        let (report_hash, _) = self.current_report(unit)?;
+        let report_hash = self.report_hash(unit)?;
         let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
         let observer = self.replayer.keys.one(Role::Observer)?;
         self.replayer.record(what, &[observer], |header| {
@@ -262,7 +246,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         adopt: YesNo,
         make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
-        let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
+        let sheet = self.changed_sheet(unit)?;
         self.record_as_two(Role::Reviewer, what, |header| {
             make_leaf(Box::new(NewCount {
                 header,
@@ -311,4 +295,49 @@ impl<'d, 'k> Generator<'d, 'k> {
 )]
 pub(super) fn reason(text: &str) -> StatedReason {
     StatedReason::parse(text).expect("every reason in this file is valid")
+}
+
+/// A sheet without photographs.
+fn figures(worksheet: Worksheet) -> Figures {
+    Figures {
+        worksheet,
+        evidence: Vec::new(),
+    }
+}
+
+pub(super) fn first_report(header: Header, unit: &UnitId, worksheet: Worksheet) -> Submission {
+    Submission {
+        header,
+        unit: unit.clone(),
+        seq: 1,
+        supersedes: None,
+        channel: None,
+        voucher: None,
+        figures: figures(worksheet),
+    }
+}
+
+/// The sheet with one more person, who signed in and supported the largest group in both alignments.
+fn with_extra_voter(sheet: &Worksheet) -> Worksheet {
+    let counts = sheet.column(ColumnId::FINAL).iter();
+    let largest = counts.max_by_key(|(_, size)| *size);
+    let largest = largest.and_then(|(cell, _)| cell.group.clone());
+    let cells = [
+        (ColumnId::ATTENDEES, None),
+        (ColumnId::FIRST, largest.clone()),
+        (ColumnId::FINAL, largest),
+    ];
+    let cells = cells.into_iter().map(|(column, group)| {
+        let count = sheet.number(column, group.as_ref());
+        (Cell { column, group }, count.saturating_add(1))
+    });
+    sheet.clone().with(cells)
+}
+
+fn photo(unit: &UnitId) -> Option<Evidence> {
+    Some(Evidence {
+        hash: sha256(format!("photograph of the sheet of {unit}").as_bytes()),
+        media_type: MediaType::parse("image/jpeg")?,
+        byte_count: 1_048_576,
+    })
 }

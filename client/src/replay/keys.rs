@@ -40,9 +40,8 @@ impl Keys {
     pub fn read(folder: &Path, election: &Election, roster: &Roster) -> Result<Keys, Error> {
         let mut people = BTreeMap::new();
         for role in Role::of_rules(election.latest().rules()) {
-            let keys =
-                read_keys(&folder.join("keys").join(role.to_string())).map_err(Error::Key)?;
-            people.insert(role, keys);
+            let role_folder = folder.join("keys").join(role.as_str());
+            people.insert(role, read_keys(&role_folder).map_err(Error::Key)?);
         }
         let chairs = folder.join("chairs");
         let mut units = BTreeMap::new();

@@ -5,18 +5,8 @@ use receipt::Leaf;
 use spreadsheet::past_results::{InferredSheets, Snapshot, Step, arrivals};
 
 use super::Error;
+use super::generator::first_report;
 use super::replayer::Replayer;
-use super::sheets::first_report;
-
-#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{place} {group}: published {}, here {}", published_and_here[0], published_and_here[1])]
-pub struct Mismatch {
-    /// The unit, or `statewide`.
-    pub place: String,
-    pub group: GroupId,
-    /// The published figure and the one computed here.
-    pub published_and_here: [String; 2],
-}
 
 /// Reports the units that a release adds, in the order of their batches. Returns the differences from the
 /// release, for each unit and statewide. Equivalents are compared to the four decimals that were
@@ -26,7 +16,7 @@ pub fn replay_release(
     rules: &SheetRules,
     roster: &Roster,
     step: &Step,
-) -> Result<Vec<Mismatch>, Error> {
+) -> Result<Vec<String>, Error> {
     let sheets = InferredSheets::infer(rules, roster, &step.snapshot);
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
@@ -44,15 +34,12 @@ fn compare(
     rules: &SheetRules,
     roster: &Roster,
     snapshot: &Snapshot,
-) -> Result<Vec<Mismatch>, Error> {
+) -> Result<Vec<String>, Error> {
     let mut mismatches = Vec::new();
     let mut check = |area: &str, group: &GroupId, published: String, ours: String| {
         if published != ours {
-            mismatches.push(Mismatch {
-                place: area.to_owned(),
-                group: group.clone(),
-                published_and_here: [published, ours],
-            });
+            let figures = format!("published {published}, here {ours}");
+            mismatches.push(format!("{area} {group}: {figures}"));
         }
     };
     let totals = replayer.view().totals(caucus::Basis::Reported)?;

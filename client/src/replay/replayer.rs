@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, Results, Standing, UnitId, Worksheet};
 use cluster_client::chair;
 use cluster_client::random::{Random as _, SeededRandom};
-use ledger::{Command, CommandBody, Memory, Outcome, UnixMillis, View, apply};
+use ledger::{Command, Memory, Outcome, UnixMillis, View, apply};
 use receipt::{Bundle, Header, Leaf};
 use tlog::{LeafHash, LeafIndex, SignedNote, SignerKey, UnixSeconds};
 
@@ -102,12 +102,7 @@ impl<'a> Replayer<'a> {
         unit: Option<UnitId>,
         note: SignedNote,
     ) -> Result<(), Error> {
-        let command = Command {
-            at: self.now(),
-            body: CommandBody::Note {
-                bytes: note.bytes().to_vec(),
-            },
-        };
+        let command = Command::note(self.now(), note.bytes());
         let outcome = self.apply(what, unit.as_ref(), &command)?;
         self.notes.push(AppliedNote {
             what,
@@ -151,7 +146,6 @@ impl<'a> Replayer<'a> {
         Ok(standings)
     }
 
-    /// The results on the reported basis.
     pub fn results(&self) -> Result<Option<Results>, Error> {
         Ok(self.view().results(Basis::Reported)?)
     }
