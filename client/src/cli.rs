@@ -1,14 +1,13 @@
 //! The command line: its commands, and the modules that run them.
 //!
 //! Results go to standard output, messages to standard error. With `--json` the result is one line of JSON with a
-//! versioned `schema`. Exit codes are in `shared/exit.rs`. Errors say what happened, why, and what to do next.
+//! versioned `schema`. Exit codes are in `cluster_client::Exit`. Errors say what happened, why, and what to do next.
 
 mod administrator;
 mod auditor;
 mod authority;
 mod campaign;
 mod chair;
-mod completions;
 mod guided;
 mod headquarters;
 mod help;
@@ -99,7 +98,7 @@ enum TallyCommand {
     Node(administrator::node::NodeCommand),
     Sheet(chair::sheet::BlankSheet),
     Submit(chair::submit::Submit),
-    Correct(chair::correct::Correct),
+    Correct(chair::submit::Correct),
     #[command(subcommand)]
     Outbox(chair::outbox::OutboxCommand),
     #[command(subcommand)]
@@ -133,7 +132,7 @@ enum TallyCommand {
     Recover(administrator::recover::RecoverCommand),
     Attest(ActCommand<headquarters::attest::Attest>),
     Review(ActCommand<headquarters::review::Review>),
-    Void(ActCommand<headquarters::void::Void>),
+    Void(ActCommand<headquarters::review::Void>),
     Compare(Box<campaign::Compare>),
     Dispute(ActCommand<headquarters::dispute::Dispute>),
     Answer(ActCommand<headquarters::dispute::AnswerDispute>),
@@ -146,13 +145,13 @@ enum TallyCommand {
     Roster(headquarters::roster::RosterCommand),
     Enrol(ActCommand<headquarters::enrol::Enrol>),
     Revoke(ActCommand<headquarters::revoke::Revoke>),
-    Close(ActCommand<headquarters::close::Close>),
+    Close(ActCommand<headquarters::publish::Close>),
     Certify(ActCommand<headquarters::certify::Certify>),
     Audit(auditor::audit::Audit),
     Import(auditor::import::ReplayReleases),
     Activate(ActCommand<administrator::activate::Activate>),
     Sign(headquarters::sign::SignNote),
-    Completions(completions::Completions),
+    Completions(help::Completions),
 }
 
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {

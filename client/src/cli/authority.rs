@@ -16,6 +16,7 @@ mod signing;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::str::FromStr as _;
 
 use ::import::file_kind::ExpectedFileKind;
 use caucus::{ElectionId, ElectionRules, Telephone};
@@ -220,15 +221,12 @@ impl ElectionCommand {
 
 impl NewElection {
     fn run(self, output: Output) -> CliResult {
-        let development = match (&self.plan, &self.out, &self.development) {
-            (Some(plan), Some(out), _) => {
-                return drafts::write_first_version(output, plan, self.protections, out);
-            }
-            (_, _, Some(folder)) => folder,
-            (_, _, None) => {
-                return Err(CliError::usage("no folder for the election was given")
-                    .advise("give --development DIR, or --plan FILE with --out DIR"));
-            }
+        if let (Some(plan), Some(out)) = (&self.plan, &self.out) {
+            return drafts::write_first_version(output, plan, self.protections, out);
+        }
+        let Some(development) = &self.development else {
+            return Err(CliError::usage("no folder for the election was given")
+                .advise("give --development DIR, or --plan FILE with --out DIR"));
         };
         if self.live {
             container::expect_persistent(development)?;
@@ -293,13 +291,12 @@ impl NewElection {
                 .map_err(|error| usage_error("cannot generate a roster", error))?,
         };
         let name = self.election.as_str().to_ascii_lowercase();
-        let origin = self
-            .origin
-            .clone()
-            .map_or_else(|| parse_origin(&format!("tally.example/{name}")), Ok)
-            .map_err(|why| {
+        let origin = match &self.origin {
+            Some(origin) => origin.clone(),
+            None => parse_origin(&format!("tally.example/{name}")).map_err(|why| {
                 usage_error("the election's name cannot be used as the log's name", why)
-            })?;
+            })?,
+        };
         Ok(Plan {
             election: self.election.clone(),
             origin,
@@ -409,9 +406,8 @@ impl ShowFingerprint {
             // The older, shorter form of the fingerprint, which earlier elections published.
             .with("short_code", fingerprint.short_code().to_string())
             .with("genesis", b64::encode_hash(genesis));
-        output.result("tally.fingerprint/v1", &facts, || {
-            format!("{fingerprint}\n{}", b64::encode_hash(genesis))
-        })
+        let text = || format!("{fingerprint}\n{}", b64::encode_hash(genesis));
+        output.result("tally.fingerprint/v1", &facts, text)
     }
 }
 
@@ -425,10 +421,8 @@ impl ShowElection {
         let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
-            let previous = manifest
-                .previous_hash
-                .and_then(|it| election.version_of(&it));
-            manifest_facts(manifest, previous.map(Version::manifest))
+            let previous = |hash| election.version_of(&hash).map(Version::manifest);
+            manifest_facts(manifest, manifest.previous_hash.and_then(previous))
                 .with_nonempty("leaf", version.leaf().map(tlog::LeafIndex::get))
                 .only_in_json(&["leaf"])
         });
@@ -476,6 +470,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
     };
     let witnesses = manifest.witnesses.iter().map(|witness| witness.id.as_str());
     let key_count = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
+    let people: Vec<String> = listed_roles(manifest).map(key_count).collect();
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
@@ -483,10 +478,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())
-        .with(
-            "people",
-            listed_roles(manifest).map(key_count).collect::<Vec<_>>(),
-        )
+        .with("people", people)
         .with("receipt_quorum", manifest.receipt_quorum())
         .with("final_quorum", manifest.final_quorum())
         .with("opens", timestamp(manifest.opens).to_string())
@@ -499,22 +491,16 @@ pub(crate) fn parse_origin(text: &str) -> Result<Origin, String> {
         .map_err(|_| format!("`{text}` is not an origin: at most 64 of a-z 0-9 . / -"))
 }
 
-fn parse_witness(text: &str) -> Result<WitnessPlan, String> {
-    WitnessPlan::parse(text).ok_or_else(|| {
-        "give the witness's id, URL and public key, separated by spaces, as tally-witness prints them"
-            .to_owned()
-    })
+fn parse_witness(text: &str) -> Result<WitnessPlan, &'static str> {
+    WitnessPlan::parse(text).ok_or(
+"give the witness's id, URL and public key, separated by spaces, as tally-witness prints them",
+)
 }
 
 /// Reads `clients,peers,operations`.
 pub(crate) fn parse_addresses(text: &str) -> Result<[SocketAddr; 3], String> {
-    let parse = |address: &str| {
-        address
-            .parse::<SocketAddr>()
-            .map_err(|error| format!("`{address}`: {error}"))
-    };
+    let parse = |text: &str| SocketAddr::from_str(text).map_err(|why| format!("`{text}`: {why}"));
     let addresses = text.split(',').map(parse).collect::<Result<Vec<_>, _>>()?;
-    addresses
-        .try_into()
-        .map_err(|_| "give three addresses: clients, peers, operations".to_owned())
+    let advice = "give three addresses: clients, peers, operations";
+    addresses.try_into().map_err(|_| advice.to_owned())
 }

@@ -114,8 +114,7 @@ impl Compare {
         let contests = self.by_contest(&counts, &published, contest)?;
         let comparisons = contests
             .iter()
-            .map(|(counts, published)| Comparison::of(counts, published));
-        let comparisons = comparisons
+            .map(|(counts, published)| Comparison::of(counts, published))
             .collect::<Result<Vec<_>, _>>()
             .or_fail(Exit::Usage, "the figures are too large to add up")
             .advise("look for a column of other numbers under a candidate's heading")?;
@@ -222,9 +221,8 @@ impl Compare {
         };
         let bytes = bytes.or_unwritable(&self.file)?;
         file_io::write_new(&self.file, &bytes)?;
-        session
-            .output
-            .print_files(&[self.file.display().to_string()])
+        let file = self.file.display().to_string();
+        session.output.print_files(&[file])
     }
 
     /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.
@@ -235,10 +233,9 @@ impl Compare {
     ) -> CliResult<(ClaimedFigures, Vec<AddedRows>)> {
         let (mut counts, summed_rows) = ClaimedFigures::read(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
-            return Err(self
-                .unusable_file()
-                .why("all its cells for figures are empty")
-                .advise("fill in the figures that you have, and save the file"));
+            let why = "all its cells for figures are empty";
+            let advice = "fill in the figures that you have, and save the file";
+            return Err(self.unusable_file().why(why).advise(advice));
         }
         if counts.units.is_empty() {
             let causes = counts.left_out.iter().take(3);
@@ -251,15 +248,12 @@ impl Compare {
         }
         let ids = unit_name::unit_ids(roster, &self.units)?;
         if let Some(unit) = ids.iter().find(|id| !counts.units.contains_key(id)) {
-            return Err(
-                CliError::usage(format!("the file has no figures of `{unit}`")).advise(
-                    "run the command without --unit; it shows each precinct's id in brackets",
-                ),
-            );
+            let what = format!("the file has no figures of `{unit}`");
+            let advice = "run the command without --unit; it shows each precinct's id in brackets";
+            return Err(CliError::usage(what).advise(advice));
         }
-        counts
-            .units
-            .retain(|unit, _| ids.is_empty() || ids.contains(unit));
+        let is_selected = |unit: &UnitId| ids.is_empty() || ids.contains(unit);
+        counts.units.retain(|unit, _| is_selected(unit));
         Ok((counts, summed_rows))
     }
 

@@ -1,6 +1,5 @@
 //! Commands of chairs: reports, receipts and the outbox.
 
-pub(crate) mod correct;
 pub(crate) mod draft;
 mod early_report;
 pub(crate) mod outbox;

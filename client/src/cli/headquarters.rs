@@ -6,7 +6,6 @@ pub(crate) mod cards;
 pub(crate) mod certify;
 mod chairs;
 mod checked_log;
-pub(crate) mod close;
 pub(crate) mod dispute;
 pub(crate) mod enrol;
 mod forget;
@@ -23,7 +22,6 @@ pub(crate) mod roster;
 pub(crate) mod scan;
 pub(crate) mod sign;
 mod uploader;
-pub(crate) mod void;
 
 use std::path::Path;
 
@@ -36,8 +34,7 @@ use receipt::Election;
 use tlog::{SignatureLine, SignedNote};
 
 use super::block_on;
-use super::shared::file_io;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, SigningSession};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, SigningSession, file_io};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]
@@ -63,10 +60,9 @@ impl HeadquartersCommand {
             HeadquartersCommand::Forget(forget) => block_on(forget.run(output)),
             HeadquartersCommand::Restore(restore) => block_on(restore.run(output)),
             HeadquartersCommand::ReadMessage => {
-                let result = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
-                result
-                    .map(|()| Exit::Done)
-                    .or_fail(Exit::Failed, "the message was not read")
+                subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock())
+                    .or_fail(Exit::Failed, "the message was not read")?;
+                Ok(Exit::Done)
             }
         }
     }
@@ -108,8 +104,7 @@ fn sign_or_save(
         output.say("nothing was signed and nothing was sent");
         return Ok(None);
     }
-    let mut signatures = earlier_signatures;
-    signatures.extend(session.signatures(text)?);
+    let signatures = [earlier_signatures, session.signatures(text)?].concat();
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;
     let Some(file) = &session.options.sign_only else {

@@ -1,10 +1,13 @@
-//! Helps people to find a command: `tally --help` on one screen, `tally help` with all commands in groups, and
-//! suggestions for a word that is no command.
+//! Helps people to find a command: `tally --help` on one screen, `tally help` with all commands in groups,
+//! suggestions for a word that is no command, and `tally completions`.
 
 use std::ffi::OsString;
 
-use clap::Command;
 use clap::error::{ContextKind, ContextValue};
+use clap::{Args, Command};
+use clap_complete::Shell;
+
+use super::shared::{CliError, CliResult, Exit, print};
 
 /// The commands of a first night, in its order. With them `tally --help` fits into 24 lines of 80 columns.
 const FIRST_NIGHT: &str = "  \
@@ -110,18 +113,35 @@ pub(super) fn suggest(tally: &Command, arguments: &[OsString], error: &mut clap:
         return;
     };
     let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == word);
-    let parents = tally
-        .get_subcommands()
-        .filter(|it| it.find_subcommand(word).is_some());
+    let has_word = |command: &&Command| command.find_subcommand(word).is_some();
+    let parents = tally.get_subcommands().filter(has_word);
     let suggestions: Vec<String> = synonyms
         .map(|(_, command)| (*command).to_owned())
         .chain(parents.map(|parent| format!("{parent} {word}")))
         .collect();
     if !suggestions.is_empty() {
-        error.insert(
-            ContextKind::SuggestedSubcommand,
-            ContextValue::Strings(suggestions),
-        );
+        let suggestions = ContextValue::Strings(suggestions);
+        error.insert(ContextKind::SuggestedSubcommand, suggestions);
+    }
+}
+
+/// Print a completion script for a shell.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  tally completions bash > ~/.local/share/bash-completion/completions/tally")]
+pub(crate) struct Completions {
+    /// Which shell.
+    shell: Shell,
+}
+
+impl Completions {
+    pub(crate) fn run(self) -> CliResult {
+        let mut script = Vec::new();
+        clap_complete::generate(self.shell, &mut super::command(), "tally", &mut script);
+        let script = String::from_utf8(script)
+            .map_err(|_| CliError::new(Exit::Failed, "the script is not text"))?;
+        print(&script)
     }
 }
 

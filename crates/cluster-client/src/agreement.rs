@@ -144,7 +144,8 @@ impl Connections {
                 rounds = rounds.saturating_add(1);
                 matches!(agreement, Agreement::NotChecked(_))
                     && rounds < MAX_ROUNDS
-                    && poll.may_improve()
+                    && (poll.has_several_sizes()
+                        || poll.failures.iter().any(|(_, it)| it.may_pass()))
             };
             if !should_ask_again {
                 return poll.into_answer(agreement);
@@ -204,10 +205,6 @@ impl<T: Comparable> Poll<T> {
     fn has_several_sizes(&self) -> bool {
         let sizes = self.answers.iter().map(|(_, it)| it.answer.tree_size());
         sizes.clone().min() != sizes.max()
-    }
-
-    fn may_improve(&self) -> bool {
-        self.has_several_sizes() || self.failures.iter().any(|(_, failure)| failure.may_pass())
     }
 
     fn why_unchecked(&self) -> String {

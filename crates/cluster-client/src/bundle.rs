@@ -98,15 +98,12 @@ pub fn named_files(bundle: &Bundle) -> BTreeMap<String, &[u8]> {
 
 /// The manifests of a bundle, ascending by version. Other notes are left out.
 fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
-    let read = |bundled: &BundledManifest| match Leaf::parse(&bundled.note) {
-        Ok(Leaf::Manifest(manifest)) => Some(*manifest),
-        Ok(_) | Err(_) => None,
-    };
-    let mut parsed: Vec<_> = bundle
-        .manifests
-        .iter()
-        .filter_map(|bundled| Some((bundled, read(bundled)?)))
-        .collect();
+    let mut parsed = Vec::new();
+    for bundled in &bundle.manifests {
+        if let Ok(Leaf::Manifest(manifest)) = Leaf::parse(&bundled.note) {
+            parsed.push((bundled, *manifest));
+        }
+    }
     parsed.sort_by_key(|(_, manifest)| manifest.version);
     parsed
 }
@@ -188,14 +185,12 @@ async fn fetch_matching(
     let accept = |wire| match open(wire, fingerprint) {
         Ok(fetched) if is_enough(&fetched.1) => Ok(fetched),
         Ok(fetched) => {
-            let versions = fetched.1.versions().len();
-            let best_versions = best.as_ref().map(|(_, best)| best.versions().len());
-            if best_versions.is_none_or(|best| best < versions) {
+            let versions = |(_, election): &(Bundle, Election)| election.versions().len();
+            if best.as_ref().map(versions) < Some(versions(&fetched)) {
                 best = Some(fetched);
             }
-            Err(NodeFailure::Misbehaved(
-                "its bundle is not newer".to_owned(),
-            ))
+            let what = "its bundle is not newer".to_owned();
+            Err(NodeFailure::Misbehaved(what))
         }
         Err(error) => {
             let what = error.to_string();
@@ -203,10 +198,9 @@ async fn fetch_matching(
             Err(NodeFailure::Misbehaved(what))
         }
     };
-    let fetched = connections
-        .ask_any_that(&v1::GetBundleRequest {}, accept)
-        .await
-        .map(|(_, fetched)| fetched);
+    let request = v1::GetBundleRequest {};
+    let fetched = connections.ask_any_that(&request, accept).await;
+    let fetched = fetched.map(|(_, fetched)| fetched);
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
             connections.expect_election(election.genesis());

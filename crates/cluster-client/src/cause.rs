@@ -7,12 +7,11 @@ use std::error::Error;
 use std::io;
 use std::iter::successors;
 
+use files::dates::timestamp;
 use files::printable;
 use rustls::CertificateError;
 use rustls::pki_types::UnixTime;
 use tlog::UnixSeconds;
-
-use files::dates::timestamp;
 
 const MAX_CHARS: usize = 500;
 
@@ -43,10 +42,8 @@ pub fn root_cause(error: &(dyn Error + 'static)) -> String {
 
 /// The fault of a certificate, if that is the error. An I/O error has it inside, not among its sources.
 fn certificate_error<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e CertificateError> {
-    let inner = error
-        .downcast_ref::<io::Error>()
-        .and_then(io::Error::get_ref);
-    let tls = match inner {
+    let io_error = error.downcast_ref::<io::Error>();
+    let tls = match io_error.and_then(io::Error::get_ref) {
         Some(inner) => inner.downcast_ref::<rustls::Error>(),
         None => error.downcast_ref::<rustls::Error>(),
     };

@@ -1,6 +1,5 @@
 //! Time as an argument: the time of day, and waiting.
 
-use std::future::Future;
 use std::time::Duration;
 
 use tlog::UnixSeconds;
@@ -23,7 +22,6 @@ pub struct SystemClock {
 }
 
 impl SystemClock {
-    /// A clock that counts from now.
     pub fn start() -> SystemClock {
         SystemClock {
             started: tokio::time::Instant::now(),

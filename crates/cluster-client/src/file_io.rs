@@ -20,14 +20,13 @@ pub fn read(path: &Path) -> CliResult<Vec<u8>> {
 }
 
 pub fn read_up_to(path: &Path, max_bytes: u64) -> CliResult<Vec<u8>> {
-    disk::read_up_to(path, max_bytes)
-        .or_unreadable(path)?
-        .ok_or_else(|| {
-            let path = path.display();
-            let max_mib = max_bytes >> 20;
-            CliError::usage(format!("`{path}` is larger than {max_mib} MiB"))
-                .advise("check that it is the right file; `docs/commands.md` lists the limits")
-        })
+    let bytes = disk::read_up_to(path, max_bytes).or_unreadable(path)?;
+    bytes.ok_or_else(|| {
+        let path = path.display();
+        let max_mib = max_bytes >> 20;
+        CliError::usage(format!("`{path}` is larger than {max_mib} MiB"))
+            .advise("check that it is the right file; `docs/commands.md` lists the limits")
+    })
 }
 
 /// Reads a file that a person wrote as text; see [`files::text::decode`] for the encodings. Read signed or hashed files with
@@ -120,7 +119,7 @@ pub fn lock_folder(path: &Path) -> CliResult<File> {
     whole::lock(File::open(path).or_unreadable(path)?).or(Err(failure))
 }
 
-/// Creates a folder and its parents, unless they exist.
+/// Creates its parents too. The folder may exist.
 pub fn make_folder(path: &Path) -> CliResult<()> {
     whole::create_folder(path).or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
 }
@@ -205,16 +204,12 @@ pub fn unwritten(path: &Path) -> impl Fn(io::Error) -> CliError {
 
 /// The failure of a write, with the advice for its cause.
 pub fn write_failure(what: impl Into<String>, error: &io::Error) -> CliError {
+    const RENAME: &str = "give another name; nothing is overwritten";
+    const GIVE_EMPTY: &str = "give a folder that is empty or does not exist yet";
     const MAKE_ROOM: &str = "make room on the disk, and run the command again";
     const ADVICE: [(ErrorKind, &str); 6] = [
-        (
-            ErrorKind::AlreadyExists,
-            "give another name; nothing is overwritten",
-        ),
-        (
-            ErrorKind::DirectoryNotEmpty,
-            "give a folder that is empty or does not exist yet",
-        ),
+        (ErrorKind::AlreadyExists, RENAME),
+        (ErrorKind::DirectoryNotEmpty, GIVE_EMPTY),
         (ErrorKind::ResourceBusy, "wait until that command has ended"),
         (ErrorKind::StorageFull, MAKE_ROOM),
         (ErrorKind::QuotaExceeded, MAKE_ROOM),

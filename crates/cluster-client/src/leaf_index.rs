@@ -21,9 +21,8 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Each node's number of the leaf; `None` if a leader has confirmed that the log lacks it. No answer is a proof.
 pub async fn ask_all(connections: &Connections, leaf: LeafHash) -> Poll<Option<u64>> {
-    connections
-        .ask_each_node(NODE_TIMEOUT, &FindLeaf(leaf))
-        .await
+    let request = FindLeaf(leaf);
+    connections.ask_each_node(NODE_TIMEOUT, &request).await
 }
 
 struct FindLeaf(LeafHash);
@@ -33,37 +32,31 @@ impl Request for FindLeaf {
     const SUBJECT: Subject = Subject::Public;
 
     async fn send(&self, channel: Channel, _: MetadataMap) -> CallResult<Self::Answer> {
-        find(channel, self.0).await
-    }
-}
-
-async fn find(channel: Channel, leaf: LeafHash) -> CallResult<Option<u64>> {
-    let request = GetReceiptRequest {
-        leaf: Some(Leaf::LeafHash(leaf.as_bytes().to_vec().into())),
-        level: Level::Receipt.into(),
-    };
-    let answer = match request.send(channel, MetadataMap::new()).await {
-        Ok(answer) => answer,
-        Err(status) => {
-            // Under an embargo the refusal has the number.
-            let notice = EmbargoNotice::from_headers(status.metadata().as_ref());
-            let index = notice.and_then(|it| it.leaf).ok_or(status)?;
-            return Ok(Response::new(Some(index.get())));
+        let request = GetReceiptRequest {
+            leaf: Some(Leaf::LeafHash(self.0.as_bytes().to_vec().into())),
+            level: Level::Receipt.into(),
+        };
+        let answer = match request.send(channel, MetadataMap::new()).await {
+            Ok(answer) => answer,
+            Err(status) => {
+                // Under an embargo the refusal has the number.
+                let notice = EmbargoNotice::from_headers(status.metadata().as_ref());
+                let index = notice.and_then(|it| it.leaf).ok_or(status)?;
+                return Ok(Response::new(Some(index.get())));
+            }
+        };
+        let index = match &answer.get_ref().result {
+            Some(ReceiptResult::Receipt(bytes)) => {
+                let receipt = UnverifiedReceipt::parse(bytes).ok();
+                receipt.map(|it| it.index().get())
+            }
+            Some(ReceiptResult::Pending(pending)) => Some(pending.leaf_index),
+            Some(ReceiptResult::Unknown(_)) | None => None,
+        };
+        let headers = answer.metadata();
+        if index.is_none() && !headers.contains_key(proto::ABSENCE_CONFIRMED_HEADER) {
+            return Err(Status::unavailable("it lacks the leaf, but may be behind"));
         }
-    };
-    let index = match &answer.get_ref().result {
-        Some(ReceiptResult::Receipt(bytes)) => UnverifiedReceipt::parse(bytes)
-            .ok()
-            .map(|it| it.index().get()),
-        Some(ReceiptResult::Pending(pending)) => Some(pending.leaf_index),
-        Some(ReceiptResult::Unknown(_)) | None => None,
-    };
-    if index.is_none()
-        && !answer
-            .metadata()
-            .contains_key(proto::ABSENCE_CONFIRMED_HEADER)
-    {
-        return Err(Status::unavailable("it lacks the leaf, but may be behind"));
+        Ok(Response::new(index))
     }
-    Ok(Response::new(index))
 }

@@ -10,25 +10,25 @@ use tlog::sha256;
 pub trait Random {
     fn fill(&mut self, bytes: &mut [u8]);
 
-    /// Thirty-two fresh bytes: the seed of a key.
-    fn seed(&mut self) -> [u8; 32] {
-        let mut bytes = [0; 32];
+    fn array<const N: usize>(&mut self) -> [u8; N] {
+        let mut bytes = [0; N];
         self.fill(&mut bytes);
         bytes
+    }
+
+    /// The seed of a key.
+    fn seed(&mut self) -> [u8; 32] {
+        self.array()
     }
 
     /// The seed of a key that people may have to type from a card.
     fn card_seed(&mut self) -> [u8; 32] {
-        let mut secret = [0; 16];
-        self.fill(&mut secret);
-        keyfile::card_seed(secret)
+        keyfile::card_seed(self.array())
     }
 
-    /// Sixteen fresh bytes: the id of a submission.
+    /// The id of a submission.
     fn id(&mut self) -> [u8; 16] {
-        let mut bytes = [0; 16];
-        self.fill(&mut bytes);
-        bytes
+        self.array()
     }
 }
 
@@ -57,7 +57,6 @@ pub struct SeededRandom {
 }
 
 impl SeededRandom {
-    /// A generator that gives the same bytes for the same number.
     pub fn new(seed: u64) -> SeededRandom {
         let mut text = b"precinct-tally/seed\0".to_vec();
         text.extend_from_slice(&seed.to_be_bytes());

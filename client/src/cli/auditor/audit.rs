@@ -17,7 +17,7 @@ use spreadsheet::past_results::{
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, causes, describe, file_io, table, warn,
+    CliError, CliResult, Exit, Joined, OrFail, Output, causes, describe, file_io, table, warn,
 };
 
 /// Check a published release against the rules: contradictions, awards, totals.
@@ -130,10 +130,8 @@ impl Audit {
         let audit = AuditResult::of(&rules, &roster_files.roster, &series)
             .or_fail(Exit::Usage, what)?
             .ok_or_else(|| CliError::usage("there is no release to audit"))?;
-        let audit_json = self.to_json(&audit, &rules);
-        output.result("tally.audit/v1", &audit_json, || {
-            audit_text(&audit, &rules, self.units)
-        })
+        let text = || audit_text(&audit, &rules, self.units);
+        output.result("tally.audit/v1", &self.to_json(&audit, &rules), text)
     }
 
     fn read(&self, rules: &SheetRules) -> Result<(RosterFiles, Series), TableError> {
@@ -142,15 +140,16 @@ impl Audit {
         let roster_files = RosterFiles::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
         let mut earlier = snapshot_files(folder).unwrap_or_default();
         earlier.retain(|file| file.file_name() < self.release.file_name());
-        let earlier = earlier.iter().filter_map(|file| {
-            let read = Snapshot::read(file, &roster_files, rules);
-            read.inspect_err(|error| {
-                let why = causes(error).join(": ");
-                warn(&format!("an earlier release was skipped: {why}"));
-            })
-            .ok()
-        });
-        let mut snapshots: Vec<Snapshot> = earlier.collect();
+        let mut snapshots = Vec::new();
+        for file in &earlier {
+            match Snapshot::read(file, &roster_files, rules) {
+                Ok(snapshot) => snapshots.push(snapshot),
+                Err(error) => {
+                    let why = causes(&error).join(": ");
+                    warn(&format!("an earlier release was skipped: {why}"));
+                }
+            }
+        }
         let release = Snapshot::read(&self.release, &roster_files, rules)?;
         for skipped in roster_files.skipped_lines.iter().chain(&release.skipped) {
             warn(&skipped.to_string());
@@ -290,7 +289,6 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
         Equivalents::Present => {
             let seats = national_seats(rules, audit);
             let seats = seats.iter().map(|(id, seats)| format!("{id} {seats}"));
-            let seats: Vec<String> = seats.collect();
             heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
@@ -301,7 +299,7 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
                     "  equivalents exact       {} precincts, {} satellites",
                     audit.exact_sdes.precincts, audit.exact_sdes.satellites
                 ),
-                format!("  national delegates      {}", seats.join(", ")),
+                format!("  national delegates      {}", seats.joined(", ")),
             ]);
         }
         Equivalents::Absent => heading.push(
@@ -324,19 +322,15 @@ fn totals_table(rules: &SheetRules, results: &Results, equivalents: Equivalents)
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
-fn by_severity(audit: &AuditResult) -> Vec<(FindingCode, &[LocatedFinding])> {
-    let mut codes: Vec<(FindingCode, &[LocatedFinding])> = audit
-        .findings
-        .iter()
-        .filter(|(_, findings)| !findings.is_empty())
-        .map(|(code, findings)| (*code, findings.as_slice()))
-        .collect();
+fn by_severity(audit: &AuditResult) -> Vec<(&FindingCode, &Vec<LocatedFinding>)> {
+    let mut codes = Vec::from_iter(&audit.findings);
+    codes.retain(|(_, findings)| !findings.is_empty());
     codes.sort_by_key(|(code, findings)| (code.severity(), usize::MAX - findings.len()));
     codes
 }
 
 fn findings_table(audit: &AuditResult) -> String {
-    let row = |(code, findings): (FindingCode, &[LocatedFinding])| {
+    let row = |(code, findings): (&FindingCode, &Vec<LocatedFinding>)| {
         let count = |has_kind: fn(&FindingSubject) -> bool| {
             let subjects = findings.iter().filter(|finding| has_kind(&finding.subject));
             subjects.count().to_string()

@@ -5,7 +5,7 @@ use cluster_client::connection::{Connections, Error};
 use cluster_client::request::Request;
 use proto::v1::ContestName;
 
-use crate::cli::shared::{CliError, CliResult, trust};
+use crate::cli::shared::{CliError, CliResult, Joined, trust};
 
 /// The choice of a contest.
 #[derive(Debug, Args)]
@@ -26,13 +26,10 @@ impl ContestFlag {
             return None;
         }
         let width = others.iter().map(|it| it.id.len()).max()?;
-        let others = others.iter();
-        let others: Vec<String> = others
-            .map(|ContestName { id, name }| format!("  {id:width$}  {name}"))
-            .collect();
+        let row = |ContestName { id, name }: &ContestName| format!("  {id:width$}  {name}");
+        let rows = others.iter().map(row).joined("\n");
         Some(format!(
-            "This is the contest `{shown_id}`. For another one, add --contest ID:\n{}",
-            others.join("\n")
+            "This is the contest `{shown_id}`. For another one, add --contest ID:\n{rows}"
         ))
     }
 

@@ -13,11 +13,10 @@ use results::Download;
 use serde::Serialize;
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::agreement;
-use crate::cli::shared::args::NetworkFlags;
+use super::results::agreement_text;
 use crate::cli::shared::output::{FileList, print_bytes};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, hex, print, warn,
+    CliError, CliResult, Exit, Joined, NetworkFlags, Output, ReadKeyFlag, file_io, hex, print, warn,
 };
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
@@ -161,20 +160,17 @@ impl ExportResults {
             let failure = CliError::new(Exit::Unhealthy, what);
             return Err(failure.why(provenance).advise(advice));
         }
-        let is_confirmed = agreement::is_majority(agreement.as_ref());
+        let is_confirmed = matches!(agreement, Some(Agreement::Majority { .. }));
         if self.reader.is_under_embargo(&self.network).await {
             warn("exports have only published figures; `tally results --unreleased` shows all");
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
             return save_all(output, folder, &downloads, (is_confirmed, &provenance));
         }
-        let [(metadata, bytes)] = <[ExportFile; 1]>::try_from(downloads).map_err(|_| {
+        let [(head, bytes)] = <[ExportFile; 1]>::try_from(downloads).map_err(|_| {
             CliError::new(Exit::NoAnswer, "the node sent several files instead of one")
         })?;
-        if let Some(hint) = self
-            .contest
-            .hint(&metadata.contest, &metadata.other_contests)
-        {
+        if let Some(hint) = self.contest.hint(&head.contest, &head.other_contests) {
             output.say(&format!("{hint}\nFor all, add --all-contests --out DIR."));
         }
         let Some(path) = &self.out else {
@@ -187,14 +183,14 @@ impl ExportResults {
             return print_bytes(&bytes);
         };
         file_io::write_new(path, &bytes)?;
-        let exported = ExportedFile::new(path, &metadata, is_confirmed);
+        let exported = ExportedFile::new(path, &head, is_confirmed);
         let text = || format!("{}\n{provenance}", exported.to_text());
         output.result("tally.exported/v1", &exported, text)
     }
 
-    fn check(&self, (metadata, bytes): &ExportFile) -> CliResult<()> {
+    fn check(&self, (head, bytes): &ExportFile) -> CliResult<()> {
         let hash = tlog::sha256(bytes);
-        if hash.as_bytes().as_slice() != metadata.sha256.as_ref() {
+        if hash.as_bytes().as_slice() != head.sha256.as_ref() {
             let what = "the file does not have the hash that the node sent";
             return Err(CliError::invalid(what)
                 .why(format!("its hash is {}", hash.to_hex()))
@@ -219,38 +215,38 @@ fn save_all(
 ) -> CliResult {
     let mut files = Vec::new();
     let mut exported = Vec::new();
-    for (metadata, bytes) in downloads {
+    for (head, bytes) in downloads {
         // A name must not lead out of the folder.
-        let name = Path::new(&metadata.file_name);
+        let name = Path::new(&head.file_name);
         if name.file_name() != Some(name.as_os_str()) {
-            let what = format!("the node sent the file name `{}`", metadata.file_name);
+            let what = format!("the node sent the file name `{}`", head.file_name);
             return Err(CliError::invalid(what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
         file_io::expect_absent(&path, "give another folder with --out")?;
         files.push((name, bytes, Access::Everyone));
-        exported.push(ExportedFile::new(&path, metadata, is_confirmed));
+        exported.push(ExportedFile::new(&path, head, is_confirmed));
     }
     file_io::add_files(folder, files)?;
-    let lines: Vec<String> = exported.iter().map(ExportedFile::to_text).collect();
-    let text = || format!("{}\n{provenance}", lines.join("\n"));
+    let lines = exported.iter().map(ExportedFile::to_text).joined("\n");
+    let text = || format!("{lines}\n{provenance}");
     let list = FileList { files: &exported };
     output.result("tally.exported-all/v1", &list, text)
 }
 
 impl<'a> ExportedFile<'a> {
-    fn new(path: &Path, metadata: &'a v1::ExportHead, is_confirmed: bool) -> Self {
-        let has_contest = !metadata.contest.is_empty();
+    fn new(path: &Path, head: &'a v1::ExportHead, is_confirmed: bool) -> Self {
+        let has_contest = !head.contest.is_empty();
         Self {
-            bytes: metadata.bytes,
+            bytes: head.bytes,
             confirmed_by_majority: is_confirmed,
-            contest: has_contest.then_some(metadata.contest.as_str()),
-            contest_name: has_contest.then_some(metadata.contest_name.as_str()),
+            contest: has_contest.then_some(head.contest.as_str()),
+            contest_name: has_contest.then_some(head.contest_name.as_str()),
             file: path.display().to_string(),
-            media_type: &metadata.media_type,
-            root: hex(&metadata.root),
-            sha256: hex(&metadata.sha256),
-            tree_size: metadata.tree_size,
+            media_type: &head.media_type,
+            root: hex(&head.root),
+            sha256: hex(&head.sha256),
+            tree_size: head.tree_size,
         }
     }
 
@@ -270,14 +266,12 @@ async fn download(
 ) -> CliResult<(Vec<ExportFile>, Option<Agreement>, String)> {
     let no_answer = |error| contest::no_answer("fetch the export", &error);
     let (files, agreement, source) = if request.local {
-        let (node, files) = connections
-            .ask_any_that(request, Ok)
-            .await
-            .map_err(no_answer)?;
+        let answer = connections.ask_any_that(request, Ok).await;
+        let (node, files) = answer.map_err(no_answer)?;
         (files, None, format!("says {node}"))
     } else {
         let (shown, agreement) = connections.ask_majority(request).await.map_err(no_answer)?;
-        let source = agreement::text(&agreement, &shown.node);
+        let source = agreement_text(&agreement, &shown.node);
         (shown.answer, Some(agreement), source)
     };
     let size = files.first().map_or(0, |(head, _)| head.tree_size);

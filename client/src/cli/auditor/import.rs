@@ -19,9 +19,9 @@ use super::results::contest_totals;
 use crate::cli::block_on;
 use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, send, table, trust, warn,
+    Advise, CliError, CliResult, Exit, Joined, OrFail, Output, send, table, trust, warn,
 };
-use crate::replay::{self, AppliedNote, Keys, Mismatch, Replayer, Standings};
+use crate::replay::{self, AppliedNote, Keys, Replayer, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one
 /// by one.
@@ -187,8 +187,8 @@ impl ReplayReleases {
             releases.push(PublishedRelease {
                 added,
                 changed: step.changed.len(),
-                differences: differences.iter().map(Mismatch::to_string).collect(),
                 equal_to_published: differences.is_empty(),
+                differences,
                 release,
                 state: ReplayState::of(replayer, rules)?,
             });
@@ -213,34 +213,27 @@ impl ReplayReleases {
     }
 
     /// Sends the notes that were applied in memory, and compares the cluster's results with those in memory.
-    async fn send(
+    async fn send<'r>(
         &self,
         output: Output,
         folder: &std::path::Path,
-        replayer: &Replayer<'_>,
+        replayer: &'r Replayer<'_>,
         act_count: usize,
     ) -> CliResult<SendSummary> {
         let notes = replayer.notes();
         let (reports, acts) = notes.split_at(notes.len().saturating_sub(act_count));
-        let outbox = self.outbox.open()?;
+        let outbox = &self.outbox.open()?;
         let opened = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
-        let client = Client::new(connections.clone(), opened.election);
-        let send_one = |record: &AppliedNote| {
-            let outbox = &outbox;
-            let client = &client;
-            let note = record.note.clone();
-            let what = record.what;
-            let retry = self.retry;
-            async move {
-                let name = send::save(outbox, &note)?;
-                let result = send::deliver(outbox, client, &name, &note, retry).await?;
-                if result.state == "receipted" {
-                    return Ok(());
-                }
-                let failure = CliError::new(result.exit, format!("{what} has no receipt"));
-                Err(failure.why(result.message))
+        let client = &Client::new(connections.clone(), opened.election);
+        let send_one = |AppliedNote { note, what, .. }: &'r AppliedNote| async move {
+            let name = send::save(outbox, note)?;
+            let result = send::deliver(outbox, client, &name, note, self.retry).await?;
+            if result.state == "receipted" {
+                return Ok(());
             }
+            let failure = CliError::new(result.exit, format!("{what} has no receipt"));
+            Err(failure.why(result.message))
         };
         output.say(&format!("sending {} notes", notes.len()));
         let mut in_flight =
@@ -343,12 +336,11 @@ impl ReplayReport {
         });
         let reasons = state.standings.held_for.iter();
         let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
-        let acts = acts.collect::<Vec<_>>().join("\n");
-        let reasons = reasons.collect::<Vec<_>>().join("\n");
+        let reasons = reasons.joined("\n");
         let totals = &state.totals;
         let mut sections = vec![
             table(header.split(','), rows.chain([last_row])),
-            format!("the generated release\n{acts}"),
+            format!("the generated release\n{}", acts.joined("\n")),
             format!("under review at the end because of\n{reasons}"),
             contest_totals(rules, totals, Equivalents::Present, ToString::to_string),
         ];

@@ -8,7 +8,7 @@ use super::contest::{self, ContestFlag};
 use super::results;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table};
+use crate::cli::shared::{CliResult, Joined, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show whether open questions can still change the outcome of each contest.
 #[derive(Debug, Args)]
@@ -80,10 +80,8 @@ impl Outlook {
 const UNPUBLISHED_NOTICE: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
 
 fn contests_text(outcomes: &[v1::Outcome]) -> String {
-    let lines = outcomes.iter();
-    let lines: Vec<String> = lines
-        .map(|it| format!("{} ({}): {}", it.contest_name, it.contest, it.text))
-        .collect();
+    let line = |it: &v1::Outcome| format!("{} ({}): {}", it.contest_name, it.contest, it.text);
+    let lines = outcomes.iter().map(line).joined("\n");
     let open_contests = outcomes.iter().filter(|it| it.can_change);
     let open_contests: Vec<String> = open_contests.map(|it| it.contest_name.clone()).collect();
     let count = open_contests.len();
@@ -95,7 +93,7 @@ fn contests_text(outcomes: &[v1::Outcome]) -> String {
             open_contests.join("; ")
         ),
     };
-    format!("{}\n\n{UNPUBLISHED_NOTICE}\n{verdict}", lines.join("\n"))
+    format!("{lines}\n\n{UNPUBLISHED_NOTICE}\n{verdict}")
 }
 
 fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
@@ -106,9 +104,8 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     let areas = outlook.contests.iter();
     let outcome =
         |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
-    let mut sections: Vec<String> = areas
-        .map(|it| area_text(it, outcome(it), wording))
-        .collect();
+    let areas = areas.map(|it| area_text(it, outcome(it), wording));
+    let mut sections: Vec<String> = areas.collect();
     if !outlook.contrary_records.is_empty() {
         let records = outlook.contrary_records.iter();
         let lines = records.map(|it| {
@@ -155,8 +152,7 @@ fn area_text(
     if !is_decided && !area.units.is_empty() {
         lines.push(units_table(&area.units));
         let row_count = u64::try_from(area.units.len()).unwrap_or(u64::MAX);
-        if area.units_open > row_count {
-            let unlisted = area.units_open.saturating_sub(row_count);
+        if let unlisted @ 1.. = area.units_open.saturating_sub(row_count) {
             lines.push(format!("  and {unlisted} more"));
         }
     }
@@ -176,9 +172,8 @@ fn first_line(
         (false, _) if area.questions.is_empty() => "This can still change.".to_owned(),
         (false, _) => {
             let counts = area.questions.iter();
-            let counts =
-                counts.map(|(question, count)| format!("{count} {}", question_text(question)));
-            let counts = counts.collect::<Vec<_>>().join(", ");
+            let counts = counts.map(|(it, count)| format!("{count} {}", question_text(it)));
+            let counts = counts.joined(", ");
             format!("This can still change. Open precincts: {counts}.")
         }
     };
@@ -201,10 +196,9 @@ fn question_text(question: &str) -> &str {
 fn units_table(units: &[v1::OpenUnit]) -> String {
     let row = |unit: &v1::OpenUnit| {
         let question = question_text(&unit.question);
-        let question = if unit.pool.is_empty() {
-            question.to_owned()
-        } else {
-            format!("{question}, with all of pool {}", unit.pool)
+        let question = match unit.pool.as_str() {
+            "" => question.to_owned(),
+            pool => format!("{question}, with all of pool {pool}"),
         };
         // Nodes list a unit with the effect 0 only if it has no bound.
         let effect = match unit.effect.as_str() {
@@ -229,19 +223,16 @@ fn challenger_text(challenger: &v1::RivalOutlook, is_limited: bool, wording: &Wo
         ("not reported", &challenger.open_silent),
         ("games of chance", &challenger.open_coins),
     ];
-    let causes: Vec<String> = causes
+    let causes = causes
         .into_iter()
         .filter(|(_, amount)| amount.contains(|digit| matches!(digit, '1'..='9')))
         .map(|(cause, amount)| format!("{cause} {amount}"))
-        .collect();
+        .joined(", ");
     if !is_limited || causes.is_empty() {
         return format!("{lead_text}.");
     }
-    format!(
-        "{lead_text}. Open precincts can change that by at most {} ({}).",
-        challenger.open,
-        causes.join(", ")
-    )
+    let limit = &challenger.open;
+    format!("{lead_text}. Open precincts can change that by at most {limit} ({causes}).")
 }
 
 #[cfg(test)]

@@ -3,24 +3,21 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, ResultRow, SheetRules};
+use caucus::{GroupId, ResultRow, SheetRules, counted};
 use clap::Args;
 use cluster_client::agreement::Agreement;
 use cluster_client::connection::Connections;
 use jiff::tz::TimeZone;
 use proto::v1;
 use results::{OfficialStatus, percent_rounded_down};
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 use spreadsheet::past_results::Equivalents;
 use tlog::UnixSeconds;
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::agreement;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::contests::headline;
-use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table};
+use crate::cli::shared::{CliResult, Exit, Joined, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -68,14 +65,10 @@ pub(crate) struct Snapshot {
     wire: v1::ResultsSnapshot,
     percent_reporting: String,
     percent_verified: String,
+    confirmed_by_majority: bool,
     /// `None` if no other node was asked.
-    #[serde(rename = "confirmed_by_majority", serialize_with = "is_majority")]
+    #[serde(skip)]
     agreement: Option<Agreement>,
-}
-
-#[expect(clippy::ref_option, reason = "serde passes a reference to the field")]
-fn is_majority<S: Serializer>(agreement: &Option<Agreement>, to: S) -> Result<S::Ok, S::Error> {
-    to.serialize_bool(agreement::is_majority(agreement.as_ref()))
 }
 
 impl Results {
@@ -95,6 +88,7 @@ impl Results {
             let (shown, agreement) =
                 answer.map_err(|error| contest::no_answer("fetch the results", &error))?;
             Snapshot {
+                confirmed_by_majority: matches!(agreement, Agreement::Majority { .. }),
                 agreement: Some(agreement),
                 ..Snapshot::from(shown.answer)
             }
@@ -106,7 +100,8 @@ impl Results {
             self.contest
                 .with_hint(text, &wire.contest, &wire.other_contests)
         })?;
-        Ok(agreement::exit(snapshot.agreement.as_ref()))
+        let differs = matches!(snapshot.agreement, Some(Agreement::Differs(..)));
+        Ok(Exit::Unhealthy.or_done_if(!differs))
     }
 }
 
@@ -129,25 +124,35 @@ impl From<v1::ResultsSnapshot> for Snapshot {
             percent_reporting: percent_rounded_down(wire.units_reported, wire.units_total),
             percent_verified: percent_rounded_down(wire.units_verified, wire.units_total),
             wire,
+            confirmed_by_majority: false,
             agreement: None,
         }
     }
 }
 
+/// Whether most nodes give the answer of the node `source`.
+pub(super) fn agreement_text(agreement: &Agreement, source: &str) -> String {
+    match agreement {
+        Agreement::Majority { agreeing, voters } => {
+            format!("the same on at least {agreeing} of {voters} nodes")
+        }
+        Agreement::Differs(one, other) => {
+            format!("says {source}; NOT CONFIRMED: {one} and {other} DIFFER, so tell the operator")
+        }
+        Agreement::NotChecked(why) => {
+            format!("says {source}; not checked against most nodes: {why}")
+        }
+    }
+}
+
 fn area_text(area: &v1::AreaResult) -> String {
-    let remark = impossible_units_text(area.units_impossible).map(|text| format!("\n{text}"));
+    let remark =
+        impossible_units_text(area.units_impossible).map_or_default(|it| format!("\n{it}"));
+    let ranking = area.ranking.as_ref().map(|it| (it, &it.headline));
+    let table = ranked_table(ranking, [&area.groups, &area.recomputed, &area.verified]);
     format!(
-        "{} ({}), {} of {} precincts reported, {} confirmed\n{}{}",
-        area.name,
-        area.id,
-        area.units_reported,
-        area.units_total,
-        area.units_verified,
-        ranked_table(
-            area.ranking.as_ref().map(|it| (it, &it.headline)),
-            [&area.groups, &area.recomputed, &area.verified]
-        ),
-        remark.unwrap_or_default()
+        "{} ({}), {} of {} precincts reported, {} confirmed\n{table}{remark}",
+        area.name, area.id, area.units_reported, area.units_total, area.units_verified
     )
 }
 
@@ -195,7 +200,8 @@ impl Snapshot {
             return self.heading(wording);
         }
         let ranking = wire.summary.as_ref();
-        let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
+        let ranking =
+            ranking.and_then(|it| Some((it.ranking.as_ref()?, &it.outcome.as_ref()?.text)));
         let mut sections = vec![
             self.heading(wording),
             ranked_table(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
@@ -224,7 +230,7 @@ impl Snapshot {
         let wire = &self.wire;
         let rehearsal = if wire.rehearsal { "REHEARSAL " } else { "" };
         let confirmation = if let Some(agreement) = &self.agreement {
-            agreement::text(agreement, &wire.node)
+            agreement_text(agreement, &wire.node)
         } else if wire.linearizable {
             format!("says {}", wire.node)
         } else {
@@ -236,10 +242,7 @@ impl Snapshot {
         let scope = if self.wire.embargoed {
             let planned = match self.wire.first_results.as_str() {
                 "" => String::new(),
-                time => format!(
-                    ", with the release planned for {}",
-                    release_time(time, wording)
-                ),
+                time => ", with the release planned for ".to_owned() + &release_time(time, wording),
             };
             let advice = if self.wire.unreleased {
                 "do not pass them on"
@@ -298,12 +301,11 @@ impl Snapshot {
         let winners = self.wire.national.iter().filter(|row| row.delegates > 0);
         let mut winners: Vec<&v1::NationalResult> = winners.collect();
         winners.sort_by_key(|&row| (Reverse(row.delegates), &row.group));
-        let list: Vec<String> = winners
-            .iter()
-            .map(|row| format!("{} {}", wording.row_name(&row.group), row.delegates))
-            .collect();
-        (!list.is_empty())
-            .then(|| format!("national delegates with these figures: {}", list.join(", ")))
+        let entry = |row: &v1::NationalResult| {
+            format!("{} {}", wording.row_name(&row.group), row.delegates)
+        };
+        let list = winners.into_iter().map(entry).joined(", ");
+        (!list.is_empty()).then(|| format!("national delegates with these figures: {list}"))
     }
 
     fn units_table(&self) -> String {
@@ -312,14 +314,13 @@ impl Snapshot {
             let rivals = (unit.rivals > 0).then(|| counted(unit.rivals, "other report"));
             let withheld = (!unit.released).then(|| "not published".to_owned());
             let marks = unit.marks.iter().chain(&unit.findings).cloned();
-            let remarks: Vec<String> = rivals.into_iter().chain(withheld).chain(marks).collect();
             [
                 unit.unit.clone(),
                 unit.name.clone(),
                 describe::state_text(&unit.standing).to_owned(),
                 unit.seq.to_string(),
                 people_count(unit).to_string(),
-                remarks.join(", "),
+                rivals.into_iter().chain(withheld).chain(marks).joined(", "),
             ]
         };
         table(header, self.wire.units.iter().map(row))
@@ -343,12 +344,10 @@ fn people_count(unit: &v1::UnitResult) -> u64 {
 /// confirmed precincts.
 fn vote_table(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> String {
     let groups = || reported.iter().filter(|row| !row.group.is_empty());
-    let columns = groups()
-        .next()
-        .map(|row| row.numbers.keys().map(String::as_str));
+    let columns = groups().take(1).flat_map(|row| row.numbers.keys());
     let has_result = groups().any(|row| row.numbers.len() != 1);
     let header = std::iter::once("name")
-        .chain(columns.into_iter().flatten())
+        .chain(columns.map(String::as_str))
         .chain(has_result.then_some("result"))
         .chain(["confirmed only"]);
     let rows = groups().map(|row| {
@@ -413,16 +412,15 @@ pub(crate) fn contest_totals<'r>(
         |id| rules.award().is_none() || form.result_sum().columns().all(|result| result != id);
     let columns = form.group_columns().iter().enumerate();
     let columns: Vec<_> = columns.filter(|(_, column)| is_shown(column.id)).collect();
-    let result_text = rules
-        .award()
-        .map_or("result", |_| "state delegate equivalents");
+    let award = rules.award();
+    let result_text = award.map_or("result", |_| "state delegate equivalents");
     let header = columns.iter().map(|(_, column)| column.name.as_str());
     let header = std::iter::once("group").chain(header).chain([result_text]);
     let rows = rows.into_iter().filter_map(|row| {
         let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
         let result_text = match equivalents {
-            Equivalents::Present => row.sde.decimal(rules.award().map_or(0, |_| 4)),
+            Equivalents::Present => row.sde.decimal(award.map_or(0, |_| 4)),
             Equivalents::Absent => "-".to_owned(),
         };
         let name = name(row.group.as_ref()?);

@@ -58,30 +58,30 @@ struct TracedUnit {
 }
 
 /// The state of the receipt for the current report.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, derive_more::Display)]
 #[serde(tag = "state", rename_all = "snake_case")]
 enum ReceiptState {
     #[serde(rename = "nothing_stands")]
+    #[display("none, because the precinct has no current report")]
     NoCurrentReport,
-    /// The report is recorded, but too few nodes have cosigned yet.
+    #[display("not yet; the report is recorded, but too few nodes have cosigned")]
     Pending,
-    /// The receipt was fetched, but there was no bundle to verify it.
+    #[display("fetched, but not verified; give --bundle DIR to verify it")]
     NotVerified,
+    #[display("verified; code {code}, cosigned by {}", cosigned_by.join(", "))]
     Verified {
         code: String,
         cosigned_by: Vec<String>,
     },
-    Invalid {
-        why: String,
-    },
+    #[display("NOT VALID: {why}")]
+    Invalid { why: String },
 }
 
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let opened = match &self.remote.trust.bundle {
-            Some(_) => Some(trust::open_bundle(&self.remote.trust)?),
-            None => None,
-        };
+        let flags = &self.remote.trust;
+        let opened = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
+        let opened = opened.transpose()?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let election = opened.as_ref().map(|opened| opened.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
@@ -110,9 +110,8 @@ impl Trace {
         let rules = election.map(|it| it.latest().rules());
         let wording = rules.map_or_else(Wording::default, Wording::from_rules);
         let wording = wording.with_zone_of(&self.remote.network).await;
-        output.result("tally.trace/v1", &trace, || {
-            trace.to_text(election, wording)
-        })?;
+        let text = || trace.to_text(election, wording);
+        output.result("tally.trace/v1", &trace, text)?;
         Ok(Exit::Invalid.or_done_if(!is_invalid))
     }
 

@@ -8,8 +8,7 @@ use proto::v1;
 
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
-use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{CliResult, Exit, Output, ReadKeyFlag, Wording};
+use crate::cli::shared::{CliResult, Exit, NetworkFlags, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]

@@ -1,6 +1,7 @@
 //! `tally election amend`: corrects names, the title or the telephone number, adds a candidate, or moves a precinct.
 
 use std::collections::BTreeSet;
+use std::fmt::Display;
 
 use caucus::{
     ContestId, ContestRules, DistrictId, Edit, EditSubject, ElectionRules, Group, GroupId, Roster,
@@ -12,7 +13,7 @@ use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
 
 use crate::cli::shared::{
-    ActArgs, CliError, CliResult, Exit, OrFail, ReasonFlag, SigningSession, args, names,
+    ActArgs, CliError, CliResult, Exit, Joined, OrFail, ReasonFlag, SigningSession, args, names,
 };
 
 /// Correct a name, the title, the telephone number or a district, or add a candidate.
@@ -166,8 +167,7 @@ fn find_contest(rules: &ElectionRules, input: &str) -> CliResult<ContestId> {
 
 fn contest_ids(rules: &ElectionRules) -> String {
     let contests = rules.parts().filter_map(|it| it.contest());
-    let ids: Vec<&str> = contests.map(|it| it.id.as_str()).collect();
-    ids.join(", ")
+    contests.map(|it| it.id.as_str()).joined(", ")
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
@@ -183,9 +183,7 @@ fn find_candidate(
     for contest_rules in rules.parts().filter(is_selected) {
         for group in contest_rules.groups() {
             let qualified_id = contest_rules.whole_group(&group.id);
-            let full_name = rules
-                .group(&qualified_id)
-                .map_or(&group.name, |it| &it.name);
+            let full_name = &rules.group(&qualified_id).unwrap_or(group).name;
             // `find` sees one name of each candidate: the one that the person may have meant.
             let name = if group.id.as_str() == input && rules.has_contests() {
                 input
@@ -227,7 +225,7 @@ fn new_edit(subject: EditSubject, input: &str) -> CliResult<Edit> {
 }
 
 /// Finds an id by itself, or by its name in any case and with or without accents.
-fn find_id<'k, I: Clone + ToString + 'k>(
+fn find_id<'k, I: Clone + Display + 'k>(
     what: &str,
     input: &str,
     choices: impl Iterator<Item = (&'k I, &'k String)>,
@@ -247,8 +245,7 @@ fn find_id<'k, I: Clone + ToString + 'k>(
         [] => Err(CliError::usage(format!("there is no {what} `{input}`"))
             .advise("`tally election show --units` lists the ids")),
         several => {
-            let ids: Vec<String> = several.iter().map(I::to_string).collect();
-            let advice = format!("give one of these ids: {}", ids.join(", "));
+            let advice = format!("give one of these ids: {}", several.iter().joined(", "));
             Err(CliError::usage(format!("more than one {what} is called `{input}`")).advise(advice))
         }
     }
@@ -292,14 +289,13 @@ fn check_fits_leaf(edits: &[Edit]) -> CliResult<()> {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
         return Err(CliError::usage(what).advise("make the others with a second command"));
     }
-    let mut pairs = edits.iter().zip(edits.iter().skip(1));
-    match pairs.find(|(edit, next)| edit.subject().sort_key() == next.subject().sort_key()) {
-        Some((duplicate, _)) => {
-            let what = format!("{} is given twice", duplicate.subject().sort_key());
-            Err(CliError::usage(what).advise("give it once"))
-        }
-        None => Ok(()),
+    let subjects = edits.iter().map(|edit| edit.subject().sort_key());
+    let mut pairs = subjects.clone().zip(subjects.skip(1));
+    if let Some((duplicate, _)) = pairs.find(|(subject, next)| subject == next) {
+        let what = format!("{duplicate} is given twice");
+        return Err(CliError::usage(what).advise("give it once"));
     }
+    Ok(())
 }
 
 /// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
@@ -330,9 +326,8 @@ fn check_applicable(edits: &[Edit], election: &Election) -> CliResult<()> {
 }
 
 fn parse_renaming(text: &str) -> Result<Renaming, &'static str> {
-    let (old, new) = text
-        .split_once('=')
-        .ok_or("give the id or the current name, `=`, and the new name")?;
+    let advice = "give the id or the current name, `=`, and the new name";
+    let (old, new) = text.split_once('=').ok_or(advice)?;
     Ok(Renaming {
         old: old.trim().to_owned(),
         new: new.to_owned(),

@@ -112,10 +112,9 @@ impl NextVersion {
         let draft = setup::draft(&plan, Some(previous), SystemRandom.id(), now)?;
         let differences = setup::differences(previous, &draft.manifest);
         if differences.is_empty() {
-            return Err(
-                CliError::usage("this plan changes nothing of the version in force")
-                    .advise("edit the plan or the files that it names, then run the command again"),
-            );
+            let what = "this plan changes nothing of the version in force";
+            let advice = "edit the plan or the files that it names, then run the command again";
+            return Err(CliError::usage(what).advise(advice));
         }
         save_and_print(output, &draft, &self.out, differences)
     }
@@ -139,11 +138,8 @@ impl MakeChairKeys {
         let write = || {
             let added = Unfinished::folder(&self.out, Access::Everyone)?;
             setup::write_chairs(&unit_keys, added.path())?;
-            whole::write_inside(
-                &added.path().join("roll.txt"),
-                roll.to_string(),
-                Access::Everyone,
-            )?;
+            let file = added.path().join("roll.txt");
+            whole::write_inside(&file, roll.to_string(), Access::Everyone)?;
             added.finish()
         };
         write().map_err(file_io::unwritten(&self.out))?;

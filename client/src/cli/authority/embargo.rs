@@ -52,11 +52,10 @@ impl OpeningTime {
 
     pub(crate) fn say_planned_release(&self, output: Output, rules: &ElectionRules) {
         if let Some(release) = rules.planned_release().and_then(Moment::of_local) {
-            let time = time::in_words(UnixSeconds::new(release.unix_seconds()), &self.zone);
+            let release = release.unix_seconds();
+            let time = time::in_words(UnixSeconds::new(release), &self.zone);
             output.say(&format!("the first results are planned for {time}"));
-            let delay = self.time.map_or(0, |opens| {
-                release.unix_seconds().saturating_sub(opens.get())
-            });
+            let delay = self.time.map_or(0, |it| release.saturating_sub(it.get()));
             if delay > DAY_SECONDS {
                 warn(
                     "the release is planned more than a day after the opening; --first-results changes that until the election is signed",
@@ -74,11 +73,9 @@ impl OpeningTime {
                 "`{text}` is no time; write one such as 9:00 PM or 21:00"
             ));
         }
-        let day = self
-            .time
-            .map(|time| timestamp(time).to_zoned_datetime(self.zone.clone()).date());
-        let parsed = match day {
-            Some(day) => WrittenTime::parse_on(day, text)?,
+        let day = |time| timestamp(time).to_zoned_datetime(self.zone.clone()).date();
+        let parsed = match self.time {
+            Some(time) => WrittenTime::parse_on(day(time), text)?,
             None => text.parse()?,
         };
         let zone = parsed.zone_or(&self.zone);
@@ -97,26 +94,22 @@ fn check_time_syntax(text: &str) -> Result<String, String> {
 pub(super) fn in_words(rules: &ElectionRules) -> Option<String> {
     let time = rules.planned_release().map(time::local_in_words);
     let plan = time.map_or_else(String::new, |time| format!("; planned for {time}"));
-    rules
-        .has_embargo()
-        .then(|| format!("{EMBARGO_TERMS}{plan}"))
+    let terms = format!("{EMBARGO_TERMS}{plan}");
+    rules.has_embargo().then_some(terms)
 }
 
 pub(crate) fn check_ends_after_opening(rules: &ElectionRules, opens: UnixSeconds) -> CliResult<()> {
-    match rules.planned_release() {
-        Some(time)
-            if Moment::of_local(time)
-                .is_none_or(|release| release.unix_seconds() < opens.get()) =>
-        {
-            let what = "the embargo is planned to end before the election opens";
-            let why = format!(
-                "the rules have `first-results {time}`, which cannot change once they are signed"
-            );
-            let advice = "give a later time, such as --first-results '2028-01-31 9:00 PM'";
-            Err(CliError::usage(what).why(why).advise(advice))
-        }
-        Some(_) | None => Ok(()),
+    if let Some(time) = rules.planned_release()
+        && Moment::of_local(time).is_none_or(|release| release.unix_seconds() < opens.get())
+    {
+        let what = "the embargo is planned to end before the election opens";
+        let why = format!(
+            "the rules have `first-results {time}`, which cannot change once they are signed"
+        );
+        let advice = "give a later time, such as --first-results '2028-01-31 9:00 PM'";
+        return Err(CliError::usage(what).why(why).advise(advice));
     }
+    Ok(())
 }
 
 #[cfg(test)]

@@ -75,6 +75,11 @@ struct GuideInputs {
     has_contests: bool,
 }
 
+const SECOND_URL_NAMES: [&str; 2] = [
+    "If it has not opened after 10 seconds",
+    "Si no se abre en 10 segundos",
+];
+
 impl PrintGuide {
     pub(super) fn run(self, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.trust)?.election;
@@ -98,15 +103,22 @@ impl PrintGuide {
             planned_release: rules.planned_release().and_then(time::zoned),
             has_contests: rules.has_contests(),
         };
-        let pages = match self.reader {
+        let mut pages = match self.reader {
             Audience::Chairs => chairs::pages(&guide),
             Audience::Volunteers => volunteers::pages(&guide),
         };
-        let pages = with_second_url(pages, addresses.second.as_deref(), self.reader);
-        let pages = pages.map(|page| GuidePage {
-            banner: banner(&election),
-            ..page
+        let second_url = addresses.second.as_deref().map(|url| match self.reader {
+            Audience::Chairs => chair::page_url(url),
+            Audience::Volunteers => format!("{url}/desk"),
         });
+        for (page, name) in pages.iter_mut().zip(SECOND_URL_NAMES) {
+            page.banner = banner(&election);
+            if let Some(url) = &second_url {
+                let url_index = page.details.iter().position(|(_, it)| it.contains("://"));
+                let index = url_index.map_or(0, |url_index| url_index + 1);
+                page.details.insert(index, (name.to_owned(), url.clone()));
+            }
+        }
         let pdf = pdf::guides(self.paper.into(), &pages)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
         file_io::write_new(&self.out, &pdf)?;
@@ -117,30 +129,6 @@ impl PrintGuide {
             .with("file", &self.out);
         output.print_facts("tally.guide/v1", "", &facts)
     }
-}
-
-fn with_second_url(
-    mut pages: [GuidePage; 2],
-    second_url: Option<&str>,
-    audience: Audience,
-) -> [GuidePage; 2] {
-    let Some(second_url) = second_url else {
-        return pages;
-    };
-    let url = match audience {
-        Audience::Chairs => chair::page_url(second_url),
-        Audience::Volunteers => format!("{second_url}/desk"),
-    };
-    let names = [
-        "If it has not opened after 10 seconds",
-        "Si no se abre en 10 segundos",
-    ];
-    for (page, name) in pages.iter_mut().zip(names) {
-        let url_index = page.details.iter().position(|(_, it)| it.contains("://"));
-        let index = url_index.map_or(0, |url_index| url_index + 1);
-        page.details.insert(index, (name.to_owned(), url.clone()));
-    }
-    pages
 }
 
 /// Adds the advice about contests and about the embargo to the English and the Spanish sheet, if the election has them.
@@ -175,17 +163,6 @@ fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Guide
     GuideSection {
         title: title.to_owned(),
         items: (1..).zip(texts).map(step).collect(),
-    }
-}
-
-/// The page's messages, each with its meaning for the reader.
-fn answers_section<const ANSWERS: usize>(
-    title: &str,
-    texts: [(&str, &str); ANSWERS],
-) -> GuideSection {
-    GuideSection {
-        title: title.to_owned(),
-        items: labelled_rows(texts),
     }
 }
 

@@ -10,23 +10,19 @@ use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{CliError, CliResult};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
-pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> CliResult<()> {
+pub(super) fn check_unchanged(previous: &Manifest, [rules, roster]: [Hash; 2]) -> CliResult<()> {
     let (file, remedies) = if previous.rules_hash != rules {
-        (
-            "rules",
-            [
-                "`tally election amend` corrects names, the title and the telephone number, and adds a candidate",
-                "`tally roster withdraw` withdraws a candidate",
-            ],
-        )
+        let remedies = [
+            "`tally election amend` corrects names, the title and the telephone number, and adds a candidate",
+            "`tally roster withdraw` withdraws a candidate",
+        ];
+        ("rules", remedies)
     } else if previous.roster.hash != roster {
-        (
-            "roster",
-            [
-                "`tally roster` adds, closes and merges precincts",
-                "`tally election amend` corrects the names of precincts and counties",
-            ],
-        )
+        let remedies = [
+            "`tally roster` adds, closes and merges precincts",
+            "`tally election amend` corrects the names of precincts and counties",
+        ];
+        ("roster", remedies)
     } else {
         return Ok(());
     };
@@ -63,8 +59,8 @@ pub(super) fn checked_plan(
     {
         plan.roster = original;
     }
-    let [rules, roster] =
-        [plan.rules.to_string(), plan.roster.to_string()].map(|file| tlog::sha256(file.as_bytes()));
-    check_unchanged(latest.manifest(), rules, roster)?;
+    let files = [plan.rules.to_string(), plan.roster.to_string()];
+    let hashes = files.map(|file| tlog::sha256(file.as_bytes()));
+    check_unchanged(latest.manifest(), hashes)?;
     Ok(plan)
 }

@@ -133,15 +133,13 @@ pub(crate) struct ImportOptions {
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> CliResult {
         file_io::expect_empty(&self.out)?;
-        let mut imported = self.options.read(&self.list, output)?;
+        let options = &self.options;
+        let mut imported = options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
-        imported.rules = self
-            .options
-            .apply_protections(imported.rules, None, &opening)?;
+        imported.rules = options.apply_protections(imported.rules, None, &opening)?;
         opening.say_planned_release(output, &imported.rules);
         imported.write(&self.out)?;
-        let contests = self.options.contests.as_deref();
-        imported.print_result(output, &self.list, contests, &self.out)
+        imported.print_result(output, &self.list, options.contests.as_deref(), &self.out)
     }
 }
 
@@ -175,9 +173,8 @@ impl ImportOptions {
         old_rules: &ElectionRules,
         rules: &ElectionRules,
     ) -> CliResult<()> {
-        let old = old_rules
-            .only_contest()
-            .and_then(|it| it.delegate_rule_of_count());
+        let old_contest = old_rules.only_contest();
+        let old = old_contest.and_then(|it| it.delegate_rule_of_count());
         let Some((old, rules)) = old.zip(rules.only_contest()) else {
             return Ok(());
         };
@@ -298,11 +295,8 @@ impl ImportOptions {
     /// The roster with the test line, if it gets one. Refuses one that is too long.
     fn checked_roster(&self, mut roster: Roster, template: NightTemplate) -> CliResult<Roster> {
         if self.ballot.has_canary() {
-            roster = election::with_canary(&roster, template).map_err(|why| {
-                CliError::usage("cannot add the canary")
-                    .why(why)
-                    .advise("give --no-canary")
-            })?;
+            let failure = CliError::usage("cannot add the canary").advise("give --no-canary");
+            roster = election::with_canary(&roster, template).map_err(|why| failure.why(why))?;
         }
         size::check_roster_size(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
@@ -321,9 +315,9 @@ impl ImportOptions {
     fn choose_template(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {
         match (self.night, &self.contests) {
             (Some(template), Some(_)) if template.elects_delegates() => {
+                let kind = template.as_str();
                 let what = format!(
-                    "a night of the kind `{}` elects delegates, and cannot have several contests",
-                    template.as_str()
+                    "a night of the kind `{kind}` elects delegates, and cannot have several contests"
                 );
                 Err(CliError::usage(what).advise(
                     "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
@@ -343,28 +337,20 @@ impl ImportOptions {
         let list = self.read_candidates(dialogue)?;
         let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
-        let delegates = self
-            .delegates
-            .flag_values()
-            .or(if template.elects_delegates() {
-                DelegateSettings::default()
-            } else {
-                list.delegates
-            });
+        let listed = (!template.elects_delegates()).then_some(list.delegates);
+        let delegates = self.delegates.flag_values().or(listed.unwrap_or_default());
         let ballot = self.ballot.ask_ballot(template, dialogue)?;
         let kinds = self.lines.choose(template, names.iter(), None, dialogue)?;
         let is_question = election::is_question(&names) && !template.elects_delegates();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !template.elects_delegates());
-        let mut winning =
-            self.winning
-                .merge(title, list.winning_rule, list.seats_doubt.as_deref())?;
+        let doubt = list.seats_doubt.as_deref();
+        let mut winning = self.winning.merge(title, list.winning_rule, doubt)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
-            winning.threshold = winning
-                .threshold
-                .or_else(|| WinningRule::of_name(name).threshold);
+            let by_name = WinningRule::of_name(name);
+            winning.threshold = winning.threshold.or(by_name.threshold);
             winning_rule::ask_threshold(&mut winning, name, dialogue)?;
         }
         let rules =

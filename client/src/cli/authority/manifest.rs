@@ -49,11 +49,9 @@ pub(super) fn read_version(folder: &Path) -> CliResult<Manifest> {
     let note_file = Some(folder.join("manifest.note")).filter(|file| file.exists());
     let file = note_file.unwrap_or_else(|| folder.join("manifest.txt"));
     let text = read_manifest(&file)?.text;
-    match Leaf::parse_text(&text) {
-        Ok(Leaf::Manifest(manifest)) => Ok(*manifest),
-        Ok(_) | Err(_) => Err(CliError::usage(format!(
-            "there is no manifest in `{}`",
-            folder.display()
-        ))),
+    if let Ok(Leaf::Manifest(manifest)) = Leaf::parse_text(&text) {
+        return Ok(*manifest);
     }
+    let what = format!("there is no manifest in `{}`", folder.display());
+    Err(CliError::usage(what))
 }

@@ -114,9 +114,8 @@ impl PlanFile {
         value: &toml::Value,
     ) -> CliResult<(UnixSeconds, TimeZone)> {
         let parsed = self.time_zone.as_deref().map(zone_flag::parse_zone);
-        let zone = parsed
-            .transpose()
-            .map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
+        let invalid_zone = |why| invalid_plan(file, &format!("`time_zone`: {why}"));
+        let zone = parsed.transpose().map_err(invalid_zone)?;
         let text = value.as_str().map(str::to_owned);
         let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
         let text = text.unwrap_or_else(|| value.to_string());
@@ -212,9 +211,8 @@ impl Machines {
     fn read(file: &Path) -> CliResult<Machines> {
         let mut machines = Machines::default();
         for (number, line) in content_lines(&file_io::read_text(file)?) {
-            machines
-                .add(line)
-                .ok_or_else(|| invalid_line(file, number, MACHINE_FORMAT))?;
+            let invalid = || invalid_line(file, number, MACHINE_FORMAT);
+            machines.add(line).ok_or_else(invalid)?;
         }
         Ok(machines)
     }

@@ -18,7 +18,8 @@ use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, OrFail, Output, Progress, container, file_io, trust, warn,
+    CliError, CliResult, Exit, Facts, Joined, OrFail, Output, Progress, container, file_io, trust,
+    warn,
 };
 
 /// Create the live election from a rehearsal: the same roster, rules, people and addresses, but new keys.
@@ -153,21 +154,18 @@ fn handout_list(live: &setup::KeyedElection) -> Vec<String> {
             live.units.len()
         ),
     ];
+    let node_files = "node.toml, both keys, certificates; an empty data directory";
     for node in &live.nodes {
-        lines.push(format!(
-            "node {}: node.toml, both keys, certificates; an empty data directory",
-            node.id
-        ));
+        lines.push(format!("node {}: {node_files}", node.id));
     }
     for (role, keys) in &live.people {
         let names = keys.iter().map(|key| key.verifier().name().as_str());
-        let names: Vec<&str> = names.collect();
         let kind = if *role == Role::Authority {
             "keys of the authority, to offline machines"
         } else {
             "keys"
         };
-        lines.push(format!("{role}: {kind}: {}", names.join(", ")));
+        lines.push(format!("{role}: {kind}: {}", names.joined(", ")));
     }
     lines
 }

@@ -123,13 +123,24 @@ impl PrintSheets {
         roster: &'s Roster,
         units: &'s [Unit],
     ) -> CliResult<Vec<ReportingSheet<'s>>> {
-        let counties = self
-            .county
-            .iter()
-            .map(|it| publish::require_county_in(roster, it));
+        let find_county = |name: &String| publish::require_county_in(roster, name);
+        let counties = self.county.iter().map(find_county);
         let counties = counties.collect::<CliResult<Vec<_>>>()?;
         let ids = unit_name::unit_ids(roster, &self.unit)?;
-        Self::check_selection(roster, units, &ids, &counties)?;
+        let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
+        let is_empty = |id: &&CountyId| units.iter().all(|unit| !roster.is_in_county(unit, id));
+        let empty_counties = counties.iter().filter(is_empty);
+        let causes: Vec<String> = ids
+            .iter()
+            .filter(is_unknown)
+            .map(|id| format!("precinct `{id}` is not on the roster, or was closed or merged"))
+            .chain(empty_counties.map(|id| format!("no precinct of county `{id}` meets")))
+            .collect();
+        if !causes.is_empty() {
+            return Err(CliError::usage("no sheet was printed").why_each(causes).advise(
+                "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
+            ));
+        }
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
         let selected = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
@@ -144,29 +155,6 @@ impl PrintSheets {
         let spares =
             std::iter::repeat_n(ReportingSheet::default(), self.blank.map_or(0, usize::from));
         Ok(unit_sheets.chain(spares).collect())
-    }
-
-    fn check_selection(
-        roster: &Roster,
-        units: &[Unit],
-        ids: &[UnitId],
-        counties: &[CountyId],
-    ) -> CliResult<()> {
-        let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
-        let unknown_units = ids.iter().filter(is_unknown);
-        let empty_counties = counties
-            .iter()
-            .filter(|id| units.iter().all(|unit| !roster.is_in_county(unit, id)));
-        let causes: Vec<String> = unknown_units
-            .map(|id| format!("precinct `{id}` is not on the roster, or was closed or merged"))
-            .chain(empty_counties.map(|id| format!("no precinct of county `{id}` meets")))
-            .collect();
-        if causes.is_empty() {
-            return Ok(());
-        }
-        Err(CliError::usage("no sheet was printed").why_each(causes).advise(
-            "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
-        ))
     }
 }
 
@@ -184,13 +172,9 @@ fn spare_sheet_rules<'r>(
 
 fn warn_of_missing_letters(rules: &SheetRules, sheets: &[ReportingSheet<'_>]) {
     let form = rules.form();
-    let columns = form
-        .room()
-        .iter()
-        .chain(form.each())
-        .chain(form.group_columns());
+    let columns = [form.room(), form.each(), form.group_columns()];
     let mut names = BTreeSet::from([rules.title()]);
-    names.extend(columns.map(|column| column.name.as_str()));
+    names.extend(columns.into_iter().flatten().map(|it| it.name.as_str()));
     names.extend(rules.groups().iter().map(|group| group.name.as_str()));
     for sheet in sheets {
         names.extend(sheet.unit.map(|unit| unit.name.as_str()));

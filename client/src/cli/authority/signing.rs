@@ -3,7 +3,6 @@
 
 mod assemble;
 mod proofread;
-mod recovery;
 mod sign;
 mod version_files;
 

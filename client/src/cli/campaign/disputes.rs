@@ -3,7 +3,7 @@
 //! A key repeats no claim that is still open, or that it has made about the same report. The log shows what was sent
 //! from any computer, and the outbox what has not arrived yet.
 
-use caucus::{Difference, Unit, UnitId};
+use caucus::{Difference, Unit, UnitId, counted};
 use cluster_client::connection::Connections;
 use futures::future::try_join_all;
 use import::comparison::Listing;
@@ -14,7 +14,6 @@ use tlog::{SignedNote, leaf_hash};
 
 use super::SCHEMA;
 use crate::cli::shared::current_report::{self, CurrentReport};
-use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{CliResult, Exit, OrFail, SigningSession, describe};
 
@@ -66,23 +65,21 @@ pub(super) async fn raise(
     }
     let preview = sections.join("\n\n") + "\n";
     let count_text = counted(plan.disputes.len(), "dispute");
-    let (mut lines, results) = match signers.map(|signers| signers.describe()) {
-        None => (
-            vec![preview, "There is nothing new to dispute.".to_owned()],
-            Vec::new(),
-        ),
+    let mut results = Vec::new();
+    let mut lines = match signers.map(|signers| signers.describe()) {
+        None => vec![preview, "There is nothing new to dispute.".to_owned()],
         Some(signer) if session.options.dry_run => {
             let dry_run_text = format!(
                 "{signer} would sign {count_text}; nothing was signed and nothing was sent"
             );
-            (vec![preview, dry_run_text], Vec::new())
+            vec![preview, dry_run_text]
         }
         Some(signer) => {
             session.explain(&preview);
             session.explain("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
             session.confirm(&format!("Sign and send {count_text} as {signer}?"))?;
-            let results = send_all(session, &plan.disputes).await?;
-            (outcome_lines(session, &plan.disputes, &results), results)
+            results = send_all(session, &plan.disputes).await?;
+            outcome_lines(session, &plan.disputes, &results)
         }
     };
     lines.extend(plan.remarks());
@@ -123,9 +120,8 @@ impl Plan {
             .collect();
         let mut plan = Self::default();
         for units in differences.chunks(MAX_IN_FLIGHT) {
-            let reports = units
-                .iter()
-                .map(|(unit, _)| current_report::find(connections, &unit.id));
+            let ids = units.iter().map(|(unit, _)| &unit.id);
+            let reports = ids.map(|id| current_report::find(connections, id));
             for ((unit, cells), report) in units.iter().zip(try_join_all(reports).await?) {
                 let Some(report) = report.filter(|report| is_unchanged(report, cells)) else {
                     plan.changed_units.push(unit.id.to_string());
@@ -156,9 +152,8 @@ impl Plan {
         });
         self.repeated_cells = self.repeated_cells.saturating_add(repeated_cells.count());
         let unsent_cells = cells.extract_if(.., |claim| {
-            unsent
-                .iter()
-                .any(|it| it.of == *of && it.cells.contains(claim))
+            let mut about_report = unsent.iter().filter(|it| it.of == *of);
+            about_report.any(|it| it.cells.contains(claim))
         });
         self.unsent_cells = self.unsent_cells.saturating_add(unsent_cells.count());
         cells.sort_by(|one, other| one.cell.cmp(&other.cell));

@@ -16,7 +16,7 @@ use crate::cli::block_on;
 use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
+    CliError, CliResult, Exit, Facts, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     ReadKeyFlag, RetryFlag, Wording, describe, effect, file_io, trust, warn, warnings,
 };
 
@@ -110,9 +110,8 @@ impl OutboxCommand {
 }
 
 fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> CliResult<Vec<Entry>> {
-    outbox
-        .find(prefix)
-        .or_fail(Exit::Failed, "cannot read the outbox")
+    let entries = outbox.find(prefix);
+    entries.or_fail(Exit::Failed, "cannot read the outbox")
 }
 
 impl ListOutbox {
@@ -126,8 +125,7 @@ impl ListOutbox {
         }
         let facts = Facts::default().with("entries", &entries);
         output.result("tally.outbox/v1", &facts, || {
-            let lines: Vec<String> = entries.iter().map(EntryRow::to_text).collect();
-            lines.join("\n")
+            entries.iter().map(EntryRow::to_text).joined("\n")
         })
     }
 }
@@ -274,8 +272,7 @@ fn unsent_result(
     exit: Exit,
 ) -> SendResult {
     let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
-    let was_not_asked = exit == Exit::Interrupted && !output.can_ask();
-    let hint = if was_not_asked {
+    let hint = if exit == Exit::Interrupted && !output.can_ask() {
         ", or send it with --yes"
     } else {
         ""
@@ -291,7 +288,7 @@ fn print_results(output: Output, results: &[SendResult]) -> CliResult {
     let facts = Facts::default().with("sent", results);
     output.result("tally.outbox-sent/v1", &facts, || {
         let line = |result: &SendResult| format!("{}  {}", result.state, result.outbox_name);
-        results.iter().map(line).collect::<Vec<_>>().join("\n")
+        results.iter().map(line).joined("\n")
     })
 }
 

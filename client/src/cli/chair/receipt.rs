@@ -21,7 +21,7 @@ use serde::Serialize;
 use self::plain_words::subject;
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliError, CliResult, Exit, Output, describe, file_io, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, Joined, Output, describe, file_io, trust};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
@@ -176,11 +176,10 @@ impl VerifyReceipts {
         output.result("tally.receipts-verified/v1", &verdicts, || {
             verdicts_text(&verdicts, election.genesis(), output.quiet)
         })?;
-        Ok(if exit == Exit::Done {
-            self.trust.exit_after_check()
-        } else {
-            exit
-        })
+        if exit != Exit::Done {
+            return Ok(exit);
+        }
+        Ok(self.trust.exit_after_check())
     }
 }
 
@@ -300,9 +299,8 @@ fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
         let file = file.display();
         if form::looks_like_receipt(&bytes) {
             let what = format!("the receipt `{file}` was changed on its way");
-            CliError::new(Exit::CannotVerify, what)
-                .caused_by(&error)
-                .advise(REFETCH_ADVICE)
+            let failure = CliError::new(Exit::CannotVerify, what);
+            failure.caused_by(&error).advise(REFETCH_ADVICE)
         } else {
             CliError::invalid(format!("`{file}` is not a receipt")).caused_by(&error)
         }
@@ -315,14 +313,13 @@ fn read_note(file: &Path) -> CliResult<Vec<u8>> {
 
 /// Reads a receipt that includes its report.
 fn read_whole_receipt(file: &Path) -> CliResult<UnverifiedReceipt> {
-    match read_any_form(file)? {
-        ReceiptForm::Whole(receipt) => Ok(receipt),
-        ReceiptForm::Compact(_) => Err(CliError::usage(format!(
-            "`{}` is the text of a QR code, without the report",
-            file.display()
-        ))
-        .advise("`tally receipt convert --to file --note FILE` makes a complete receipt from it")),
+    if let ReceiptForm::Whole(receipt) = read_any_form(file)? {
+        return Ok(receipt);
     }
+    let file = file.display();
+    let what = format!("`{file}` is the text of a QR code, without the report");
+    let advice = "`tally receipt convert --to file --note FILE` makes a complete receipt from it";
+    Err(CliError::usage(what).advise(advice))
 }
 
 fn require_valid(
@@ -349,8 +346,7 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
 fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) -> String {
     if quiet {
         let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.last_line());
-        let lines: Vec<String> = verdicts.receipts.iter().map(line).collect();
-        return lines.join("\n");
+        return verdicts.receipts.iter().map(line).joined("\n");
     }
     let fingerprint = receipt::Fingerprint::of(*genesis);
     let fingerprint_line = if verdicts.has_fingerprint {
@@ -363,11 +359,9 @@ fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) 
     };
     let rehearsal = "REHEARSAL: this receipt does not count for the live election.".to_owned();
     let receipts = verdicts.receipts.iter().map(ReceiptVerdict::to_text);
-    (verdicts.rehearsal.then_some(rehearsal).into_iter())
-        .chain([fingerprint_line])
-        .chain(receipts)
-        .collect::<Vec<_>>()
-        .join("\n\n")
+    let banner = verdicts.rehearsal.then_some(rehearsal);
+    let heading = banner.into_iter().chain([fingerprint_line]);
+    heading.chain(receipts).joined("\n\n")
 }
 
 impl ShowReceipt {

@@ -19,7 +19,7 @@ use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     CliError, CliResult, Exit, OrFail, Output, SignerFlags, SigningSession, current_report,
-    describe, evidence, remarks, signers, unit_name, warn,
+    describe, findings, signers, unit_name, warn,
 };
 
 const SECRETARY_ADVICE: &str = "use `tally attest` for the secretary's own record of the sheet";
@@ -65,10 +65,9 @@ impl ReportSession {
         sheet: Option<&Path>,
         unit: Option<String>,
     ) -> CliResult<ReportSession> {
-        let photos = signing.photos;
         let channel = signing.channel;
         let voucher = signing.voucher.read(output, channel, sheet)?;
-        check_channel(channel, voucher.as_ref(), &photos)?;
+        check_channel(channel, voucher.as_ref(), &signing.photos)?;
         let session = signing.signers.open(output).await?;
         let raw_sheet = sheet.map(sheet_file::read).transpose()?;
         let unit = match (channel, &raw_sheet) {
@@ -81,7 +80,7 @@ impl ReportSession {
         };
         Ok(ReportSession {
             is_settled: session.is_settled(&unit.id).await,
-            evidence: evidence::from_files(&photos)?,
+            evidence: sheet_file::evidence(&signing.photos)?,
             session,
             unit,
             channel,
@@ -157,8 +156,7 @@ impl ReportSession {
             {
                 continue;
             }
-            // If a report was refused and its key was replaced since, do not send it again with the
-            // new key.
+            // If a report was refused and its key was replaced since, do not send it again with the new key.
             let is_refused = matches!(entry.state, State::Refused(_));
             if is_refused && !self.has_same_signers(&note) {
                 continue;
@@ -168,9 +166,8 @@ impl ReportSession {
                 continue;
             }
             let figures = &submission.figures;
-            let is_same_channel =
-                submission.channel == self.channel && submission.voucher == self.voucher;
-            if is_same_channel
+            if submission.channel == self.channel
+                && submission.voucher == self.voucher
                 && figures.worksheet == *worksheet
                 && figures.evidence == self.evidence
             {
@@ -271,7 +268,7 @@ impl ReportSession {
         let findings = caucus::findings(&self.unit, rules, worksheet);
         let has_error = findings.iter().any(|it| it.severity() == Severity::Error);
         let wording = self.session.wording();
-        let finding_line = |finding: &Finding| remarks::finding_line(finding, &wording);
+        let finding_line = |finding: &Finding| findings::finding_line(finding, &wording);
         let skips_question = options.yes || options.dry_run;
         if has_error && !skips_question && !output.can_ask() {
             let failure = CliError::usage("the sheet contradicts the rules; nothing was sent");

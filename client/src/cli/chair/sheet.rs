@@ -43,24 +43,20 @@ impl BlankSheet {
             .with("unit", unit.id.as_str())
             .with("name", &unit.name)
             .with("toml", &text);
-        output.result("tally.sheet/v1", &facts, || {
-            format!("# {}\n{text}", unit.name)
-        })
+        let with_name = || format!("# {}\n{text}", unit.name);
+        output.result("tally.sheet/v1", &facts, with_name)
     }
 
     async fn fetch_added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
-        let not_found = || unknown_unit(id);
         if self.remote.network.nodes.is_empty() {
-            return Err(
-                not_found().why("a precinct that was added later is found only with --nodes")
-            );
+            let why = "a precinct that was added later is found only with --nodes";
+            return Err(unknown_unit(id).why(why));
         }
         let connections = self.reader.connect(output, &self.remote.network)?;
         let unit = current_report::fetch_unit(&connections, id).await;
-        let unit = unit.map_err(|error| {
-            trust::no_answer("look for a precinct that the bundle lacks", &error)
-        })?;
-        unit.ok_or_else(not_found)
+        let action = "look for a precinct that the bundle lacks";
+        let unit = unit.map_err(|error| trust::no_answer(action, &error))?;
+        unit.ok_or_else(|| unknown_unit(id))
     }
 }
 

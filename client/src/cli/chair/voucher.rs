@@ -59,8 +59,7 @@ impl Voucher {
             secrets::read_text(&file)?
         };
         let what = format!("`{}` does not contain a voucher", file.display());
-        VoucherCode::parse(text.trim())
-            .or_fail(Exit::Usage, what)
-            .map(Some)
+        let code = VoucherCode::parse(text.trim());
+        code.or_fail(Exit::Usage, what).map(Some)
     }
 }

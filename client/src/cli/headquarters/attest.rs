@@ -10,9 +10,7 @@ use receipt::leaf::Channel;
 
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::{
-    ActArgs, CliError, CliResult, SigningSession, evidence, file_io, signers,
-};
+use crate::cli::shared::{ActArgs, CliError, CliResult, SigningSession, file_io, signers};
 
 /// Record a precinct's sheet a second time; one operator, or the precinct's secretary, signs.
 #[derive(Debug, Args)]
@@ -47,7 +45,7 @@ impl ActArgs for Attest {
     const QUESTION: &'static str = "Does this match the sheet? Sign and send it?";
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let evidence = evidence::from_files(&self.evidence)?;
+        let evidence = sheet_file::evidence(&self.evidence)?;
         let own_unit = secretary_unit(session);
         let default_channel = own_unit.is_some().then_some(Channel::Room);
         let channel = self.channel.or(default_channel).ok_or_else(|| {

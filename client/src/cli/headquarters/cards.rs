@@ -133,10 +133,8 @@ impl StaffCards {
         signing: SigningStart,
     ) -> CliResult {
         let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
-        let ended_cards: Vec<String> = assignees
-            .iter()
-            .filter_map(NumberedPerson::describe_replaced)
-            .collect();
+        let describe = NumberedPerson::describe_replaced;
+        let ended_cards: Vec<String> = assignees.iter().filter_map(describe).collect();
         let facts = Facts::default()
             .with("people", assignees.len())
             .with("numbers", numbers)
@@ -181,12 +179,11 @@ impl StaffCards {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
-        Err(CliError::new(Exit::Interrupted, what)
-            .why_each(old_cards)
-            .advise(
-                "take them out of the list; or give --yes to replace their cards; \
+        let failure = CliError::new(Exit::Interrupted, what).why_each(old_cards);
+        Err(failure.advise(
+            "take them out of the list; or give --yes to replace their cards; \
              give a namesake an unused number in the column `number`",
-            ))
+        ))
     }
 
     fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
@@ -231,8 +228,7 @@ impl StaffCards {
         let options = SendOptions {
             dry_run: false,
             sign_only: None,
-            // The registrars decided when they listed these people, so there is no further
-            // question.
+            // The registrars decided when they listed these people, so there is no further question.
             yes: true,
             retry: self.retry,
             remote: self.remote.clone(),
@@ -334,16 +330,15 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
         facts.push(("page / página".to_owned(), page));
     }
     pdf::Card {
-        small_print: String::new(),
         banner: pdf::banner(election),
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
-        notice: None,
         details: facts,
         qr_text: Some(qr_text),
         second_qr: addresses
             .and_then(|it| it.second_qr("/desk", |base_url| sign_in_link(base_url, card))),
         secret_chunks: vec![code],
         advice: advice.map(str::to_owned).to_vec(),
+        ..pdf::Card::default()
     }
 }
 
@@ -352,9 +347,8 @@ fn warn_of_key_holders(election: &Election, assignees: &[NumberedPerson]) {
     let manifest = election.latest().manifest();
     for NumberedPerson { person, .. } in assignees {
         let role = role_name(person.role);
-        let mut keys = Role::parse(&role)
-            .into_iter()
-            .flat_map(|it| manifest.keys_of(it));
+        let roles = Role::parse(&role).into_iter();
+        let mut keys = roles.flat_map(|it| manifest.keys_of(it));
         if let Some(key) = keys.find(|key| is_key_of(key.name().as_str(), &person.name, &role)) {
             warn(&format!(
                 "{} seems to have the key `{}` already. A card and a key of one {role} count as two people; \

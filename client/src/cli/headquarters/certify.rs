@@ -4,7 +4,6 @@
 use caucus::{ContestId, ContestRules};
 use clap::Args;
 use cluster_client::connection::Connections;
-use ledger::{Fault, Tables, View};
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, TotalsRef, TotalsRow};
@@ -13,10 +12,8 @@ use tlog::{LeafIndex, leaf_hash};
 use super::checked_log;
 use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
-use crate::cli::shared::current_report::fetch_entries;
-use crate::cli::shared::{
-    ActArgs, CliError, CliResult, SigningSession, current_report, trust, warn, warnings,
-};
+use crate::cli::shared::current_report::{fetch_entries, fetch_entry};
+use crate::cli::shared::{ActArgs, CliError, CliResult, SigningSession, trust, warn, warnings};
 
 /// Certify the results; two publishers sign.
 #[derive(Debug, Args)]
@@ -143,7 +140,7 @@ async fn show_results(
     certified: &TotalsRef,
     results: v1::ResultsSnapshot,
 ) -> CliResult<()> {
-    let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
+    let entry = fetch_entry(connections, certified.index.get()).await?;
     let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
         let what = format!("entry {} is not the totals to certify", certified.index);
@@ -154,10 +151,8 @@ async fn show_results(
     let close = certification(session, certified);
     let effect = connections.effect_of(&close.text()).await;
     let action = "check whether the totals are current";
-    if effect
-        .map_err(|error| trust::no_answer(action, &error))?
-        .totals_outdated
-    {
+    let effect = effect.map_err(|error| trust::no_answer(action, &error))?;
+    if effect.totals_outdated {
         return Err(no_totals_failure(RESULTS_CHANGED));
     }
     let log_summary = checked_log::verify_and_describe(session, connections, certified).await?;
@@ -193,23 +188,6 @@ async fn contests_text(
         texts.push(snapshot.to_text(false, &snapshot.wording(session.output, network).await));
     }
     Ok(texts.join("\n\n"))
-}
-
-/// Names the precincts that the certified results would lack.
-pub(super) fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Fault> {
-    const MAX_NAMED: usize = 30;
-    let roster = view.shared_roster()?;
-    let mut names = Vec::new();
-    for unit in roster.iter().flat_map(|it| it.real_units()) {
-        if view.head(&unit.id)?.is_none() {
-            names.push(format!("{} ({})", unit.name, unit.id));
-        }
-    }
-    let more = names.len().saturating_sub(MAX_NAMED);
-    names.truncate(MAX_NAMED);
-    names.extend((more > 0).then(|| format!("{more} more")));
-    let list = caucus::listed(&names, "and");
-    Ok((!names.is_empty()).then(|| format!("Precincts without a report: {list}.")))
 }
 
 fn no_totals_failure(what: &str) -> CliError {

@@ -13,7 +13,9 @@ use results::{Announcement, Visibility};
 use tlog::{LeafIndex, leaf_hash};
 
 use crate::cli::auditor::log::source::progress;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, SigningSession, Wording, describe};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Joined, OrFail, SigningSession, Wording, describe,
+};
 
 /// Fetches and verifies the whole log, which must have these totals. Returns what it says.
 pub(super) async fn verify_and_describe(
@@ -43,15 +45,28 @@ pub(super) async fn verify_and_describe(
         let lines = [heading]
             .into_iter()
             .chain(outcomes)
-            .chain(super::certify::unreported_line(&view)?)
+            .chain(unreported_line(&view)?)
             .chain(card_change_lines(&view)?);
-        Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
+        Ok::<_, Fault>(Some(lines.joined("\n")))
     });
     let text = text.map_err(failure)?;
     text.or_fail(Exit::Failed, "cannot read the log")?.ok_or_else(|| {
         CliError::invalid("the log that most nodes have signed lacks these totals; nothing was signed")
             .advise("try again; if it stays so, leave the first node out of --nodes, and tell the administrators")
     })
+}
+
+fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Fault> {
+    const MAX_NAMED: usize = 30;
+    let roster = view.shared_roster()?;
+    let mut names = Vec::new();
+    for unit in roster.iter().flat_map(|it| it.real_units()) {
+        if view.head(&unit.id)?.is_none() {
+            names.push(format!("{} ({})", unit.name, unit.id));
+        }
+    }
+    let list = describe::abridged_list(names, MAX_NAMED);
+    Ok(list.map(|list| format!("Precincts without a report: {list}.")))
 }
 
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
@@ -75,11 +90,8 @@ fn change_text<T: Tables>(
     leaf_change: &LeafChange,
     change: &UnitChange,
 ) -> Result<Option<String>, Fault> {
-    let cards: Vec<&str> = leaf_change
-        .signers
-        .iter()
-        .filter_map(ledger::card_number)
-        .collect();
+    let signers = leaf_change.signers.iter();
+    let cards: Vec<&str> = signers.filter_map(ledger::card_number).collect();
     let figures = |head: Option<_>| head.map_or(Ok(None), |head| view.figures_of(&head));
     let before = change.before.head;
     let after = change.after.head;
@@ -110,7 +122,7 @@ fn change_text<T: Tables>(
             Some(old) => (old != new).then(|| format!("{name} from {old} to {new}")),
         }
     });
-    let cells = cells.collect::<Vec<_>>().join("; ");
+    let cells = cells.joined("; ");
     let entry = view.leaf(leaf_change.leaf.index)?.unwrap_or_default();
     let how = match Leaf::parse_entry(&entry) {
         _ if cells.is_empty() && cards.is_empty() => return Ok(None),
@@ -125,7 +137,6 @@ fn change_text<T: Tables>(
         [] => "the precinct's card or a key file".to_owned(),
         numbers => format!("card {}", numbers.join(" and card ")),
     };
-    let name = unit.unit.name;
-    let id = unit.unit.id;
+    let caucus::Unit { name, id, .. } = unit.unit;
     Ok(Some(format!("  {name} ({id}), {who}, {how}{cells}")))
 }

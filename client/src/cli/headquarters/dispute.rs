@@ -5,10 +5,9 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, YesNo};
 
-use crate::cli::shared::chosen_report::ChosenReport;
-use crate::cli::shared::current_report::CurrentReport;
+use crate::cli::shared::current_report::{ChosenReport, CurrentReport};
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
-use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{ActArgs, CliError, CliResult, Joined, ReasonFlag, SigningSession, warn};
 
 /// Dispute figures of a precinct's current report; one observer signs.
 #[derive(Debug, Args)]
@@ -116,14 +115,12 @@ pub(super) fn checked_cells(
 fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     let names = |columns: &[Column]| {
         let names = columns.iter().map(|column| format!("`{}`", column.id));
-        names.collect::<Vec<_>>().join(", ")
+        names.joined(", ")
     };
     let form = rules.form();
+    let group_columns = names(form.group_columns());
     let mut failure = CliError::usage(format!("the sheet has no cell `{cell}`"))
-        .why(format!(
-            "each candidate has {}",
-            names(form.group_columns())
-        ))
+        .why(format!("each candidate has {group_columns}"))
         .advise("give a candidate, a column and a number; numbers of the room have no candidate");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
         if !columns.is_empty() {
@@ -132,8 +129,8 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     }
     if rules.has_contests() {
         let contests = rules.parts().filter_map(|it| it.contest());
-        let ids: Vec<String> = contests.map(|it| format!("`{}`", it.id)).collect();
-        failure = failure.why(format!("this precinct has the contests {}", ids.join(", ")));
+        let ids = contests.map(|it| format!("`{}`", it.id)).joined(", ");
+        failure = failure.why(format!("this precinct has the contests {ids}"));
     }
     failure
 }
@@ -142,13 +139,11 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
 pub(super) fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> CliResult<()> {
     let sheet = &current.worksheet;
     let is_unchanged = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
-    match cells.iter().find(is_unchanged) {
-        Some(ClaimedCell { cell, claimed }) => {
-            Err(CliError::usage(format!("{cell} is already {claimed}"))
-                .advise("give only cells that should have another number"))
-        }
-        None => Ok(()),
+    if let Some(ClaimedCell { cell, claimed }) = cells.iter().find(is_unchanged) {
+        return Err(CliError::usage(format!("{cell} is already {claimed}"))
+            .advise("give only cells that should have another number"));
     }
+    Ok(())
 }
 
 /// Parses `biden final 12` or `attendees 90`.

@@ -7,7 +7,8 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Role};
 
-use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession, file_io, key_flags};
+use super::key;
+use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession, file_io};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
@@ -31,10 +32,10 @@ pub(crate) struct Enrol {
     #[arg(long, requires = "slot", conflicts_with = "role")]
     unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_flags::parse_slot)]
+    #[arg(long, value_parser = key::parse_slot)]
     slot: Option<Slot>,
     /// The role that gets the key: admin, observer, operator, publisher, registrar, reviewer, or reader under an embargo.
-    #[arg(long, required_unless_present = "unit", value_parser = key_flags::parse_role)]
+    #[arg(long, required_unless_present = "unit", value_parser = key::parse_role)]
     role: Option<Role>,
     /// A file with the public key, as `tally key new` prints it.
     #[arg(long, value_name = "FILE")]
@@ -54,7 +55,7 @@ impl ActArgs for Enrol {
         let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
             header: session.header(),
-            purpose: key_flags::purpose(unit.zip(self.slot), self.role)?,
+            purpose: key::purpose(unit.zip(self.slot), self.role)?,
             key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,

@@ -123,10 +123,8 @@ async fn check_preconditions(
 ) -> CliResult<()> {
     let desk_states = desks.desk_of_each_node().await;
     let options = &session.options;
-    let refusal_reasons: Option<Vec<String>> = desk_states
-        .into_iter()
-        .map(|state| state.still_open)
-        .collect();
+    let refusal_reasons = desk_states.into_iter().map(|state| state.still_open);
+    let refusal_reasons: Option<Vec<String>> = refusal_reasons.collect();
     let refusal = CliError::new(Exit::Refused, "nothing was deleted");
     match refusal_reasons.and_then(|mut all| all.pop()) {
         Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
@@ -219,9 +217,8 @@ async fn print_status(
         .with("deleted", deleted)
         .with("missing", missing)
         .with("copies", copy_locations(&session.election));
-    session
-        .output
-        .print_facts("tally.headquarters-forgotten/v1", headline, &facts)
+    let output = session.output;
+    output.print_facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
 async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {

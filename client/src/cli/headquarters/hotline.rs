@@ -96,10 +96,9 @@ fn parse_minutes(text: &str) -> Result<Duration, String> {
     let (minutes, seconds) = text.split_once(':').unwrap_or((text, "0"));
     let whole_minutes = minutes.parse::<u64>().ok().filter(|it| *it <= MAX_MINUTES);
     let extra_seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds < 60);
-    let duration = whole_minutes.zip(extra_seconds).map(|(minutes, seconds)| {
-        Duration::from_mins(minutes).saturating_add(Duration::from_secs(seconds))
-    });
-    duration
+    whole_minutes
+        .zip(extra_seconds)
+        .map(|(minutes, seconds)| Duration::from_secs(minutes * 60 + seconds))
         .filter(|duration| !duration.is_zero())
         .ok_or_else(|| "a time is minutes, or minutes and seconds: 8 or 7:30".to_owned())
 }

@@ -13,11 +13,10 @@ use clap::{Args, Subcommand};
 use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile::SecretKey;
 use files::whole::{self, Access};
+use receipt::leaf::{KeyPurpose, Role};
 use tlog::{KeyName, SignerKey, VerifierKey};
 
-use crate::cli::shared::{
-    CliError, CliResult, Facts, Output, Passphrases, file_io, key_flags, secrets,
-};
+use crate::cli::shared::{CliError, CliResult, Facts, Output, Passphrases, file_io, secrets};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
@@ -51,7 +50,7 @@ pub(crate) struct NewKey {
     #[arg(long, requires = "slot", conflicts_with = "person")]
     unit: Option<UnitId>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_flags::parse_slot)]
+    #[arg(long, value_parser = parse_slot)]
     slot: Option<Slot>,
     /// The person's name at headquarters, for the key of a role.
     #[arg(long, required_unless_present = "unit", value_name = "NAME")]
@@ -119,15 +118,13 @@ impl NewKey {
         let name = match (&self.unit, self.slot, &self.person) {
             (Some(unit), Some(slot), _) => format!("{}/{unit}/{slot}", self.election),
             (_, _, Some(person)) => format!("{}/hq/{person}", self.election),
-            (_, _, None) => return Err(key_flags::no_owner()),
+            (_, _, None) => return Err(no_owner()),
         };
         let name = key_name(&name)?;
         file_io::expect_absent(&self.out, "choose another file; keys are never overwritten")?;
         let key = SecretKey::Signer(SignerKey::from_seed(name, SystemRandom.card_seed()));
-        let passphrase =
-            self.encryption
-                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
-        secrets::write_key(&self.out, &key, passphrase.as_ref())?;
+        self.encryption
+            .write_key(output, &self.passphrases, &self.out, &key)?;
         let file = self.out.display();
         output.say(&format!("the secret key is in {file}; keep it secret"));
         print_public_key(output, key.verifier())
@@ -156,4 +153,24 @@ impl Encrypt {
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())
     }
+}
+
+pub(super) fn purpose(slot: Option<(UnitId, Slot)>, role: Option<Role>) -> CliResult<KeyPurpose> {
+    let slot = slot.map(|(unit, slot)| KeyPurpose::Slot { unit, slot });
+    slot.or_else(|| role.map(KeyPurpose::Role))
+        .ok_or_else(no_owner)
+}
+
+fn no_owner() -> CliError {
+    CliError::usage("the owner of the key was not given")
+}
+
+pub(super) fn parse_slot(text: &str) -> Result<Slot, &'static str> {
+    Slot::parse(text).ok_or("a slot is a, b or s")
+}
+
+pub(super) fn parse_role(text: &str) -> Result<Role, &'static str> {
+    Role::parse(text)
+        .filter(|role| *role != Role::Authority)
+        .ok_or("a role is admin, observer, operator, publisher, reader, registrar or reviewer")
 }

@@ -141,8 +141,7 @@ impl PollMailbox {
                 Err(PollError::Mail(error)) if self.once => {
                     return Err(error).or_fail(Exit::Failed, "cannot read the mailbox");
                 }
-                // Errors of the mail server are often short, and only messages that headquarters
-                // has were marked.
+                // Errors of the mail server are often short, and only messages that headquarters has were marked.
                 Err(PollError::Mail(error)) => {
                     let why = causes(&error).join(": ");
                     pause = pause.max(error.backoff().unwrap_or_default());
@@ -163,11 +162,10 @@ impl Credentials {
     async fn sign_in(&self) -> Result<SignIn, PollError> {
         match self {
             Self::Password(password) => Ok(SignIn::Password(password.clone())),
-            Self::Tokens(file) => {
-                let token = file.token().await;
-                let token = token.map_err(|error| PollError::Mail(error.into()))?;
-                Ok(SignIn::Token(token))
-            }
+            Self::Tokens(file) => match file.token().await {
+                Ok(token) => Ok(SignIn::Token(token)),
+                Err(error) => Err(PollError::Mail(error.into())),
+            },
         }
     }
 }

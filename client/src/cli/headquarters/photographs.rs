@@ -10,7 +10,9 @@ use headquarters::Photograph;
 use tlog::{Hash, UnixSeconds, b64, sha256};
 
 use super::desk_failure;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Progress, SigningSession, file_io};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Joined, OrFail, Progress, SigningSession, file_io,
+};
 
 /// The folder for photographs without a precinct. No unit's id has a space.
 const NO_PRECINCT: &str = "no precinct";
@@ -69,15 +71,13 @@ const FILE_TYPES: [(&str, usize, &[u8]); 6] = [
 ];
 
 fn file_path(subfolder: &str, hash: &Hash, extension: &str) -> PathBuf {
-    let prefix: String = hash.to_hex().chars().take(16).collect();
-    Path::new(subfolder).join(format!("{prefix}.{extension}"))
+    Path::new(subfolder).join(format!("{:.16}.{extension}", hash.to_hex()))
 }
 
 /// The file that an earlier run has saved whole.
 fn saved_file(folder: &Path, subfolder: &str, hash: &Hash) -> Option<PathBuf> {
-    let mut paths = FILE_TYPES
-        .iter()
-        .map(|(extension, ..)| file_path(subfolder, hash, extension));
+    let extensions = FILE_TYPES.iter().map(|(extension, ..)| extension);
+    let mut paths = extensions.map(|extension| file_path(subfolder, hash, extension));
     paths.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
 }
 
@@ -85,11 +85,9 @@ fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> CliResult
     if sha256(bytes) != *hash {
         return Err(wrong_photograph());
     }
-    let has_magic =
-        |offset: usize, magic: &[u8]| bytes.get(offset..).is_some_and(|it| it.starts_with(magic));
     let file_type = FILE_TYPES
         .iter()
-        .find(|(_, offset, magic)| has_magic(*offset, magic));
+        .find(|(_, offset, magic)| bytes.get(*offset..).is_some_and(|it| it.starts_with(magic)));
     let extension = file_type.map_or("bin", |(extension, ..)| extension);
     let file = file_path(subfolder, hash, extension);
     // The nodes delete their copies next, so this one must be on the disk.
@@ -98,17 +96,14 @@ fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> CliResult
 }
 
 fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
-    let received_at = photograph
-        .came
-        .map(|it| timestamp(UnixSeconds::new(it / 1000)));
-    let cards = photograph.readers.iter();
-    let cards: Vec<String> = cards.map(|number| number.0.to_string()).collect();
+    let time_text =
+        |milliseconds: u64| timestamp(UnixSeconds::new(milliseconds / 1000)).to_string();
     [
         results::csv_text(&subfolder_name(photograph)),
         results::csv_text(&file.display().to_string()),
         hash.to_hex(),
-        received_at.map_or_default(|time| time.to_string()),
-        cards.join(" and "),
+        photograph.came.map_or_default(time_text),
+        photograph.readers.iter().map(|it| it.0).joined(" and "),
     ]
 }
 

@@ -1,4 +1,4 @@
-//! `tally publish` and `tally hold`: decide which results the result pages and feeds show.
+//! `tally publish`, `tally hold` and `tally close`: decide which results the pages and feeds show, and which are late.
 
 use caucus::{County, CountyId, Roster};
 use clap::Args;
@@ -138,10 +138,8 @@ fn find_county(roster: &Roster, name: &str) -> Option<CountyId> {
     let name = normalise(name);
     let has_id = |county: &&County| normalise(county.id.as_str()) == name;
     let has_name = |county: &&County| normalise(&county.name) == name;
-    let by_id = roster
-        .sections()
-        .find(has_id)
-        .and_then(|it| roster.county(&it.id));
+    let section = roster.sections().find(has_id);
+    let by_id = section.and_then(|it| roster.county(&it.id));
     let county = by_id.or_else(|| roster.counties().find(has_name))?;
     Some(county.id.clone())
 }
@@ -151,5 +149,26 @@ fn county_label(county: &County) -> String {
         county.name.clone()
     } else {
         format!("{} ({})", county.id, county.name)
+    }
+}
+
+/// Mark all reports from now on as late; two publishers sign.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Late reports are still recorded and counted, and are marked as late.
+
+Example:
+  tally close --reason 'all sites have reported' --key publisher-1.key --key publisher-2.key")]
+pub(crate) struct Close {
+    #[command(flatten)]
+    why: ReasonFlag,
+}
+
+impl ActArgs for Close {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
+        Ok(Leaf::Close(receipt::leaf::Close {
+            header: session.header(),
+            reason: self.why.reason,
+        }))
     }
 }

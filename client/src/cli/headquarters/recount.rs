@@ -11,8 +11,7 @@ use receipt::leaf::{Figures, NewCount, YesNo};
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{
-    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, current_report, evidence, remarks,
-    warn,
+    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, current_report, findings, warn,
 };
 
 /// Record the result of a recanvass of a precinct's paper sheets; two reviewers sign.
@@ -154,7 +153,7 @@ impl CountAgainFlags {
         let rules = session.rules();
         show_differences(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {
-            let remark = remarks::finding_line(&finding, &session.wording());
+            let remark = findings::finding_line(&finding, &session.wording());
             session.output.say(&format!("  {remark}"));
         }
         Ok(NewCount {
@@ -162,7 +161,7 @@ impl CountAgainFlags {
             unit: unit.id,
             figures: Figures {
                 worksheet,
-                evidence: evidence::from_files(&self.evidence)?,
+                evidence: sheet_file::evidence(&self.evidence)?,
             },
             adopt: if self.adopt { YesNo::Yes } else { YesNo::No },
             reason: self.why.reason,
@@ -178,15 +177,10 @@ async fn show_differences(session: &SigningSession, unit: &UnitId, worksheet: &W
     let Ok(current) = current_report::find(connections, unit).await else {
         return session.explain("not checked against the current figures, which no node has sent");
     };
-    if let Some(current) = current {
-        let changes = current_report::change_lines(session.rules(), &current.worksheet, worksheet);
-        if changes.is_empty() {
-            session.explain("the current figures are the same");
-        } else {
-            let changes = changes.join("\n  ");
-            session.explain(&format!(
-                "differences from the current figures:\n  {changes}"
-            ));
-        }
-    }
+    let Some(current) = current else { return };
+    let changes = current_report::change_lines(session.rules(), &current.worksheet, worksheet);
+    session.explain(&match changes.join("\n  ").as_str() {
+        "" => "the current figures are the same".to_owned(),
+        changes => format!("differences from the current figures:\n  {changes}"),
+    });
 }

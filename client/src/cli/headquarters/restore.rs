@@ -18,8 +18,8 @@ use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::shared::output::ask_text;
 use crate::cli::shared::{
-    CliError, CliResult, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag, file_io,
-    table, warn,
+    CliError, CliResult, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag,
+    file_io, table, warn,
 };
 
 /// Restore cards and photographs after `tally recover start`.
@@ -83,9 +83,8 @@ impl RestoreData {
             let connections = self.reader.connect(output, &self.remote.network)?;
             let uploader = Uploader::open(card, &self.remote, connections).await?;
             let hashes_file = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
-            let reported_hashes = hashes_file
-                .is_file()
-                .then(|| file_io::read_text(&hashes_file));
+            let read = || file_io::read_text(&hashes_file);
+            let reported_hashes = hashes_file.is_file().then(read);
             let reported_hashes = reported_hashes.transpose()?.unwrap_or_default();
             restore_photographs(&uploader, images, &reported_hashes, &mut counts).await?;
         }
@@ -119,9 +118,8 @@ impl RestoreData {
         let rows = people.iter();
         let rows =
             rows.map(|(number, it)| [number.to_string(), it.name.clone(), role_name(it.role)]);
-        output
-            .with_quiet(false)
-            .say(&table(["card", "name", "role"], rows));
+        let cards = table(["card", "name", "role"], rows);
+        output.with_quiet(false).say(&cards);
         if !output.can_ask() {
             return Err(CliError::usage("no card was restored, because some may be lost")
                 .advise("ask a supervisor which cards were out of use; give --lost NUMBERS, or --lost none"));
@@ -139,8 +137,7 @@ pub(crate) fn save_reported_photographs(
     hashes: &BTreeSet<String>,
 ) -> CliResult<()> {
     let file = reported_photographs_file(outbox, election);
-    let lines: Vec<&str> = hashes.iter().map(String::as_str).collect();
-    file_io::replace(&file, lines.join("\n").as_bytes())
+    file_io::replace(&file, hashes.iter().joined("\n").as_bytes())
 }
 
 fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {

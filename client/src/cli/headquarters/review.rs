@@ -1,4 +1,4 @@
-//! `tally review`: a reviewer's decision about a unit's current report.
+//! `tally review` and `tally void`: decisions about a unit's current report.
 
 use caucus::{Cell, FindingCode, UnitId};
 use clap::{ArgGroup, Args};
@@ -6,8 +6,7 @@ use receipt::Leaf;
 use receipt::leaf::{CellCorrection, ClaimedCell, Decision, Figures, FindingName};
 
 use super::dispute::{check_claims, checked_cells, parse_cell};
-use crate::cli::shared::chosen_report::ChosenReport;
-use crate::cli::shared::current_report::{self, CurrentReport};
+use crate::cli::shared::current_report::{self, ChosenReport, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, parse_leaf_name};
 use crate::cli::shared::{
     ActArgs, CliError, CliResult, ReasonFlag, SigningSession, describe, warn,
@@ -76,10 +75,8 @@ impl ActArgs for Review {
             let cells = checked_cells(session, &unit, self.correct)?;
             check_claims(&current, &cells)?;
             let worksheet = current.worksheet;
-            let old_number = |cell: &Cell| worksheet.get(cell).copied().unwrap_or(0);
-            let was = cells
-                .iter()
-                .map(|it| (it.cell.clone(), old_number(&it.cell)));
+            let old_cell = |cell: &Cell| (cell.clone(), worksheet.get(cell).copied().unwrap_or(0));
+            let was = cells.iter().map(|it| old_cell(&it.cell));
             return Ok(Leaf::CellCorrection(Box::new(CellCorrection {
                 header: session.header(),
                 unit,
@@ -138,9 +135,7 @@ fn check_chosen_figures(
             .advise("give a rival report, or a second record without unreadable cells")
     };
     if leaf.unit() != Some(unit) {
-        let owner = leaf
-            .unit()
-            .map_or_else(|| "no precinct".to_owned(), ToString::to_string);
+        let owner = leaf.unit().map_or("no precinct", UnitId::as_str);
         return Err(no_figures(format!("that entry is about {owner}")));
     }
     let figures =
@@ -176,8 +171,7 @@ fn warn_if_not_open(current: &CurrentReport, findings: &[FindingName]) {
 
 /// Parses a finding's code. If only its upper and lower case is wrong, the error has the right spelling.
 fn parse_code(text: &str) -> Result<FindingName, String> {
-    let name = FindingName::parse(text)
-        .ok_or_else(|| "a code is letters, digits and underscores".to_owned())?;
+    let name = FindingName::parse(text).ok_or("a code is letters, digits and underscores")?;
     if FindingCode::parse(text).is_some() {
         return Ok(name);
     }
@@ -187,5 +181,45 @@ fn parse_code(text: &str) -> Result<FindingName, String> {
         None => Err(format!(
             "there is no code `{text}`; `tally results --units` shows the codes of each precinct"
         )),
+    }
+}
+
+/// Void a precinct's current report that was sent for the wrong precinct; two registrars sign.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+The log keeps the report. The precinct's oldest report with other signers takes its place. If there
+is none, the precinct has not reported, and its chair's next report counts. After a certification
+with safeguards, that report waits for reviewers.
+
+Example:
+  tally void P-0001 --reason 'sheet of P-0010, sent with the card of P-0001' \\
+      --key registrar-1.key --key registrar-2.key")]
+pub(crate) struct Void {
+    /// The precinct or satellite.
+    unit: String,
+    #[command(flatten)]
+    report: ChosenReport,
+    #[command(flatten)]
+    why: ReasonFlag,
+}
+
+impl ActArgs for Void {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
+        let unit = session.unit_id(&self.unit).await?;
+        let (report_hash, current) = self.report.find(session, &unit).await?;
+        let others = current.iter().flat_map(|report| &report.other_records);
+        for entry in others.filter(|record| record.standing == "attests") {
+            warn(&format!(
+                "the second entry with the number {} stays; a new report that differs from it goes under review \
+                 until its signer corrects it or reviewers decide",
+                entry.leaf_index
+            ));
+        }
+        Ok(Leaf::Void(receipt::leaf::Void {
+            header: session.header(),
+            unit,
+            of: report_hash,
+            reason: self.why.reason,
+        }))
     }
 }

@@ -146,18 +146,16 @@ fn add_unit(command: ActCommand<AddUnit>, output: Output) -> CliResult {
     block_on(async {
         let session = signers.open(output).await?;
         let unit = act.checked_unit(&session)?;
-        act.cards
-            .issue(&session, &pdf, &unit, &act.why.reason)
-            .await
+        let reason = &act.why.reason;
+        act.cards.issue(&session, &pdf, &unit, reason).await
     })
 }
 
 impl ActArgs for AddUnit {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = self.checked_unit(session)?;
-        session
-            .output
-            .say("the precinct gets no cards; --print-cards FILE makes them, now or later");
+        let remark = "the precinct gets no cards; --print-cards FILE makes them, now or later";
+        session.output.say(remark);
         Ok(roster_leaf(session, self.why, RosterEdit::Add(unit)))
     }
 }
@@ -193,15 +191,12 @@ impl AddUnit {
                     || it.id != county && it.id.as_str() == name
             }
         };
-        sections
-            .iter()
-            .find(is_named)
-            .map(|it| it.id.clone())
-            .ok_or_else(|| {
-                let districts = sections.iter().filter_map(|it| it.district.as_ref());
-                let what = format!("the precinct needs one of the districts of `{name}`");
-                CliError::usage(what).why_each(districts.map(|it| format!("--district {it}")))
-            })
+        let section = sections.iter().find(is_named);
+        section.map(|it| it.id.clone()).ok_or_else(|| {
+            let districts = sections.iter().filter_map(|it| it.district.as_ref());
+            let what = format!("the precinct needs one of the districts of `{name}`");
+            CliError::usage(what).why_each(districts.map(|it| format!("--district {it}")))
+        })
     }
 
     fn checked_unit(&self, session: &SigningSession) -> CliResult<Unit> {
@@ -268,7 +263,17 @@ impl ActArgs for Merge {
             return Err(CliError::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
-        Self::check_sheets(session, &from, &into).await?;
+        if session.rules().sheets().next().is_some() {
+            let units = [session.unit(&from).await, session.unit(&into).await];
+            if let [Some(one), Some(other)] = units.each_ref().map(|it| it.as_ref()?.sheet_id())
+                && one != other
+            {
+                let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
+                let what = "precincts with different contests cannot be merged";
+                let advice = "let each report its own sheet, even if they meet in one room";
+                return Err(CliError::usage(what).why(why).advise(advice));
+            }
+        }
         let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = RosterEdit::Merge {
             from,
@@ -276,24 +281,6 @@ impl ActArgs for Merge {
             delegates: Delegates::new(size).unwrap_or_default(),
         };
         Ok(roster_leaf(session, self.why, merge))
-    }
-}
-
-impl Merge {
-    async fn check_sheets(session: &SigningSession, from: &UnitId, into: &UnitId) -> CliResult<()> {
-        if session.rules().sheets().next().is_none() {
-            return Ok(());
-        }
-        let units = [session.unit(from).await, session.unit(into).await];
-        match units.each_ref().map(|unit| unit.as_ref()?.sheet_id()) {
-            [Some(one), Some(other)] if one != other => {
-                let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
-                let what = "precincts with different contests cannot be merged";
-                let advice = "let each report its own sheet, even if they meet in one room";
-                Err(CliError::usage(what).why(why).advise(advice))
-            }
-            _ => Ok(()),
-        }
     }
 }
 

@@ -64,9 +64,8 @@ impl Scan {
             }
             None => None,
         };
-        let copy_info = picture
-            .as_ref()
-            .map(|picture| ImageInfo::of(photo::MEDIA_TYPE, picture));
+        let info_of = |picture| ImageInfo::of(photo::MEDIA_TYPE, picture);
+        let copy_info = picture.as_deref().map(info_of);
         let session = self.signers.open(output).await?;
         let (text, signatures) = match (&self.note, &self.unit, &self.of) {
             (Some(file), ..) => {
@@ -182,13 +181,12 @@ fn new_release(
         Some(hash) => hash,
         None => sha256(&file_io::read(original_file_or_hash.as_ref())?),
     };
-    let header = session.header();
     Ok(ScanRelease {
         election: session.election.id().to_string(),
         genesis: b64::encode_hash(session.election.genesis()),
         unit: unit.to_string(),
         original: b64::encode_hash(&original),
         copy,
-        time: header.time.get().saturating_mul(1_000),
+        time: session.header().time.get().saturating_mul(1_000),
     })
 }

@@ -14,7 +14,7 @@ use tlog::SignedNote;
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Output, SignerFlags, SigningSession, current_report, effect,
+    CliError, CliResult, Exit, Joined, Output, SignerFlags, SigningSession, current_report, effect,
     file_io, warn,
 };
 
@@ -130,15 +130,13 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
     let is_of_election =
         |act: &PendingAct| act.leaf.is_of_election(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
-        return Err(
-            CliError::usage("this act belongs to another election")
-                .advise("check the bundle or the fingerprint; a rehearsal's act is valid only in the rehearsal"),
-        );
+        let advice =
+            "check the bundle or the fingerprint; a rehearsal's act is valid only in the rehearsal";
+        return Err(CliError::usage("this act belongs to another election").advise(advice));
     }
     let signatures = acts.first.signatures.iter();
-    let names: Vec<&str> = signatures.map(|line| line.name.as_str()).collect();
-    let message = format!("signed so far by {}", names.join(" and "));
-    session.output.say(&message);
+    let names = signatures.map(|line| &line.name).joined(" and ");
+    session.output.say(&format!("signed so far by {names}"));
     if !matches!(
         leaf,
         Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Amend(_) | Leaf::Enrol(_)

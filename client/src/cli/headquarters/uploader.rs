@@ -44,9 +44,8 @@ impl Uploader {
             |version: &receipt::Version| version.manifest().recovered_prefix.is_some();
         let reported_hashes = if election.versions().iter().any(is_recovered) {
             let reported = reported_images(&connections, &election).await;
-            reported.map_err(|error| {
-                trust::no_answer("check which photographs are in the log", &error)
-            })?
+            let action = "check which photographs are in the log";
+            reported.map_err(|error| trust::no_answer(action, &error))?
         } else {
             BTreeSet::new()
         };
@@ -68,8 +67,7 @@ impl Uploader {
         if self.is_reported(&parsed) {
             return Ok(0);
         }
-        // If headquarters refuses a message, it gets a note about the message instead, so that
-        // later messages are not delayed.
+        // If headquarters refuses a message, it gets a note about it instead, so that later messages are not delayed.
         if let Some(why) = self.try_enqueue(parsed.mail.clone()).await? {
             parsed.images.clear();
             parsed.mail.images.clear();

@@ -148,10 +148,8 @@ pub(crate) struct OutboxFolder {
 
 impl OutboxFolder {
     pub(crate) fn folder(&self) -> CliResult<PathBuf> {
-        if let Some(folder) = &self.outbox {
-            return Ok(folder.clone());
-        }
-        data_folder("outbox").ok_or_else(|| {
+        let folder = self.outbox.clone().or_else(|| data_folder("outbox"));
+        folder.ok_or_else(|| {
             CliError::usage("no folder for the outbox")
                 .why("neither TALLY_OUTBOX nor HOME is set")
                 .advise("give --outbox DIR")

@@ -32,10 +32,8 @@ impl ReportTelephoneFlag {
     /// The number that chairs call: this one, or else the election's public one.
     pub(crate) fn number<'e>(&'e self, election: &'e Election) -> Option<&'e str> {
         let public = election.latest().rules().telephone();
-        self.report_telephone
-            .as_ref()
-            .or(public)
-            .map(Telephone::as_str)
+        let number = self.report_telephone.as_ref().or(public);
+        number.map(Telephone::as_str)
     }
 }
 
@@ -76,10 +74,9 @@ impl SecondPagesFlag {
         if let Some(second) = &second
             && second.eq_ignore_ascii_case(&first)
         {
-            return Err(
-                CliError::usage("--pages and --second-pages are the same address")
-                    .advise("give a second name that leads to other machines"),
-            );
+            let what = "--pages and --second-pages are the same address";
+            let advice = "give a second name that leads to other machines";
+            return Err(CliError::usage(what).advise(advice));
         }
         if election.kind() == ElectionKind::Live {
             let urls = second.iter().chain([&first]);

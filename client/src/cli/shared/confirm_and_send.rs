@@ -1,23 +1,28 @@
 //! The steps of every act: describe it, show its effect, ask, sign, send, and report the state.
 
+use caucus::Refusal;
+use cluster_client::chair;
 use futures::stream::{self, StreamExt as _};
 use proto::v1::{ActEffect, GetEffectRequest, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
-use tlog::{SignatureLine, SignedNote};
+use tlog::{SignatureLine, SignedNote, UnixSeconds};
 
 use super::describe::{self, row};
 use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
 use super::{
-    CliError, CliResult, Exit, SessionKey, SigningSession, Wording, amendments, trust, warn,
-    warnings,
+    CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, Wording, amendments, trust,
+    warn, warnings,
 };
 
 /// How many acts are on their way at the same time.
 const MAX_IN_FLIGHT: usize = 8;
+
+/// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
+const BACKDATE_SECONDS: u64 = 240;
 
 /// An act, with the signatures that others have already made.
 #[derive(Debug, Clone)]
@@ -120,10 +125,8 @@ impl SigningSession {
         if self.options.dry_run {
             return self.print_dry_run(leaf, &description, &signers, answer);
         }
-        let notes = acts
-            .all()
-            .map(|act| self.sign(&act.leaf, act.signatures.clone()));
-        let notes = notes.collect::<CliResult<Vec<_>>>()?;
+        let sign = |act: &PendingAct| self.sign(&act.leaf, act.signatures.clone());
+        let notes = acts.all().map(sign).collect::<CliResult<Vec<_>>>()?;
         if let Some(file) = &self.options.sign_only {
             return self.write_notes(file, leaf, &notes, &signers);
         }
@@ -133,11 +136,8 @@ impl SigningSession {
 
     /// The session's wording, with the election's time zone if a warning or a certification has a time.
     async fn wording_for(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Wording {
-        let is_certification =
-            matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some());
-        if is_certification
-            || answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0))
-        {
+        let has_time = |it: &ActEffect| it.warnings.iter().any(|warning| warning.time > 0);
+        if describe::is_certification(leaf) || answer.is_some_and(has_time) {
             self.wording_with_zone().await
         } else {
             self.wording()
@@ -147,15 +147,11 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let narrower = acts
-            .alternatives
-            .iter()
-            .filter_map(|act| effect::as_publish_or_hold(&act.leaf));
+        let narrower = acts.alternatives.iter().map(|act| &act.leaf);
+        let narrower = narrower.filter_map(effect::as_publish_or_hold);
         let names = narrower.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
-        if !names.is_empty() {
-            description.push(row("also by name", names.join(", ")));
-        }
+        description.extend((!names.is_empty()).then(|| row("also by name", names.join(", "))));
         // The nodes cannot preview these, because their effect depends on the signer.
         if matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
             return description;
@@ -262,10 +258,8 @@ impl SigningSession {
             let effect = EffectView { leaf, answer };
             result.add_line(&effect.state_lines().join("\n"));
             // The act is recorded by now, so `before` is the state with it.
-            result.facts = result
-                .facts
-                .with("night", &answer.before)
-                .with("exceptions", &answer.exceptions);
+            result.facts = result.facts.with("night", &answer.before);
+            result.facts = result.facts.with("exceptions", &answer.exceptions);
         }
         result
     }
@@ -305,6 +299,55 @@ impl SigningSession {
         result.facts = result.facts.with("by_name", recorded);
         Ok(result)
     }
+
+    /// Asks the question before an act is signed, unless its reason has private data, which the nodes refuse too.
+    pub(crate) async fn confirm_act(&self, question: &str, leaf: &Leaf) -> CliResult<()> {
+        self.check_contact_details(leaf)?;
+        // The nodes compare names only for a key, and its passphrase is asked for after the question.
+        if self.keys.first().is_some_and(SessionKey::is_locked) {
+            self.confirm(question)?;
+            if self.options.dry_run {
+                return Ok(());
+            }
+            return self.check_listed_names(leaf).await;
+        }
+        self.check_listed_names(leaf).await?;
+        self.confirm(question)
+    }
+
+    /// Fails for a telephone number or a mail address. It needs no node.
+    pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> CliResult<()> {
+        if ledger::has_contact_details(leaf, self.rules(), self.election.latest().roster()) {
+            return Err(private_data_error());
+        }
+        Ok(())
+    }
+
+    /// If no node answers now, the nodes compare the names when the act is sent.
+    async fn check_listed_names(&self, leaf: &Leaf) -> CliResult<()> {
+        let needs_check = leaf.free_text().is_some() && !self.keys.is_empty();
+        let Some(connections) = self.reachable_connections().filter(|_| needs_check) else {
+            return Ok(());
+        };
+        let key = self.first_key()?;
+        let mut header = self.header();
+        header.time = UnixSeconds::new(header.time.get().saturating_sub(BACKDATE_SECONDS));
+        let note = chair::sign_read_request(header, key)
+            .or_fail(Exit::Failed, "cannot ask the nodes about the reason")?;
+        let request = GetEffectRequest {
+            text: leaf.text(),
+            read_request: String::from_utf8_lossy(note.bytes()).into_owned(),
+            ..GetEffectRequest::default()
+        };
+        let connections = connections.clone().reading_with(key);
+        let answer = connections.ask_any(&request).await;
+        let question = "whether the reason has a listed person's name";
+        let answer = answer.inspect_err(|error| trust::warn_not_checked(question, error));
+        if answer.is_ok_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
+            return Err(private_data_error());
+        }
+        Ok(())
+    }
 }
 
 /// The question for a warning that changes what the act means.
@@ -315,4 +358,10 @@ fn warning_question(warning: &Warning) -> Option<&'static str> {
         let question = "Publish before the planned time?";
         warning.is(Code::BeforePlannedTime).then_some(question)
     }
+}
+
+fn private_data_error() -> CliError {
+    CliError::new(Exit::Refused, warnings::NOT_RECORDABLE)
+        .why(Refusal::PrivateData.to_string())
+        .advise(Refusal::PrivateData.advice())
 }

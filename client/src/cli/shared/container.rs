@@ -23,10 +23,8 @@ pub(crate) fn expect_persistent(path: &Path) -> CliResult<()> {
     if std::env::var_os(IMAGE_VARIABLE).is_none() || is_mounted(path) {
         return Ok(());
     }
-    let what = format!(
-        "`{}` is deleted with this container, so no key was made",
-        path.display()
-    );
+    let path = path.display();
+    let what = format!("`{path}` is deleted with this container, so no key was made");
     Err(CliError::usage(what).advise(
         "start the container with a volume, as the manual's page \"Get Tally\" says, and work in that folder",
     ))

@@ -1,20 +1,24 @@
-//! Describes an election's candidates, contests and sheets for the people who proofread them.
+//! Describes an election's candidates, contests, sheets and delegates for the people who proofread them.
 
 use std::collections::BTreeMap;
 
-use caucus::{ContestRules, ElectionRules, LineKind, Method, Roster, SheetId, listed};
-use proto::v1;
+use caucus::{
+    ContestRules, DelegateRule, Delegates, DistrictId, ElectionRules, GroupId, LineKind, Method,
+    Roster, SheetId, SheetRules, counted,
+};
 
-use super::Facts;
-use super::output::counted;
+use super::{Facts, Joined, describe, table};
 
-/// Each candidate's name and id, in the order of the paper.
-pub(crate) fn candidates(rules: &ElectionRules) -> Vec<String> {
-    let qualified_ids = rules.parts().flat_map(|contest_rules| {
+/// The candidates of all contests, in the order of the paper.
+pub(super) fn qualified_ids(rules: &ElectionRules) -> impl Iterator<Item = GroupId> {
+    rules.parts().flat_map(|contest_rules| {
         let groups = contest_rules.groups().iter();
         groups.map(|group| contest_rules.whole_group(&group.id))
-    });
-    qualified_ids
+    })
+}
+
+pub(crate) fn candidates(rules: &ElectionRules) -> Vec<String> {
+    qualified_ids(rules)
         .filter_map(|id| rules.group(&id))
         .map(|group| format!("{} ({})", group.name, group.id))
         .collect()
@@ -30,31 +34,24 @@ pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
             || non_candidate_remarks(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
-        let name = contest_rules
-            .contest()
-            .map_or_else(|| rules.title(), |it| &it.name);
+        let contest = contest_rules.contest();
+        let name = contest.map_or_else(|| rules.title(), |it| &it.name);
         let method = match contest_rules.method_in_words() {
             terms if !terms.is_empty() => terms.join(", "),
             _ if contest_rules.is_question() => "a question without a threshold".to_owned(),
             _ => "1 seat, the most votes win".to_owned(),
         };
         let contest_roster = roster.part(rules, contest_rules);
-        let split = contest_roster
-            .real_units()
-            .filter(|unit| contest_rules.is_split_in(unit));
-        let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
-        let more = split.len().saturating_sub(MAX_NAMES);
-        split.truncate(MAX_NAMES);
-        split.extend((more > 0).then(|| format!("{more} more")));
-        let split = (!split.is_empty())
-            .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
+        let units = contest_roster.real_units();
+        let split = units.filter(|unit| contest_rules.is_split_in(unit));
+        let split = describe::abridged_list(split.map(|it| it.name.clone()).collect(), MAX_NAMES);
+        let split = split.map_or_default(|it| format!("; only some voters have it in {it}"));
         let precincts = counted(contest_roster.real_units().count(), "precinct");
         let remark = if contest_rules.method().is_partial() {
             "; this count does NOT decide it"
         } else {
             ""
         };
-        let split = split.unwrap_or_default();
         let line_remarks: String = non_candidate_remarks(contest_rules).collect();
         match contest_rules.delegate_rule_of_count() {
             Some(it) => format!(
@@ -68,10 +65,8 @@ pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
 }
 
 fn non_candidate_remarks(rules: &ContestRules) -> impl Iterator<Item = String> {
-    let groups = rules
-        .groups()
-        .iter()
-        .filter(|it| rules.line_kind(&it.id) != LineKind::Candidate && it.name != "Write-ins");
+    let groups = rules.groups().iter().filter(|it| it.name != "Write-ins");
+    let groups = groups.filter(|it| rules.line_kind(&it.id) != LineKind::Candidate);
     groups.map(|it| format!("; “{}” {}", it.name, line_meaning(rules.line_kind(&it.id))))
 }
 
@@ -110,12 +105,78 @@ pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<Str
     }
     let lines = rules.sheets().map(|(id, sheet)| {
         let contests = sheet.parts().filter_map(|it| it.contest());
-        let contests: Vec<&str> = contests.map(|contest| contest.id.as_str()).collect();
-        format!("{id} ({}): {}", precincts(Some(id)), contests.join(", "))
+        let contest_ids = contests.map(|contest| contest.id.as_str()).joined(", ");
+        format!("{id} ({}): {contest_ids}", precincts(Some(id)))
     });
     lines.collect()
 }
 
-pub(crate) fn headline(summary: &v1::Summary) -> Option<&String> {
-    summary.outcome.as_ref().map(|it| &it.text)
+/// A number of precincts, and their voters if all are known.
+type Size = (u64, Option<u64>);
+
+const NO_SIZE: Size = (0, Some(0));
+
+/// The size of each district. The roster is that of the contest.
+pub(crate) fn district_sizes<'r>(
+    rules: &'r SheetRules,
+    roster: &'r Roster,
+) -> BTreeMap<Option<&'r DistrictId>, Size> {
+    let mut sizes = BTreeMap::new();
+    for unit in roster.real_units() {
+        let district = roster.district_of(rules, unit);
+        let size = sizes.entry(district).or_insert(NO_SIZE);
+        *size = add_sizes(*size, (1, unit.size()));
+    }
+    sizes
+}
+
+fn add_sizes((precincts, voters): Size, other: Size) -> Size {
+    let voters = voters.zip(other.1).map(|(sum, it)| sum.saturating_add(it));
+    (precincts.saturating_add(other.0), voters)
+}
+
+pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
+    let plans = rules.parts().filter_map(|part| {
+        let name = part
+            .contest()
+            .map_or_default(|it| format!(" for {}", it.name));
+        let rule = part.delegate_rule_of_count()?;
+        let plan = delegate_plan(rule, part, &roster.part(rules, part));
+        Some(format!("the delegates{name}:\n{plan}"))
+    });
+    plans.collect()
+}
+
+/// A table of a rule's parts with their precincts, voters and delegates, and the rules that Tally cannot apply.
+pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Roster) -> String {
+    const CANNOT_APPLY: &str = "Does your party also have one of the following rules? Tally cannot apply them; see delegates.md.
+  - a lower threshold, or none, if nobody or only few reach it
+  - passing on the delegates of a candidate who has left the race
+  - a majority in one district taking that district, or different rules for different parts
+  - a spare delegate for the winner, or a fixed number for the runner-up";
+    let sizes = district_sizes(rules, roster);
+    let total_size = sizes.values().copied().fold(NO_SIZE, add_sizes);
+    let row = |name: String, (precincts, voters): &Size, seats: Delegates| {
+        let voters = voters.map_or_else(|| "?".to_owned(), |it| it.to_string());
+        [name, precincts.to_string(), voters, seats.to_string()]
+    };
+    let mut rows = Vec::new();
+    for (id, seats) in &rule.districts {
+        let size = sizes.get(&Some(id)).unwrap_or(&total_size);
+        rows.push(row(format!("district {id}"), size, *seats));
+    }
+    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_statewide());
+    if let Some(size) = sizes.get(&None).filter(|_| has_districts) {
+        rows.push(row("in no district".to_owned(), size, Delegates::ZERO));
+    }
+    let others = [
+        ("at large", rule.at_large),
+        ("party leaders", rule.party_leaders),
+        ("total", rule.total()),
+    ];
+    for (name, seats) in others {
+        rows.extend((seats > Delegates::ZERO).then(|| row(name.to_owned(), &total_size, seats)));
+    }
+    let table = table(["part", "precincts", "voters", "delegates"], rows);
+    format!("{table}\n{CANNOT_APPLY}")
 }

@@ -1,6 +1,7 @@
-//! Fetches a unit's current report from the nodes.
+//! Fetches a unit's current report from the nodes, unless `--of` names it.
 
 use caucus::{Cell, ElectionRules, Unit, UnitId, Worksheet};
+use clap::Args;
 use cluster_client::answer::NodeFailure;
 use cluster_client::connection::{Connections, Error};
 use proto::v1;
@@ -8,7 +9,8 @@ use receipt::Leaf;
 use tlog::{LeafHash, leaf_hash};
 
 use super::describe::{self, row};
-use super::{CliError, CliResult, Wording, findings, trust, warn};
+use super::leaf_name::{LeafName, parse_leaf_name};
+use super::{CliError, CliResult, SigningSession, Wording, findings, trust, warn};
 
 /// A unit's current report and the figures that count for it, as the nodes report them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
@@ -106,9 +108,8 @@ pub(crate) async fn fetch(
     unit: &UnitId,
     allow_stale: bool,
 ) -> CliResult<Option<CurrentReport>> {
-    let trace = fetch_trace(connections, unit, allow_stale)
-        .await
-        .map_err(|error| trust::no_answer("fetch the precinct's current report", &error))?;
+    let trace = fetch_trace(connections, unit, allow_stale).await;
+    let trace = trace.map_err(|it| trust::no_answer("fetch the precinct's current report", &it))?;
     let trace = trace.ok_or_else(|| {
         CliError::usage(format!("there is no precinct `{unit}` in this election"))
     })?;
@@ -116,13 +117,12 @@ pub(crate) async fn fetch(
         return Ok(None);
     };
     let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
+    let mismatch = || inconsistent_node("the hash of the current report does not match its text");
     // The act signs this hash, so it is computed from the note that was shown.
     let hash = entry_at(report.leaf_index)
         .map(|entry| leaf_hash(&entry.note))
         .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
-        .ok_or_else(|| {
-            inconsistent_node("the hash of the current report does not match its text")
-        })?;
+        .ok_or_else(mismatch)?;
     let figures = match entry_at(trace.figures_leaf) {
         Some(entry) => entry.note.to_vec(),
         None => fetch_entry(connections, trace.figures_leaf).await?,
@@ -165,7 +165,7 @@ pub(crate) async fn fetch_unit(
     Ok(unit)
 }
 
-/// What to say before a report is signed for a unit that [is settled](super::SigningSession::is_settled).
+/// What to say before a report is signed for a unit that [is settled](SigningSession::is_settled).
 pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
      changes no figure unless reviewers at headquarters decide so";
 
@@ -185,10 +185,9 @@ pub(super) async fn fetch_trace(
     let nodes = connections.addresses().count();
     let answer = connections.ask_any_that(&request, |trace| {
         answers.push(trace);
+        let is_enough = allow_stale || answers.len() > nodes / 2;
         let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
-        (allow_stale || answers.len() > nodes / 2)
-            .then_some(())
-            .ok_or_else(too_few)
+        is_enough.then_some(()).ok_or_else(too_few)
     });
     match answer.await {
         Err(error) if answers.is_empty() && error.unknown_name().is_none() => Err(error),
@@ -243,10 +242,8 @@ pub(crate) fn change_lines(
     let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
         let cell = describe::cell(rules, &difference.cell, &wording);
-        format!(
-            "{cell}: {} -> {}",
-            difference.head_figure, difference.other_figure
-        )
+        let change = format!("{} -> {}", difference.head_figure, difference.other_figure);
+        format!("{cell}: {change}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();
@@ -256,4 +253,53 @@ pub(crate) fn change_lines(
     let added =
         added.map(|group| format!("{}: the row was missing", wording.row_name(group.as_str())));
     added.chain(changes).chain(ties).collect()
+}
+
+/// The report that an act is about.
+#[derive(Debug, Args)]
+pub(crate) struct ChosenReport {
+    /// The precinct's current report: its receipt, its hash, or its number in `tally trace`. Without it, a node is asked.
+    #[arg(long, value_name = "ENTRY", value_parser = parse_leaf_name)]
+    of: Option<LeafName>,
+}
+
+impl ChosenReport {
+    /// Finds the hash of the report to name in the act, and the node's facts about it if a node was asked. Warns if the
+    /// given report is not the current one, because the act would then be stale.
+    pub(crate) async fn find(
+        &self,
+        session: &SigningSession,
+        unit: &UnitId,
+    ) -> CliResult<(LeafHash, Option<CurrentReport>)> {
+        let given_hash = match &self.of {
+            Some(name) => Some(name.find(session).await?.hash),
+            None => None,
+        };
+        let Some(connections) = &session.connections else {
+            let what =
+                "this act must name the precinct's current report, and no node was given to ask";
+            let advice = "give --nodes host:port,…, or --of with the report's receipt or hash";
+            let hash = given_hash.ok_or_else(|| CliError::usage(what).advise(advice))?;
+            return Ok((hash, None));
+        };
+        let name = describe::unit(&session.election, unit);
+        let current = match given_hash {
+            None => require(connections, unit).await?,
+            // The hash was given, so the act can be signed even if no node responds.
+            Some(hash) => match find(connections, unit).await {
+                Ok(Some(current)) if current.hash == hash => current,
+                lookup => {
+                    warn(&match lookup {
+                        Ok(_) => format!("that is not the current report of {name}"),
+                        Err(_) => {
+                            format!("not checked whether that is the current report of {name}")
+                        }
+                    });
+                    return Ok((hash, None));
+                }
+            },
+        };
+        session.explain(&current.describe(session.rules()));
+        Ok((current.hash, Some(current)))
+    }
 }

@@ -16,7 +16,7 @@ use receipt::{Election, Leaf, ShortCode};
 use results::page::area_name;
 use tlog::LeafHash;
 
-use super::{Wording, findings};
+use super::{Joined, Wording, findings};
 
 const NAME_WIDTH: usize = 17;
 
@@ -58,13 +58,16 @@ pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) ->
     let describer = Describer { election, wording };
     let mut lines = describer.act(leaf);
     // The reason of a certification is not a person's text. It names the totals, which have their own line.
-    let is_certification = matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some());
     if let Some(reason) = leaf.reason()
-        && (wording.is_json() || !is_certification)
+        && (wording.is_json() || !is_certification(leaf))
     {
         lines.push(row("reason", reason.as_str()));
     }
     lines
+}
+
+pub(crate) fn is_certification(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some())
 }
 
 /// A short summary of a sheet, to compare with the paper.
@@ -79,8 +82,7 @@ pub(crate) fn summary(rules: &ElectionRules, unit: &Unit, worksheet: &Worksheet)
     // The heading already has the number of people, which the form of Iowa 2020 lists first.
     let skipped_rows = usize::from(rules.form().column(ColumnId::ATTENDEES).is_some());
     let columns = columns(rules, worksheet).into_iter().skip(skipped_rows);
-    let lines = std::iter::once(heading).chain(columns);
-    lines.collect::<Vec<_>>().join("\n")
+    std::iter::once(heading).chain(columns).joined("\n")
 }
 
 /// A sheet's columns and games of chance, one line each.
@@ -138,9 +140,7 @@ pub(crate) fn roster_line(election: &Election, unit: &Unit) -> String {
 /// The name of the units that a publish or hold concerns.
 pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> String {
     match scope {
-        Scope::All => wording
-            .screen_or_json("all precincts", "all units")
-            .to_owned(),
+        Scope::All => format!("all {}", wording.screen_or_json("precincts", "units")),
         Scope::County(id) => match election.latest().roster().county(id) {
             Some(county) => format!("county {} ({id})", county.name),
             None => format!("county {id}"),
@@ -149,20 +149,26 @@ pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> St
     }
 }
 
+/// A list for a sentence, which only counts the names after the first `limit`. `None` if there are no names.
+pub(crate) fn abridged_list(mut names: Vec<String>, limit: usize) -> Option<String> {
+    let more = names.len().saturating_sub(limit);
+    names.truncate(limit);
+    names.extend((more > 0).then(|| format!("{more} more")));
+    (!names.is_empty()).then(|| caucus::listed(&names, "and"))
+}
+
 /// The short code of a leaf, as printed on receipts.
 pub(crate) fn leaf_code(hash: &LeafHash) -> String {
     format!("code {}", ShortCode::of_leaf(hash))
 }
 
 pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
-    format!("  {name:<NAME_WIDTH$} {}", value.as_ref())
-        .trim_end()
-        .to_owned()
+    let line = format!("  {name:<NAME_WIDTH$} {}", value.as_ref());
+    line.trim_end().to_owned()
 }
 
 fn tie_text(tie: &Tie, wording: &Wording) -> String {
     let groups = tie.groups().iter().map(|it| wording.row_name(it.as_str()));
-    let groups: Vec<&str> = groups.collect();
     let (prize, verdict) = match tie.kind() {
         TieKind::Award => ("a delegate more", "won by"),
         TieKind::Reduce => ("a delegate fewer", "lost by"),
@@ -170,7 +176,7 @@ fn tie_text(tie: &Tie, wording: &Wording) -> String {
     };
     format!(
         "{prize} between {}: {verdict} {} by {}",
-        groups.join(", "),
+        groups.joined(", "),
         wording.row_name(tie.settled_for().as_str()),
         tie.chance()
     )
@@ -203,7 +209,7 @@ fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wordi
                 Some(format!("{name} {}", cell_text(number)))
             });
             let separator = wording.screen_or_json(", ", "  ");
-            row(&column.name, cells.collect::<Vec<_>>().join(separator))
+            row(&column.name, cells.joined(separator))
         }));
         if rules.has_contests() {
             let contest_columns = contest_rules.per_contest_columns().iter();
@@ -224,12 +230,9 @@ struct Describer<'a> {
 impl Describer<'_> {
     fn act(&self, leaf: &Leaf) -> Vec<String> {
         match leaf {
-            Leaf::Manifest(manifest) => vec![
-                format!(
-                    "Manifest {} of {}",
-                    manifest.version, manifest.header.election
-                ),
-                row("text", tlog::b64::encode_hash(&manifest.genesis())),
+            Leaf::Manifest(it) => vec![
+                format!("Manifest {} of {}", it.version, it.header.election),
+                row("text", tlog::b64::encode_hash(&it.genesis())),
             ],
             Leaf::Activate(activate) => vec![
                 "Activate a successor manifest".to_owned(),
@@ -323,9 +326,8 @@ impl Describer<'_> {
             KeyPurpose::Slot { unit, slot } => {
                 format!("{} of {}", slot_holder(*slot), self.unit(unit))
             }
-            KeyPurpose::Role(role) => {
-                format!("{} {role}", self.wording.screen_or_json("the role", "role"))
-            }
+            KeyPurpose::Role(role) if self.wording.is_json() => format!("role {role}"),
+            KeyPurpose::Role(role) => format!("the role {role}"),
         };
         let verb = self.wording.screen_or_json("Add", "Enrol");
         let key = format!("{} {}", enrol.key.name(), enrol.key.id());
@@ -379,14 +381,11 @@ impl Describer<'_> {
         };
         for code in &review.findings {
             let text = match FindingCode::parse(code.as_str()) {
-                Some(finding) if !self.wording.is_json() => {
-                    format!("{} [{finding}]", findings::sentence(finding))
-                }
-                Some(finding) => {
+                Some(finding) if self.wording.is_json() => {
                     let text = caucus::Finding::new(finding, Vec::new(), String::new()).for_chair();
                     format!("{}: {text}", code.as_str())
                 }
-                None => code.as_str().to_owned(),
+                Some(_) | None => findings::describe_code(code.as_str()),
             };
             lines.push(row(label, text));
         }
@@ -395,10 +394,8 @@ impl Describer<'_> {
 
     fn recount(&self, kind: &str, recount: &NewCount) -> Vec<String> {
         let adopt = match recount.adopt {
-            YesNo::Yes => self.wording.screen_or_json(
-                "these figures become the precinct's",
-                "these figures become the unit's",
-            ),
+            YesNo::Yes if self.wording.is_json() => "these figures become the unit's",
+            YesNo::Yes => "these figures become the precinct's",
             YesNo::No => "recorded beside the current figures",
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));

@@ -82,21 +82,18 @@ impl Dialogue {
         let width = choices.iter().map(|it| it.flag.len()).max().unwrap_or(0);
         let line = |it: &Alternative<T>| format!("{:width$}  {}", it.flag, it.meaning);
         let lines: Vec<String> = choices.iter().map(line).collect();
-        let numbered = (1_u32..)
-            .zip(&lines)
-            .map(|(at, it)| format!("\n  {at}. {it}"));
         if self.output.can_ask() {
-            let choices: String = numbered.collect();
-            self.output
-                .with_quiet(false)
-                .say(&format!("{question}{choices}"));
+            let numbered = |(number, line)| format!("\n  {number}. {line}");
+            let choices: String = (1_u32..).zip(&lines).map(numbered).collect();
+            let output = self.output.with_quiet(false);
+            output.say(&format!("{question}{choices}"));
         }
         let index = self.text(None, "Its number (Enter alone stops)", None, |text| {
             let index = (1..=lines.len()).position(|number| number.to_string() == text);
-            let is_valid = index.is_some() || text.is_empty();
-            is_valid
-                .then_some(index)
-                .ok_or_else(|| "write a number from the list".to_owned())
+            if index.is_none() && !text.is_empty() {
+                return Err("write a number from the list".to_owned());
+            }
+            Ok(index)
         })?;
         let chosen = index.and_then(|index| choices.into_iter().nth(index));
         chosen.map(|it| it.value).ok_or_else(|| {

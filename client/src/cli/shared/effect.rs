@@ -35,10 +35,9 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
         if remaining > 0 && !is_multi_unit(leaf) {
             continue;
         }
-        let answer = connections.effect_of(&leaf.text()).await;
-        let answer = match &answer {
+        let answer = &match connections.effect_of(&leaf.text()).await {
             Ok(answer) => answer,
-            Err(error) => return trust::warn_not_checked("what the state is now", error),
+            Err(error) => return trust::warn_not_checked("what the state is now", &error),
         };
         for warning in &answer.warnings {
             warnings::print(warning, &Wording::default());
@@ -75,19 +74,19 @@ impl EffectView<'_> {
             return Vec::new();
         };
         let mut rows = night_changes(before, after, wording);
-        if as_publish_or_hold(self.leaf).is_some() && before.published == after.published {
+        let is_publish_or_hold = as_publish_or_hold(self.leaf).is_some();
+        if is_publish_or_hold && before.published == after.published {
             let text = format!("stays at {}", published_text(after));
             rows.push(row("published", text));
         }
         rows.extend(self.unit_rows(wording));
         rows.extend(answer.totals.iter().map(total_row));
-        let changed = answer.leads.iter().filter(|it| self.shows_lead_change(it));
+        // Headlines say who leads after a publisher's act. A reviewer also reads who led before.
+        let leads = answer.leads.iter().filter(|_| self.leaf.unit().is_some());
+        let changed = leads.filter(|lead| lead.before != lead.after);
         rows.extend(changed.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
-        if as_publish_or_hold(self.leaf).is_some()
-            && !answer.leads.is_empty()
-            && after.under_review > 0
-        {
+        if is_publish_or_hold && !answer.leads.is_empty() && after.under_review > 0 {
             let units = after.under_review;
             let text = format!("{units} of all precincts; if published, they count above");
             rows.push(row("under review", text));
@@ -97,11 +96,6 @@ impl EffectView<'_> {
         }
         rows.insert(0, "Effect, as the nodes compute it:".to_owned());
         rows
-    }
-
-    /// Headlines say who leads after a publisher's act. A reviewer also reads who led before.
-    fn shows_lead_change(&self, lead: &v1::LeadEffect) -> bool {
-        lead.before != lead.after && self.leaf.unit().is_some()
     }
 
     /// The state after the act was recorded.
@@ -123,28 +117,24 @@ impl EffectView<'_> {
         if night.keys.contains_key(Role::Reader.as_str()) {
             rows.push(row("embargo", embargo_text(night)));
         }
-        let warning_lines = self.answer.warnings.iter();
-        let warning_lines = warning_lines.map(|it| warnings::describe(it, wording));
-        rows.extend(warning_lines.map(|line| format!("  {line}")));
+        let line = |warning| format!("  {}", warnings::describe(warning, wording));
+        rows.extend(self.answer.warnings.iter().map(line));
         rows
     }
 
     fn unit_rows(&self, wording: &Wording) -> Vec<String> {
         let units = &self.answer.units;
-        let rows = units
-            .iter()
-            .map(|it| row("precinct", unit_change(it, wording)));
+        let unit_row = |unit| row("precinct", unit_change(unit, wording));
         let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
         let unlisted = self.answer.unit_count.saturating_sub(row_count);
         let remainder = (unlisted > 0).then(|| row("", format!("and {unlisted} more precincts")));
-        rows.chain(remainder).collect()
+        units.iter().map(unit_row).chain(remainder).collect()
     }
 }
 
 fn total_row(total: &v1::TotalEffect) -> String {
+    let v1::TotalEffect { before, after, .. } = total;
     let name = &total.name;
-    let before = &total.before;
-    let after = &total.after;
     let national = match (total.national_before, total.national_after) {
         (old, new) if old == new && before == after => {
             return row("total", format!("{name} {after}"));
@@ -157,7 +147,7 @@ fn total_row(total: &v1::TotalEffect) -> String {
 }
 
 fn headline_row(summary: &v1::Summary) -> Option<String> {
-    let headline = super::contests::headline(summary)?;
+    let headline = &summary.outcome.as_ref()?.text;
     Some(match summary.contest_name.as_str() {
         "" => row("headline", headline),
         contest => row("headline", format!("{contest}: {headline}")),

@@ -30,9 +30,8 @@ pub(crate) fn add_fingerprint_flag(command: Command) -> Command {
 
 impl FromArgMatches for ExpectedElection {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        Ok(Self(
-            matches.try_get_one(FINGERPRINT_ARG).ok().flatten().copied(),
-        ))
+        let fingerprint = matches.try_get_one(FINGERPRINT_ARG).ok().flatten();
+        Ok(Self(fingerprint.copied()))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {

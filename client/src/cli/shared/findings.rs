@@ -1,9 +1,9 @@
-//! Words a recorded finding for reviewers and organisers, from its code and its cells. `remarks.rs` speaks to chairs.
+//! Words a finding: for reviewers and organisers from its code and its cells, and for the chair before she signs.
 
-use caucus::{Finding, FindingCode};
+use caucus::{Finding, FindingCode, Severity};
 use proto::v1;
 
-use super::Wording;
+use super::{Joined, Wording};
 
 /// What was found, about whom, with which numbers, and the code that `tally review` takes.
 pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
@@ -28,8 +28,7 @@ pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
         let named_details = wording.replace_ids(raw_details);
         rows.retain(|row| !named_details.starts_with(&format!("{row}: ")));
         let parts = [rows.join(", "), named_details];
-        let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
-        parts.join(": ")
+        parts.iter().filter(|it| !it.is_empty()).joined(": ")
     };
     match details.as_str() {
         "" => format!("{} [{code}]", sentence(code)),
@@ -97,8 +96,35 @@ fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> S
         let cell = cell_name(it, wording);
         format!("{cell}: report {}, {other_label} {}", it.before, it.after)
     };
-    let lines: Vec<String> = finding.differences.iter().map(line).collect();
-    lines.join("; ")
+    finding.differences.iter().map(line).joined("; ")
+}
+
+/// One line for a finding: its severity, the text, and the code to give on the telephone.
+pub(crate) fn finding_line(finding: &Finding, wording: &Wording) -> String {
+    let severity = match finding.severity() {
+        Severity::Error => "wrong",
+        Severity::Warning => "odd",
+        Severity::Evidence => "note",
+    };
+    // The sentence of a form's own check does not say which figures it is about.
+    let is_form_check = matches!(
+        finding.code,
+        FindingCode::RequiredSumDiffers | FindingCode::ExpectedSumDiffers
+    );
+    let figures = if is_form_check {
+        format!(" ({})", finding.detail)
+    } else {
+        String::new()
+    };
+    // The sentences are a released format. They end with the ids of candidates, and two of them say "unit".
+    let sentence = finding
+        .for_chair()
+        .replace("the unit elects", "the precinct elects");
+    let sentence = match sentence.rsplit_once(" (") {
+        Some((text, ids)) => format!("{text} ({}", wording.replace_ids(ids)),
+        None => sentence,
+    };
+    format!("{severity}: {sentence}{figures} [{}]", finding.code)
 }
 
 #[cfg(test)]

@@ -17,15 +17,13 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> CliResult<()> {
         if output.ask_with_default("Are these the right columns?", true)? {
             return Ok(());
         }
-        return Err(CliError::new(Exit::Interrupted, "nothing was written").advise(
-                "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none",
-            ));
+        let advice = "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none";
+        return Err(CliError::new(Exit::Interrupted, "nothing was written").advise(advice));
     }
     let columns = guess.found.iter().filter(|[_, column, _]| column != "-");
     let guesses =
         columns.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
     let what = "the columns were guessed and must be confirmed";
-    let failure = CliError::usage(what).why_each(guesses);
-    Err(failure
-        .advise("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
+    let advice = "repeat the command with --yes if this is right; --column WHAT=HEADER corrects it";
+    Err(CliError::usage(what).why_each(guesses).advise(advice))
 }

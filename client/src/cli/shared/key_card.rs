@@ -52,17 +52,15 @@ pub(crate) fn signer(
     let key = match read(output, false)? {
         CardContent::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
         CardContent::Scanned(key) => {
-            return Err(
-                CliError::usage(format!("this is the card of {}", key.verifier().name()))
-                    .advise(format!("take the card of {name}, or name the other one")),
-            );
+            let what = format!("this is the card of {}", key.verifier().name());
+            let advice = format!("take the card of {name}, or name the other one");
+            return Err(CliError::usage(what).advise(advice));
         }
         CardContent::Typed(card) if !card.matches_election(election.genesis().as_bytes()) => {
-            return Err(
-                CliError::usage("this card is for another election")
-                    .why(format!("the bundle is that of {}", election.id()))
-                    .advise("take the card of this election, or give --bundle and --fingerprint of the other one"),
-            );
+            let why = format!("the bundle is that of {}", election.id());
+            let advice = "take the card of this election, or give --bundle and --fingerprint of the other one";
+            let failure = CliError::usage("this card is for another election");
+            return Err(failure.why(why).advise(advice));
         }
         CardContent::Typed(card) => SignerKey::from_seed(name, card.seed),
     };
@@ -71,18 +69,15 @@ pub(crate) fn signer(
     if known_key.is_some_and(|(known_key, _)| known_key == *key.verifier()) {
         return Ok(key);
     }
-    // A key that was enrolled on the night is not in the bundle, so its card must confirm the key
-    // id.
+    // A key that was enrolled on the night is not in the bundle, so its card must confirm the key id.
     if !output.can_ask() {
         let id = key.verifier().id();
-        return Err(
-            CliError::usage(format!("this is not the listed key of {name}"))
-                .why(format!("what was typed has the key id {id}"))
-                .advise(
-                    "compare the name and every group with the card; if the card was made on \
-                     the night, scan its code, or use `tally key from-card` with --key-id",
-                ),
-        );
+        let failure = CliError::usage(format!("this is not the listed key of {name}"));
+        let why = format!("what was typed has the key id {id}");
+        return Err(failure.why(why).advise(
+            "compare the name and every group with the card; if the card was made on the night, scan its code, or use \
+             `tally key from-card` with --key-id",
+));
     }
     let question = "this key is not in the bundle; the key id on the card";
     check_id(&key, output::ask_text(question, parse_id)?)?;
@@ -95,10 +90,9 @@ pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> CliResult<()> {
     if typed_id == printed_id {
         return Ok(());
     }
+    let why = format!("what was typed has the key id {typed_id}, the card {printed_id}");
     Err(CliError::usage("this is not the card's key")
-        .why(format!(
-            "what was typed has the key id {typed_id}, the card {printed_id}"
-        ))
+        .why(why)
         .advise("compare the name and every group with the card"))
 }
 
@@ -116,14 +110,11 @@ fn full_name(election: &Election, short_name: &str) -> CliResult<KeyName> {
         .advise("give the name on the card, or only the precinct for the chair's card")
 }
 
-fn is_scanned(text: &str) -> bool {
-    chair::secret_in(text).is_some()
-}
-
 /// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner or a person may type
 /// the whole code at the prompt for the first group.
 fn ask_chunks(echo: bool) -> CliResult<String> {
-    let is_whole_card = |input: &str| is_scanned(input) || input.split_whitespace().count() > 5;
+    let is_whole_card =
+        |input: &str| chair::secret_in(input).is_some() || input.split_whitespace().count() > 5;
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;

@@ -129,13 +129,11 @@ async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> CliResult<
         FoundReceipt::Pending(index) => Some(fetch_entry(connections, index).await?),
         FoundReceipt::Unknown => None,
     };
-    entry
-        .map(|entry| FoundLeaf::from_entry(&entry))
-        .filter(|found| found.hash == *hash)
-        .ok_or_else(|| {
-            CliError::usage("no node has an entry with this hash")
-                .advise("check the hash; or give the entry's number or receipt")
-        })
+    let found = entry.map(|entry| FoundLeaf::from_entry(&entry));
+    found.filter(|it| it.hash == *hash).ok_or_else(|| {
+        CliError::usage("no node has an entry with this hash")
+            .advise("check the hash; or give the entry's number or receipt")
+    })
 }
 
 #[cfg(test)]

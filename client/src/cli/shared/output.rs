@@ -65,10 +65,8 @@ impl Output {
     /// Prints facts as a result; people also see the headline.
     pub(crate) fn print_facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
         let headline = Some(headline.to_owned()).filter(|line| !line.is_empty());
-        self.result(schema, facts, || {
-            let lines: Vec<String> = headline.into_iter().chain(facts.lines()).collect();
-            lines.join("\n")
-        })
+        let lines = || headline.into_iter().chain(facts.lines()).joined("\n");
+        self.result(schema, facts, lines)
     }
 
     pub(crate) const fn with_quiet(self, quiet: bool) -> Output {
@@ -135,6 +133,16 @@ impl cluster_client::Narrator for Output {
         warn(text);
     }
 }
+
+/// `join` for iterators.
+pub(crate) trait Joined: Iterator<Item: Display> + Sized {
+    fn joined(self, separator: &str) -> String {
+        let texts: Vec<String> = self.map(|item| item.to_string()).collect();
+        texts.join(separator)
+    }
+}
+
+impl<I: Iterator<Item: Display>> Joined for I {}
 
 /// Asks until `parse` accepts the answer.
 pub(crate) fn ask_text<T, E: Display>(

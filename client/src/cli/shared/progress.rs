@@ -51,12 +51,8 @@ impl Progress {
     }
 
     pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
-        Self::start(
-            output,
-            "making the keys of",
-            roster.unit_count(),
-            "precincts",
-        )
+        let count = roster.unit_count();
+        Self::start(output, "making the keys of", count, "precincts")
     }
 
     pub(crate) fn set_done(&self, done: usize) {

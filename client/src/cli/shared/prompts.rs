@@ -4,13 +4,13 @@
 
 use caucus::{
     Alignments, Award, AwardRules, Chance, Column, ElectionRules, People, RawRow, RawTie,
-    RawWorksheet, SheetRules, TieToBreak, Unit, Worksheet,
+    RawWorksheet, SheetRules, TieKind, TieToBreak, Unit, Worksheet,
 };
-use cluster_client::attested::{AttestedSheet, Cell, Dash};
+use cluster_client::attested::{AttestedSheet, Cell};
 use cluster_client::typed::whole_number;
 use dialoguer::{Input, Select};
 
-use super::{CliError, CliResult, Exit, OrFail, Output, Wording, describe, remarks};
+use super::{CliError, CliResult, Exit, Joined, OrFail, Output, Wording, describe};
 
 pub(crate) trait Prompter {
     /// Asks for a number. `default` is the earlier answer.
@@ -50,10 +50,7 @@ pub(crate) fn ask_sheet(
     // The delegates are asked for last, after the award has been calculated from the counts.
     let is_award =
         |column: &&Column| rules.award().is_some() && form.result_sum().columns().eq([column.id]);
-    let count_columns = form
-        .group_columns()
-        .iter()
-        .filter(|column| !is_award(column));
+    let count_columns = form.group_columns().iter().filter(|it| !is_award(it));
     for (index, column) in count_columns.enumerate() {
         if index == 1
             && let Some(threshold) = threshold(unit, rules, &raw)
@@ -73,10 +70,8 @@ pub(crate) fn ask_sheet(
     let final_counts = final_counts.map(|sheet| Alignments::of(rules, &sheet).last);
     for column in form.group_columns().iter().filter(is_award) {
         for group in rules.groups() {
-            let is_empty = final_counts
-                .as_ref()
-                .is_some_and(|final_counts| final_counts.get(&group.id) == People::ZERO);
-            if is_empty {
+            let people = final_counts.as_ref().map(|it| it.get(&group.id));
+            if people == Some(People::ZERO) {
                 row_mut(&mut raw, group).insert(column.id.to_string(), 0);
             } else {
                 ask_cell(prompter, &mut raw, group, column)?;
@@ -161,7 +156,7 @@ fn ask_games(
         save(raw)?;
     }
     while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counts) {
-        prompter.say(&remarks::game_due_text(rules, &tie));
+        prompter.say(&game_due_text(rules, &tie));
         let Some(game) = ask_game(prompter, rules, &tie)? else {
             break;
         };
@@ -178,6 +173,21 @@ fn ask_games(
         prompter.say(&format!("  {}", wording.replace_ids(&award_step)));
     }
     Ok(())
+}
+
+fn game_due_text(rules: &SheetRules, tie: &TieToBreak) -> String {
+    let names = tie.groups.iter().map(|it| describe::group(rules, it));
+    let names = names.joined(" and ");
+    let outcome = match tie.kind {
+        TieKind::Award => "given one more delegate",
+        TieKind::Reduce => "to give one delegate up",
+        TieKind::Merge => "to realign, as more groups are viable than there are delegates",
+    };
+    let subject = match tie.prizes {
+        1 => "one of them is".to_owned(),
+        count => format!("{count} of them are"),
+    };
+    format!("{names} are exactly equal, and {subject} {outcome}: a game of chance is due")
 }
 
 /// Whether the games typed before still belong to these counts: without them the same game must be due.
@@ -228,9 +238,9 @@ fn ask_game(
     };
     let name = |group| describe::group(rules, group);
     let question = match tie.kind {
-        caucus::TieKind::Award => "who was given the delegate",
-        caucus::TieKind::Reduce => "who gave a delegate up",
-        caucus::TieKind::Merge => "who had to realign",
+        TieKind::Award => "who was given the delegate",
+        TieKind::Reduce => "who gave a delegate up",
+        TieKind::Merge => "who had to realign",
     };
     let choices: Vec<String> = tie.groups.iter().map(name).collect();
     let index = prompter.choose(question, &choices)?;
@@ -311,15 +321,13 @@ impl Prompter for Terminal {
     }
 
     fn cell(&mut self, question: &str) -> CliResult<Cell> {
+        let parse = |text: &str| Cell::parse(text).ok_or("a number, or - where it cannot be read");
         let text = Input::<String>::new()
             .with_prompt(question)
-            .validate_with(|text: &String| match Cell::parse(text) {
-                Some(_) => Ok(()),
-                None => Err("a number, or - where it cannot be read"),
-            })
+            .validate_with(|text: &String| parse(text).map(drop))
             .interact_text()
             .or_fail(Exit::Interrupted, STOPPED)?;
-        Ok(Cell::parse(&text).unwrap_or(Cell::Unreadable(Dash::Dash)))
+        parse(&text).map_err(CliError::usage)
     }
 
     fn choose(&mut self, question: &str, choices: &[String]) -> CliResult<usize> {

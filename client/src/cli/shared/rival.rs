@@ -31,15 +31,13 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
     };
     let lookup = current_report::find(client.connections(), &attest.unit).await;
     let Ok(current) = lookup else {
-        return Some(
-            "\nNot checked: whether your numbers agree with the current report.".to_owned(),
-        );
+        let text = "\nNot checked: whether your numbers agree with the current report.";
+        return Some(text.to_owned());
     };
     let Some(current) = current else {
-        return Some(
-            "\nThe precinct has no report yet. The nodes compare your numbers when it arrives."
-                .to_owned(),
-        );
+        let text =
+            "\nThe precinct has no report yet. The nodes compare your numbers when it arrives.";
+        return Some(text.to_owned());
     };
     let state = describe::state_text(&current.state);
     let Some(worksheet) = leaf.worksheet() else {

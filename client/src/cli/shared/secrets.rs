@@ -2,13 +2,14 @@
 //! terminal, never from an argument or an environment variable.
 
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 
 use clap::Args;
 use files::keyfile;
 use files::keyfile::{KeyFile, Passphrase, SecretKey};
 use setup::secrets::warn_if_exposed;
 pub(crate) use setup::secrets::{key_file_error, open_pem, read_without_warning, seal, seal_pem};
-use tlog::SignerKey;
+use tlog::{SignerKey, VerifierKey};
 
 use super::{CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered, warn};
 
@@ -57,16 +58,28 @@ impl Encryption {
         }
         passphrases.new_passphrase(output).map(Some)
     }
+
+    /// Writes a new key to a new file that only its owner can read.
+    pub(crate) fn write_key(
+        self,
+        output: Output,
+        passphrases: &Passphrases,
+        file: &Path,
+        key: &SecretKey,
+    ) -> CliResult<()> {
+        let passphrase = self.passphrase(output, passphrases, CHOOSE_PASSPHRASE)?;
+        container::expect_persistent(file)?;
+        file_io::write_private(file, key_text(key, passphrase.as_ref())?.as_bytes())
+    }
 }
 
 impl Passphrases {
     /// Opens the secret key in a plain or encrypted file.
     pub(crate) fn open(&self, output: Output, path: &Path) -> CliResult<SecretKey> {
         let file = read(path)?;
+        let failure = |error| key_file_error(path, &error);
         if !file.is_sealed() {
-            return file
-                .open(None)
-                .map_err(|error| key_file_error(path, &error));
+            return file.open(None).map_err(failure);
         }
         let mut sources = self.files.clone();
         if sources.is_empty() {
@@ -75,17 +88,15 @@ impl Passphrases {
         if sources.is_empty() {
             return ask_and_open(output, path, &file);
         }
-        let mut last_failure = None;
+        let mut last_error = None;
         for source in sources {
             let passphrase = read_passphrase(&source)?;
             match read_without_warning(path)?.open(Some(&passphrase)) {
-                Err(error @ keyfile::Error::WrongPassphrase { .. }) => {
-                    last_failure = Some(key_file_error(path, &error));
-                }
-                opened => return opened.map_err(|error| key_file_error(path, &error)),
+                Err(error @ keyfile::Error::WrongPassphrase { .. }) => last_error = Some(error),
+                opened => return opened.map_err(failure),
             }
         }
-        Err(last_failure.unwrap_or_else(|| passphrase_needed(path, &file)))
+        Err(last_error.map_or_else(|| passphrase_needed(path, &file), failure))
     }
 
     /// Whether a person must type them, because no file has one.
@@ -161,16 +172,6 @@ impl Passphrases {
     }
 }
 
-/// Writes a new key to a new file that only its owner can read. Without a passphrase it is not encrypted.
-pub(crate) fn write_key(
-    file: &Path,
-    key: &SecretKey,
-    passphrase: Option<&Passphrase>,
-) -> CliResult<()> {
-    container::expect_persistent(file)?;
-    file_io::write_private(file, key_text(key, passphrase)?.as_bytes())
-}
-
 pub(crate) fn key_text(key: &SecretKey, passphrase: Option<&Passphrase>) -> CliResult<String> {
     passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))
 }
@@ -225,4 +226,55 @@ fn passphrase_needed(path: &Path, file: &KeyFile) -> CliError {
     CliError::usage(format!("the key in `{}` is encrypted", path.display()))
         .why(format!("it is the key of {}", file.verifier().name()))
         .advise("give --passphrase-file FILE, or run the command at a terminal")
+}
+
+/// A key that signs. If a person must type its passphrase, it stays locked until it is needed, so that refusals and the
+/// question come first.
+#[derive(Debug)]
+pub(crate) struct SessionKey {
+    verifier: VerifierKey,
+    file: PathBuf,
+    secret: OnceLock<SignerKey>,
+}
+
+impl SessionKey {
+    /// Reads a key file, and opens it unless that needs a person.
+    pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> CliResult<Self> {
+        let file = read_without_warning(path)?;
+        if !(file.is_sealed() && passphrases.needs_prompt() && output.can_ask()) {
+            return passphrases.signer(output, path).map(Self::from);
+        }
+        Ok(Self {
+            verifier: file.verifier().clone(),
+            file: path.to_owned(),
+            secret: OnceLock::new(),
+        })
+    }
+
+    pub(crate) const fn verifier(&self) -> &VerifierKey {
+        &self.verifier
+    }
+
+    pub(crate) fn is_locked(&self) -> bool {
+        self.secret.get().is_none()
+    }
+
+    /// The secret key. The first call may ask for the passphrase.
+    pub(crate) fn open(&self, output: Output) -> CliResult<&SignerKey> {
+        if let Some(key) = self.secret.get() {
+            return Ok(key);
+        }
+        let key = Passphrases::default().signer(output, &self.file)?;
+        Ok(self.secret.get_or_init(|| key))
+    }
+}
+
+impl From<SignerKey> for SessionKey {
+    fn from(key: SignerKey) -> Self {
+        Self {
+            verifier: key.verifier().clone(),
+            file: PathBuf::new(),
+            secret: OnceLock::from(key),
+        }
+    }
 }

@@ -40,11 +40,7 @@ pub(crate) struct SendResult {
 
 impl SendResult {
     /// A note that is saved in the outbox but not sent yet.
-    pub(crate) fn unsent(
-        outbox: &Outbox<Directory>,
-        name: &EntryName,
-        note: &SignedNote,
-    ) -> SendResult {
+    pub(crate) fn unsent(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> Self {
         let leaf = Leaf::parse(note).ok();
         let leaf = leaf.as_ref();
         let file = outbox.disk().path().join(format!("{name}.note"));
@@ -82,12 +78,10 @@ impl SendResult {
 
 pub(crate) fn entry_name(note: &SignedNote) -> CliResult<EntryName> {
     let leaf = Leaf::parse(note).or_fail(Exit::Usage, "this is no report or act of an election")?;
-    let subject = leaf
-        .unit()
-        .map_or_else(|| leaf.kind().to_string(), ToString::to_string);
-    let id = leaf.header().map(|header| header.id);
-    id.map(|id| EntryName::new(&subject, &id))
-        .ok_or_else(|| CliError::usage("totals are never signed"))
+    let unit = leaf.unit().map(ToString::to_string);
+    let subject = unit.unwrap_or_else(|| leaf.kind().to_string());
+    let name = leaf.header().map(|it| EntryName::new(&subject, &it.id));
+    name.ok_or_else(|| CliError::usage("totals are never signed"))
 }
 
 /// How many copies of one text with different signatures the outbox keeps. It is more than any act needs.
@@ -157,9 +151,7 @@ pub(crate) async fn deliver(
         }
         Delivery::Refused { refusal, node, .. } => {
             outbox.mark_refused(name, &refusal)?;
-            let node = node_name(connections, node);
-            let has_other_nodes = connections.addresses().count() > 1;
-            Ok(refused_result(result, refusal, node, has_other_nodes))
+            Ok(refused_result(result, refusal, node, connections))
         }
         Delivery::NotYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.recorded {
@@ -184,10 +176,9 @@ fn receipted_result(
     let plain_verdict = verdict(delivery.effect, proof.leaf().unit().is_some());
     let (exit, verdict) = rival_status.map_or(plain_verdict, RivalStatus::verdict);
     // A rival stays a rival, even if the node only answers that it is already recorded.
-    let effect = if matches!(rival_status, Some(RivalStatus::Rival)) {
-        Effect::Rival
-    } else {
-        delivery.effect
+    let effect = match rival_status {
+        Some(RivalStatus::Rival) => Effect::Rival,
+        Some(_) | None => delivery.effect,
     };
     let is_same = rival_status == Some(RivalStatus::SameFigures);
     let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) && effect != Effect::Trial {
@@ -195,13 +186,11 @@ fn receipted_result(
     } else {
         ""
     };
+    let code = proof.code();
+    let file = path.display();
     let nodes: Vec<&str> = proof.cosigners().iter().map(|it| it.id.as_str()).collect();
     SendResult {
-        message: format!(
-            "{verdict}\n  code     {}{paper_hint}\n  receipt  {}",
-            proof.code(),
-            path.display(),
-        ),
+        message: format!("{verdict}\n  code     {code}{paper_hint}\n  receipt  {file}"),
         facts: result
             .facts
             .with("state", "receipted")
@@ -209,7 +198,7 @@ fn receipted_result(
             .with_nonempty("same_figures", is_same.then_some(true))
             .with("leaf_index", proof.index().get())
             .with("leaf_hash", proof.leaf_hash().to_hex())
-            .with("code", proof.code().to_string())
+            .with("code", code.to_string())
             .with("receipt", path)
             .with("attempts", delivery.attempts)
             .with("cosigned_by", nodes),
@@ -251,13 +240,13 @@ const fn verdict(effect: Effect, has_unit: bool) -> (Exit, &'static str) {
 fn refused_result(
     result: SendResult,
     refusal: NodeRefusal,
-    node: &str,
-    has_other_nodes: bool,
+    node: usize,
+    connections: &Connections,
 ) -> SendResult {
-    let suffix = if has_other_nodes {
-        " and most of the others"
-    } else {
-        ""
+    let node = node_name(connections, node);
+    let suffix = match connections.addresses().count() {
+        0 | 1 => "",
+        _ => " and most of the others",
     };
     SendResult {
         message: format!(
@@ -289,10 +278,8 @@ fn pending_result(
             .with("effect", effect)
             .with("leaf_index", leaf.index.get())
             .with("leaf_hash", leaf.hash.to_hex());
-        result.message = format!(
-            "Recorded, but too few nodes have confirmed it for a receipt.\n{}",
-            result.message
-        );
+        let news = "Recorded, but too few nodes have confirmed it for a receipt.";
+        result.message = format!("{news}\n{}", result.message);
     }
     for (node, error) in &not_yet.failures {
         result.add_line(&format!("  {}: {error}", node_name(connections, *node)));

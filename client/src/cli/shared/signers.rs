@@ -43,24 +43,21 @@ pub(crate) fn check(
     let required = leaf.signers();
     let text = leaf.text();
     for line in signatures {
-        // A key of the same name that was enrolled on the night has another id and is not in the
-        // bundle.
+        // A key of the same name that was enrolled on the night has another id and is not in the bundle.
         let known_key = find_key(election, line.name.as_str());
         if let Some((key, purpose)) = known_key.filter(|(key, _)| key.is_claimed_by(line)) {
             if !key.verifies(&text, line) {
-                return Err(CliError::invalid(format!(
-                    "the signature by `{}` is not valid",
-                    line.name
-                ))
-                .advise("the file was changed after it was signed; create it again"));
+                let what = format!("the signature by `{}` is not valid", line.name);
+                let advice = "the file was changed after it was signed; create it again";
+                return Err(CliError::invalid(what).advise(advice));
             }
             check_allowed(&required, leaf.unit(), &purpose, line.name.as_str())?;
         }
     }
-    let mut signers: Vec<String> = signatures.iter().map(|it| it.name.to_string()).collect();
+    let mut names: Vec<String> = signatures.iter().map(|it| it.name.to_string()).collect();
     for key in keys {
         let name = key.verifier().name().as_str();
-        if signers.iter().any(|signer| signer == name) {
+        if names.iter().any(|signer| signer == name) {
             return Err(CliError::usage(format!("`{name}` would sign twice"))
                 .advise("the second person must sign with another key"));
         }
@@ -71,30 +68,20 @@ pub(crate) fn check(
         if let Some(purpose) = purpose {
             check_allowed(&required, leaf.unit(), &purpose, name)?;
         }
-        signers.push(name.to_owned());
+        names.push(name.to_owned());
     }
     let needed = needed_signatures(election, leaf);
-    if signers.len() > required.max_keys() {
-        return Err(
-            CliError::usage("too many signatures on this act").why(format!(
-                "only {} sign{} it",
-                required_text(&required),
-                if required.max_keys() == 1 { "s" } else { "" }
-            )),
-        );
+    if names.len() > required.max_keys() {
+        let ending = if required.max_keys() == 1 { "s" } else { "" };
+        let why = format!("only {} sign{ending} it", required_text(&required));
+        return Err(CliError::usage("too many signatures on this act").why(why));
     }
-    if signers.len() < needed && !may_be_partial {
-        return Err(CliError::usage(format!(
-            "{} must sign this together",
-            required_text(&required)
-        ))
-        .why(format!("{} of {needed} signatures", signers.len()))
-        .advise(SIGN_TOGETHER));
+    if names.len() < needed && !may_be_partial {
+        let what = format!("{} must sign this together", required_text(&required));
+        let why = format!("{} of {needed} signatures", names.len());
+        return Err(CliError::usage(what).why(why).advise(SIGN_TOGETHER));
     }
-    Ok(NoteSigners {
-        names: signers,
-        needed,
-    })
+    Ok(NoteSigners { names, needed })
 }
 
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
@@ -142,9 +129,7 @@ fn required_text(required: &Signers) -> String {
 pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, KeyPurpose)> {
     let manifest = election.latest().manifest();
     let key_of_role = |role: Role| {
-        let key = manifest
-            .keys_of(role)
-            .find(|key| key.name().as_str() == name);
+        let key = manifest.keys_of(role).find(|it| it.name().as_str() == name);
         key.map(|key| (key.clone(), KeyPurpose::Role(role)))
     };
     Role::ALL.iter().copied().find_map(key_of_role).or_else(|| {
@@ -156,9 +141,7 @@ pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, 
 
 /// The unit and slot in a key's name: `<election>/<unit>/<slot>`.
 pub(crate) fn slot_of(election: &Election, name: &str) -> Option<(UnitId, Slot)> {
-    let suffix = name
-        .strip_prefix(election.id().as_str())?
-        .strip_prefix('/')?;
-    let (unit, slot) = suffix.split_once('/')?;
+    let suffix = name.strip_prefix(election.id().as_str())?;
+    let (unit, slot) = suffix.strip_prefix('/')?.split_once('/')?;
     Some((UnitId::parse(unit).ok()?, Slot::parse(slot)?))
 }

@@ -314,8 +314,7 @@ impl SigningSession {
     pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> CliResult<SignedNote> {
         self.check_contact_details(leaf)?;
         let text = leaf.text();
-        let mut signatures = earlier;
-        signatures.extend(self.signatures(&text)?);
+        let signatures = [earlier, self.signatures(&text)?].concat();
         let what = "this act cannot be signed";
         let note = SignedNote::assemble(&text, signatures).or_fail(Exit::Usage, what)?;
         // If a node would refuse the note as malformed, report it here, where it can be fixed.
@@ -411,10 +410,8 @@ impl SigningSession {
             } else {
                 format!("`tally sign {file}` sends it; it needs no further signature")
             };
-            format!(
-                "signed by {}; nothing was sent\n  next {next_step}",
-                signers.describe()
-            )
+            let signers = signers.describe();
+            format!("signed by {signers}; nothing was sent\n  next {next_step}")
         })
     }
 }
@@ -425,8 +422,7 @@ fn leaf_facts(leaf: &Leaf) -> Facts {
         .with_nonempty("unit", leaf.unit().map(ToString::to_string))
 }
 
-pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, String> {
-    StatedReason::parse(text).ok_or_else(|| {
-        "a reason has 1 to 200 ASCII characters on one line, and no accents".to_owned()
-    })
+pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, &'static str> {
+    StatedReason::parse(text)
+        .ok_or("a reason has 1 to 200 ASCII characters on one line, and no accents")
 }

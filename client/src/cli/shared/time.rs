@@ -11,17 +11,14 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use tlog::UnixSeconds;
 
-use super::{CliError, CliResult};
+use super::{CliError, CliResult, Joined};
 
 const FORMAT_ADVICE: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
 
 /// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
 #[derive(Debug, Clone)]
-pub(crate) struct WrittenTime(TimeForm);
-
-#[derive(Debug, Clone)]
-enum TimeForm {
+pub(crate) enum WrittenTime {
     Exact(UnixSeconds),
     /// The time on a clock, and the clock's zone if the text names it.
     Civil(DateTime, Option<TimeZone>),
@@ -38,9 +35,9 @@ impl WrittenTime {
 
     /// The moment. `zone` applies if the text names none.
     pub(crate) fn resolve(&self, zone: &TimeZone) -> CliResult<UnixSeconds> {
-        let (time, zone) = match &self.0 {
-            TimeForm::Exact(seconds) => return Ok(*seconds),
-            TimeForm::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
+        let (time, zone) = match self {
+            Self::Exact(seconds) => return Ok(*seconds),
+            Self::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
         };
         let unusable = |why: &str| {
             let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
@@ -57,14 +54,14 @@ impl WrittenTime {
 
     /// Whether the moment depends on the zone that [`WrittenTime::resolve`] gets.
     pub(crate) fn needs_zone(&self) -> bool {
-        matches!(self.0, TimeForm::Civil(_, None))
+        matches!(self, Self::Civil(_, None))
     }
 
     /// The zone in which to show the moment: the one in the text, UTC for seconds, or else `zone`.
     pub(crate) fn zone_or(&self, zone: &TimeZone) -> TimeZone {
-        match &self.0 {
-            TimeForm::Exact(_) => TimeZone::UTC,
-            TimeForm::Civil(_, text_zone) => text_zone.as_ref().unwrap_or(zone).clone(),
+        match self {
+            Self::Exact(_) => TimeZone::UTC,
+            Self::Civil(_, text_zone) => text_zone.as_ref().unwrap_or(zone).clone(),
         }
     }
 }
@@ -102,7 +99,7 @@ impl FromStr for WrittenTime {
     fn from_str(text: &str) -> Result<WrittenTime, String> {
         let text = text.trim();
         if let Ok(seconds) = text.parse() {
-            return Ok(WrittenTime(TimeForm::Exact(UnixSeconds::new(seconds))));
+            return Ok(Self::Exact(UnixSeconds::new(seconds)));
         }
         let (date_time, zone) = split_zone(text);
         let offset = zone.as_ref().and_then(|zone| zone.to_fixed_offset().ok());
@@ -110,15 +107,10 @@ impl FromStr for WrittenTime {
         if offset.is_some_and(|offset| offset < jiff::tz::offset(-12)) {
             return Err(FORMAT_ADVICE.to_owned());
         }
-        let civil = parse_date_time(date_time).map(|time| TimeForm::Civil(time, zone));
+        let civil = parse_date_time(date_time).map(|time| Self::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
-        let exact = || {
-            text.parse()
-                .ok()
-                .and_then(unix_seconds)
-                .map(TimeForm::Exact)
-        };
-        civil.or_else(|why| exact().ok_or(why)).map(WrittenTime)
+        let exact = text.parse().ok().and_then(unix_seconds);
+        civil.or_else(|why| exact.map(Self::Exact).ok_or(why))
     }
 }
 
@@ -137,13 +129,11 @@ fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
     let offset = index.and_then(|index| text.split_at_checked(index));
     // `7pm-10` is a span of hours.
     let offset = offset.filter(|(_, offset)| offset.len() > "-10".len());
-    let split = name
-        .into_iter()
-        .chain(offset)
-        .find_map(|(date_time, zone)| {
-            let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
-            Some((date_time.trim_end_matches("UTC"), Some(zone)))
-        });
+    let mut splits = name.into_iter().chain(offset);
+    let split = splits.find_map(|(date_time, zone)| {
+        let zone = DateTimeParser::new().parse_time_zone(zone).ok()?;
+        Some((date_time.trim_end_matches("UTC"), Some(zone)))
+    });
     split.unwrap_or((text, None))
 }
 
@@ -151,7 +141,7 @@ fn parse_date_time(text: &str) -> Result<DateTime, String> {
     let text = text.to_lowercase().replace(',', " ");
     let text = text.replace("a.m.", "am").replace("p.m.", "pm");
     let words = text.split_whitespace().filter(|word| *word != "at");
-    let text = words.map(strip_ordinal).collect::<Vec<_>>().join(" ");
+    let text = words.map(strip_ordinal).joined(" ");
     let text = text.replace(" am", "am").replace(" pm", "pm");
     let (day, time) = text.rsplit_once([' ', 't']).ok_or(FORMAT_ADVICE)?;
     Ok(parse_date(day)?.to_datetime(parse_time(time)?))

@@ -38,8 +38,7 @@ pub(crate) fn expected_fingerprint(flags: &BundleFlags) -> CliResult<Option<Fing
     Ok(Some(Fingerprint::of(*election.genesis())))
 }
 
-/// Opens the bundle in a folder. Without a fingerprint it is checked against its own first
-/// manifest.
+/// Opens the bundle in a folder. Without a fingerprint it is checked against its own first manifest.
 pub(crate) fn open_at(
     folder: &Path,
     fingerprint: Option<Fingerprint>,
@@ -194,22 +193,18 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
         return failure.why_each(causes).advise(OTHER_ELECTION_ADVICE);
     }
     let is_reachable = errors.iter().any(|(_, failure)| !failure.is_silence());
-    let (what, advice) = if awaits_init(error) {
-        (format!("cannot {action}: {NOT_STARTED}"), START_ADVICE)
+    let (reason, advice) = if awaits_init(error) {
+        (NOT_STARTED, START_ADVICE)
     } else if is_reachable {
-        (
-            format!("cannot {action}: no node can answer at the moment"),
-            "try again in a moment; `tally status` shows the state of the nodes",
-        )
+        let advice = "try again in a moment; `tally status` shows the state of the nodes";
+        ("no node can answer at the moment", advice)
     } else {
-        (
-            format!("cannot {action}: no node answers"),
-            "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
-        )
+        let advice =
+            "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network";
+        ("no node answers", advice)
     };
-    CliError::new(Exit::NoAnswer, what)
-        .why_each(causes)
-        .advise(advice)
+    let failure = CliError::new(Exit::NoAnswer, format!("cannot {action}: {reason}"));
+    failure.why_each(causes).advise(advice)
 }
 
 /// Says that a check is missing because no node has answered. An embargo refuses such checks by design.
@@ -234,13 +229,12 @@ pub(crate) fn require_known_leaf_kind(
     receipt: &UnverifiedReceipt,
     election: &Election,
 ) -> CliResult<()> {
-    match UnknownKind::of(receipt.entry(), election.id(), election.genesis()) {
-        Some(kind) if receipt.verify(election).needs_newer_program() => {
-            let failure = CliError::new(Exit::CannotVerify, "the receipt cannot be verified");
-            let why =
-                format!("its entry is of the kind `{kind}`, which this program does not know");
-            Err(failure.why(why).advise(UPDATE_ADVICE))
-        }
-        Some(_) | None => Ok(()),
+    if let Some(kind) = UnknownKind::of(receipt.entry(), election.id(), election.genesis())
+        && receipt.verify(election).needs_newer_program()
+    {
+        let failure = CliError::new(Exit::CannotVerify, "the receipt cannot be verified");
+        let why = format!("its entry is of the kind `{kind}`, which this program does not know");
+        return Err(failure.why(why).advise(UPDATE_ADVICE));
     }
+    Ok(())
 }

@@ -22,23 +22,17 @@ pub(crate) fn unit_id(roster: &Roster, input: &str) -> CliResult<UnitId> {
     let is_named = |unit: &&Unit| {
         let name = words(&unit.name);
         let county = words(roster.county_of(unit).map_or("", |it| &it.name));
-        !is_guessed_id(unit)
-            && [
-                [&name[..], &county].concat(),
-                [&county[..], &name].concat(),
-                name,
-            ]
-            .contains(&input_words)
+        let with_county = [[&name[..], &county].concat(), [&county[..], &name].concat()];
+        !is_guessed_id(unit) && (name == input_words || with_county.contains(&input_words))
     };
     match roster.units().filter(is_named).collect::<Vec<_>>()[..] {
         [unit] => Ok(unit.id.clone()),
         [] => as_id.ok_or_else(|| unknown_unit(roster, input, Exit::Usage)),
-        ref several => Err(
-            CliError::usage(format!("more than one precinct is called `{input}`")).advise(format!(
-                "add its county, or give its id: {}",
-                labels(several.iter().copied())
-            )),
-        ),
+        ref several => {
+            let what = format!("more than one precinct is called `{input}`");
+            let labels = labels(several.iter().copied());
+            Err(CliError::usage(what).advise(format!("add its county, or give its id: {labels}")))
+        }
     }
 }
 
@@ -52,24 +46,18 @@ fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> CliError {
         let unit_words = words(&format!("{} {}", unit.id, unit.name));
         input_words.iter().all(|it| unit_words.contains(it))
     };
-    let advice = match labels(roster.units().filter(is_similar)) {
-        none if none.is_empty() => {
-            "`tally election show --units` lists the names and ids".to_owned()
-        }
+    let advice = match labels(roster.units().filter(is_similar)).as_str() {
+        "" => "`tally election show --units` lists the names and ids".to_owned(),
         similar => format!("did you mean {similar}?"),
     };
-    CliError::new(
-        exit,
-        format!("there is no precinct `{input}`; nothing was signed"),
-    )
-    .advise(advice)
+    let what = format!("there is no precinct `{input}`; nothing was signed");
+    CliError::new(exit, what).advise(advice)
 }
 
 fn labels<'u>(units: impl Iterator<Item = &'u Unit>) -> String {
-    let labels = units
-        .take(MAX_LISTED)
-        .map(|it| format!("`{}` ({})", it.id, it.name));
-    caucus::listed(&labels.collect::<Vec<_>>(), "or")
+    let label = |unit: &Unit| format!("`{}` ({})", unit.id, unit.name);
+    let labels: Vec<String> = units.take(MAX_LISTED).map(label).collect();
+    caucus::listed(&labels, "or")
 }
 
 impl SigningSession {
@@ -77,20 +65,17 @@ impl SigningSession {
     pub(crate) async fn unit_id(&self, input: &str) -> CliResult<UnitId> {
         let roster = self.election.latest().roster();
         let id = unit_id(roster, input)?;
-        match self.reachable_connections() {
-            _ if roster.unit(&id).is_some() => {}
-            Some(connections)
-                if matches!(
-                    current_report::fetch_trace(connections, &id, false).await,
-                    Ok(None)
-                ) =>
-            {
-                return Err(unknown_unit(roster, input, Exit::Refused));
-            }
-            Some(_) | None => warn(&format!(
-                "`{id}` is not on the roster of the bundle; that is right only if it was added tonight"
-            )),
+        if roster.unit(&id).is_some() {
+            return Ok(id);
         }
+        if let Some(connections) = self.reachable_connections()
+            && let Ok(None) = current_report::fetch_trace(connections, &id, false).await
+        {
+            return Err(unknown_unit(roster, input, Exit::Refused));
+        }
+        warn(&format!(
+            "`{id}` is not on the roster of the bundle; that is right only if it was added tonight"
+        ));
         Ok(id)
     }
 

@@ -5,7 +5,7 @@ use proto::v1::{ActEffect, Warning};
 use proto::warning::Code;
 use tlog::UnixSeconds;
 
-use super::{CliError, Exit, Wording, findings, warn};
+use super::{CliError, Exit, Joined, Wording, findings, warn};
 
 /// What to do if there are no current totals to certify.
 pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
@@ -38,10 +38,8 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> CliError {
     } else {
         CliError::new(Exit::Refused, NOT_RECORDABLE).why(sentence(warning, wording))
     };
-    match Code::parse(&warning.code).map(remedy) {
-        Some(remedy) => failure.advise(remedy),
-        None => failure,
-    }
+    let advice = Code::parse(&warning.code).map(|code| remedy(code).to_owned());
+    CliError { advice, ..failure }
 }
 
 fn sentence(warning: &Warning, wording: &Wording) -> String {
@@ -53,15 +51,12 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
     } else if warning.is(Code::Refused) {
         format!("the nodes will refuse this: {text}")
     } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {
-        let broken_rules = warning.findings.iter();
-        let broken_rules: Vec<String> = broken_rules
-            .map(|it| findings::describe(it, wording))
-            .collect();
-        format!("the new figures break a rule: {}", broken_rules.join("; "))
+        let describe = |finding| findings::describe(finding, wording);
+        let broken_rules = warning.findings.iter().map(describe).joined("; ");
+        format!("the new figures break a rule: {broken_rules}")
     } else if warning.is(Code::UnderReviewFor) {
         let codes = warning.names.iter();
-        let reasons: Vec<String> = codes.map(|it| findings::describe_code(it)).collect();
-        let reasons = reasons.join("; ");
+        let reasons = codes.map(|it| findings::describe_code(it)).joined("; ");
         format!("the precinct is under review afterwards: {reasons}")
     } else if warning.time > 0 {
         format!("{text} ({})", wording.time(time))

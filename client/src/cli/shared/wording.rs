@@ -5,12 +5,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use caucus::ElectionRules;
+use caucus::{Column, ElectionRules};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use tlog::UnixSeconds;
 
-use super::{NetworkFlags, time, zone_flag};
+use super::contests::qualified_ids;
+use super::{Joined, NetworkFlags, time, zone_flag};
 
 /// How long a command waits for the time zone. A node that does not respond must not delay it for longer.
 const ZONE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -34,24 +35,15 @@ impl Wording {
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
     pub(crate) fn from_rules(rules: &ElectionRules) -> Self {
-        let qualified_ids = rules.parts().flat_map(|contest_rules| {
-            let groups = contest_rules.groups().iter();
-            groups.map(|group| contest_rules.whole_group(&group.id))
-        });
         let contests = rules.parts().filter_map(|it| it.contest());
-        let rows = qualified_ids.chain(contests.map(|contest| contest.id.row_id()));
+        let rows = qualified_ids(rules).chain(contests.map(|contest| contest.id.row_id()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
-        let columns = form
-            .room()
-            .iter()
-            .chain(form.group_columns())
-            .chain(form.each());
+        let columns = [form.room(), form.group_columns(), form.each()];
+        let named = |column: &Column| (column.id.to_string(), column.name.clone());
         Self {
             rows: rows.collect(),
-            columns: columns
-                .map(|column| (column.id.to_string(), column.name.clone()))
-                .collect(),
+            columns: columns.into_iter().flatten().map(named).collect(),
             ..Self::default()
         }
     }
@@ -71,10 +63,7 @@ impl Wording {
     pub(crate) async fn with_zone_of(mut self, network: &NetworkFlags) -> Self {
         let request = async { network.desk_client().ok()?.time_zone().await };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;
-        self.zone = name
-            .ok()
-            .flatten()
-            .and_then(|it| zone_flag::parse_zone(&it).ok());
+        self.zone = name.ok().and_then(|it| zone_flag::parse_zone(&it?).ok());
         self
     }
 
@@ -113,7 +102,7 @@ impl Wording {
                 word.to_owned()
             }
         };
-        text.split(' ').map(name).collect::<Vec<_>>().join(" ")
+        text.split(' ').map(name).joined(" ")
     }
 
     pub(crate) fn time(&self, moment: UnixSeconds) -> String {

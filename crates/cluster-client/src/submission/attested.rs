@@ -16,37 +16,27 @@ use std::fmt;
 
 use caucus::{ElectionRules, Problem, RawRow, RawWorksheet, Unit, Worksheet};
 use receipt::leaf::{AttestedFigures, Evidence};
+use serde::Serialize;
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
-use serde::{Deserialize, Serialize};
 
 use crate::sheet::{BadSheet, CellValue, Game, Row, Sheet};
 use crate::typed;
 
 /// What a second entry has in one cell; a `caucus::Cell` is the cell's place on the sheet.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[serde(untagged)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub enum Cell {
-    Number(i64),
-    /// The cell could not be read.
-    Unreadable(Dash),
-}
-
-/// The mark of a cell that could not be read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Dash {
-    /// `-`
+    #[default]
     #[serde(rename = "-")]
-    Dash,
+    Unreadable,
+    #[serde(untagged)]
+    Number(i64),
 }
 
-/// The file's shape.
 pub type AttestedSheet = Sheet<Cell>;
-
-pub type AttestedRow = Row<Cell>;
 
 impl CellValue for Cell {
     fn read<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cell>, D::Error> {
-        Cell::deserialize(deserializer).map(Some)
+        deserializer.deserialize_any(CellVisitor).map(Some)
     }
 }
 
@@ -54,23 +44,16 @@ impl Cell {
     /// Parses what a person typed: a whole number, or a dash of any length. Anything else gives `None`.
     pub fn parse(text: &str) -> Option<Cell> {
         match text.trim() {
-            "-" | "–" | "—" | "−" => Some(Cell::Unreadable(Dash::Dash)),
+            "-" | "–" | "—" | "−" => Some(Cell::Unreadable),
             number => typed::whole_number(number).ok().map(Cell::Number),
         }
     }
 
-    /// The number, or 0 if the cell could not be read.
     fn or_zero(self) -> i64 {
         match self {
             Cell::Number(number) => number,
-            Cell::Unreadable(Dash::Dash) => 0,
+            Cell::Unreadable => 0,
         }
-    }
-}
-
-impl<'de> Deserialize<'de> for Cell {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Cell, D::Error> {
-        deserializer.deserialize_any(CellVisitor)
     }
 }
 
@@ -114,7 +97,7 @@ impl AttestedSheet {
             return Err(bad_ties);
         }
         // `check` needs numbers, so unreadable cells are 0 there. They become empty again below.
-        let numbers = |row: &AttestedRow| -> RawRow {
+        let numbers = |row: &Row<Cell>| -> RawRow {
             let cells = row.iter();
             cells
                 .map(|(column, cell)| (column.clone(), cell.or_zero()))
@@ -160,7 +143,7 @@ mod tests {
         for group in rules.groups() {
             let zeros =
                 ["first", "final", "delegates"].map(|column| (column.to_owned(), Cell::Number(0)));
-            let row = AttestedRow::from(zeros);
+            let row = Row::from(zeros);
             sheet.groups.entry(group.id.to_string()).or_insert(row);
         }
         sheet
@@ -208,7 +191,7 @@ mod tests {
             let sheet = AttestedSheet::parse(&format!("unit = \"P-1\"\nattendees = {text}\n"));
             sheet.unwrap().room["attendees"]
         };
-        assert_eq!(cell("\"–\""), Cell::Unreadable(Dash::Dash));
+        assert_eq!(cell("\"–\""), Cell::Unreadable);
         assert_eq!(cell("\"60\""), Cell::Number(60));
         assert_eq!(cell("60"), Cell::Number(60));
     }

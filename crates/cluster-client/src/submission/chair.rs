@@ -34,9 +34,7 @@ pub fn page_url(base_url: &str) -> String {
 
 /// The secret key in an address that [`page_url_with_key`] made, or in a text that is only the key.
 pub fn secret_in(scanned: &str) -> Option<&str> {
-    let secret = scanned
-        .split_once('#')
-        .map_or(scanned, |(_, secret)| secret);
+    let (_, secret) = scanned.split_once('#').unwrap_or(("", scanned));
     let secret = secret.split('&').next().unwrap_or(secret);
     secret.starts_with("PRIVATE+KEY+").then_some(secret)
 }

@@ -107,10 +107,8 @@ impl Client {
         delivery
     }
 
-    /// The election with the newest versions that this client knows.
     fn newest(&self) -> Arc<Election> {
-        let newest = self.newest.read();
-        Arc::clone(&newest)
+        Arc::clone(&self.newest.read())
     }
 
     /// Fetches the bundle whenever a receipt has not verified. A bundle that is older, or of another

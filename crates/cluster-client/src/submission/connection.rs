@@ -60,10 +60,8 @@ impl NodeAddress {
     /// Reads an address. Plain `http` is refused: a chair's report is not sent in the clear.
     pub fn parse(text: &str) -> Result<NodeAddress, BadAddress> {
         let bad_address = || BadAddress(text.to_owned());
-        let host_port = text
-            .strip_prefix("https://")
-            .unwrap_or(text)
-            .trim_end_matches('/');
+        let without_scheme = text.strip_prefix("https://").unwrap_or(text);
+        let host_port = without_scheme.trim_end_matches('/');
         let (host, port) = host_port.rsplit_once(':').ok_or_else(bad_address)?;
         if host.is_empty() || host.contains('/') || port.parse::<u16>().is_err() {
             return Err(bad_address());
@@ -128,10 +126,8 @@ impl Error {
 
 /// Each node with the reason why it did not answer, in one line.
 pub fn describe_failures(failures: &[(NodeAddress, NodeFailure)]) -> String {
-    let lines = failures
-        .iter()
-        .map(|(address, failure)| format!("{address}: {failure}"));
-    lines.collect::<Vec<_>>().join("; ")
+    let line = |(address, failure): &(_, _)| format!("{address}: {failure}");
+    failures.iter().map(line).collect::<Vec<_>>().join("; ")
 }
 
 /// Channels to all nodes. Cloning shares them.

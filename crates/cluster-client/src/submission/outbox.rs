@@ -115,7 +115,6 @@ pub enum Error {
     NoSuchEntry(EntryName),
 }
 
-/// The outbox over some disk.
 #[derive(Debug)]
 pub struct Outbox<D> {
     disk: D,
@@ -143,12 +142,10 @@ impl<D: Disk> Outbox<D> {
         stored.map_err(disk_error("keep a file"))
     }
 
-    /// Stores a node's claim that it recorded the note.
     pub fn mark_recorded(&self, name: &EntryName, recorded: &UnprovenRecord) -> Result<(), Error> {
         self.mark(name, RECORDED_SUFFIX, &to_json(recorded))
     }
 
-    /// Stores the refusal by a majority of the nodes.
     pub fn mark_refused(&self, name: &EntryName, refused: &NodeRefusal) -> Result<(), Error> {
         self.mark(name, REFUSED_SUFFIX, &to_json(refused))
     }
@@ -191,10 +188,8 @@ impl<D: Disk> Outbox<D> {
     /// The file names of the note and, if there is one, its receipt.
     pub fn files(&self, entry: &Entry) -> (String, Option<String>) {
         let has_receipt = matches!(entry.state, State::Receipted { .. });
-        (
-            entry.name.file(NOTE_SUFFIX),
-            has_receipt.then(|| entry.name.file(RECEIPT_SUFFIX)),
-        )
+        let receipt = has_receipt.then(|| entry.name.file(RECEIPT_SUFFIX));
+        (entry.name.file(NOTE_SUFFIX), receipt)
     }
 
     fn entry(&self, name: EntryName) -> Result<Entry, Error> {
@@ -231,7 +226,6 @@ impl<D: Disk> Outbox<D> {
     }
 }
 
-/// How the names of an entry's files end.
 const NOTE_SUFFIX: &str = ".note";
 const RECORDED_SUFFIX: &str = ".recorded";
 const REFUSED_SUFFIX: &str = ".refused";

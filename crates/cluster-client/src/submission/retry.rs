@@ -11,7 +11,6 @@
 //! majority is unreachable, the cluster cannot record anything either, and the note stays open.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::future::Future;
 use std::time::Duration;
 
 use futures::future::{self, Either};
@@ -161,10 +160,8 @@ pub async fn deliver<T>(
             }
             if let Some(node) = state.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
-                    (
-                        node,
-                        courier.carry(node, note, schedule.cosignature_wait).await,
-                    )
+                    let answer = courier.carry(node, note, schedule.cosignature_wait).await;
+                    (node, answer)
                 });
             }
             ask_at = now.saturating_add(schedule.hedge_delay);
@@ -257,16 +254,13 @@ impl DeliveryState {
         verify: &impl Fn(&[u8]) -> Result<T, String>,
     ) -> Option<Delivery<T>> {
         self.in_flight_nodes.retain(|other| *other != node);
-        let failure = match answer {
+        let failure = match answer.map(|answer| (answer.outcome, answer.receipt)) {
             Err(failure) => failure,
-            Ok(NodeAnswer {
-                outcome: Outcome::Recorded { effect, leaf, head },
-                receipt: Some(receipt),
-            }) => match verify(&receipt) {
+            Ok((Outcome::Recorded { effect, leaf, head }, Some(bytes))) => match verify(&bytes) {
                 Ok(verified) => {
                     return Some(Delivery::Receipted(DeliveryReceipt {
                         receipt: verified,
-                        bytes: receipt.into(),
+                        bytes: bytes.into(),
                         effect: self.effect(effect),
                         leaf,
                         head,
@@ -276,22 +270,18 @@ impl DeliveryState {
                 }
                 Err(why) => NodeFailure::Misbehaved(format!("its receipt does not verify: {why}")),
             },
-            Ok(NodeAnswer {
-                outcome: Outcome::Recorded { effect, leaf, .. },
-                receipt: None,
-            }) => {
+            Ok((Outcome::Recorded { effect, leaf, .. }, None)) => {
                 self.not_yet.recorded.get_or_insert((effect, leaf));
                 self.recording_nodes.insert(node);
                 self.refusals.remove(&node);
                 NodeFailure::Unavailable("recorded, not yet confirmed by a majority".to_owned())
             }
-            Ok(NodeAnswer {
-                outcome: Outcome::Refused { refusal, head },
-                ..
-            }) => match self.on_refusal(node, refusal, head) {
-                Ok(delivery) => return Some(delivery),
-                Err(failure) => failure,
-            },
+            Ok((Outcome::Refused { refusal, head }, _)) => {
+                match self.on_refusal(node, refusal, head) {
+                    Ok(delivery) => return Some(delivery),
+                    Err(failure) => failure,
+                }
+            }
         };
         self.not_yet.failures.insert(node, failure);
         None
@@ -356,11 +346,9 @@ impl DeliveryState {
         let pause = pause.min(schedule.longest_pause);
         // Wait between half and the whole pause, so that a thousand clients do not return at the same
         // time.
-        let half = pause.checked_div(2).unwrap_or(pause);
-        let extra = half
-            .saturating_mul(u32::from(jitter.unwrap_or(0)))
-            .checked_div(255);
-        let pause = half.saturating_add(extra.unwrap_or(half));
+        let half = pause / 2;
+        let extra = half.saturating_mul(u32::from(jitter.unwrap_or(0))) / 255;
+        let pause = half.saturating_add(extra);
         if let Some(NodeFailure::Busy(requested)) = self.not_yet.failures.get(&node) {
             return pause.max(*requested);
         }

@@ -12,7 +12,7 @@ use serde::de::{Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
 pub type Row<N = i64> = BTreeMap<String, N>;
 
 /// A value that a cell of a file can have.
-pub trait CellValue: Sized {
+pub trait CellValue: Default {
     /// Reads a cell; `None` if it is empty.
     fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Self>, D::Error>;
 }

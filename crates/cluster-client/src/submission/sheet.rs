@@ -48,7 +48,7 @@ use crate::typed;
 pub struct BadSheet(String);
 
 /// The file's shape. A cell is a count; in a second entry it is a [`Cell`](crate::attested::Cell).
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Sheet<N = i64> {
     pub unit: String,
     /// Numbers of the whole room, by column.
@@ -58,17 +58,6 @@ pub struct Sheet<N = i64> {
     /// Games of chance, in the order they were settled.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub ties: Vec<Game>,
-}
-
-impl<N> Default for Sheet<N> {
-    fn default() -> Sheet<N> {
-        Sheet {
-            unit: String::new(),
-            room: Row::new(),
-            groups: BTreeMap::new(),
-            ties: Vec::new(),
-        }
-    }
 }
 
 struct OptionalCell<N>(Option<N>);
@@ -94,26 +83,20 @@ impl<'de, N: CellValue> Deserialize<'de> for Sheet<N> {
 
             fn visit_map<A: MapAccess<'de>>(self, mut fields: A) -> Result<Sheet<N>, A::Error> {
                 let mut unit = None;
-                let mut room = Row::new();
-                let mut groups = BTreeMap::new();
-                let mut ties = Vec::new();
+                let mut sheet = Sheet::<N>::default();
                 while let Some(field) = fields.next_key::<String>()? {
                     match field.as_str() {
                         "unit" => unit = Some(fields.next_value()?),
-                        "ties" => ties = fields.next_value()?,
-                        "groups" => groups = fields.next_value::<Rows<N>>()?.0,
+                        "ties" => sheet.ties = fields.next_value()?,
+                        "groups" => sheet.groups = fields.next_value::<Rows<N>>()?.0,
                         _ => {
                             let OptionalCell(number) = fields.next_value()?;
-                            room.extend(number.map(|number| (field, number)));
+                            sheet.room.extend(number.map(|number| (field, number)));
                         }
                     }
                 }
-                Ok(Sheet {
-                    unit: unit.ok_or_else(|| A::Error::missing_field("unit"))?,
-                    room,
-                    groups,
-                    ties,
-                })
+                sheet.unit = unit.ok_or_else(|| A::Error::missing_field("unit"))?;
+                Ok(sheet)
             }
         }
 
@@ -209,11 +192,9 @@ impl Sheet {
             text.push_str(&blank_table(contest_rules));
         }
         if let Some(award) = rules.award() {
-            let chances = award
-                .games_of_chance()
-                .iter()
-                .map(|chance| format!("\"{chance}\""));
-            let games = chances.collect::<Vec<_>>().join("           # or ");
+            let quoted = |chance: &Chance| format!("\"{chance}\"");
+            let chances: Vec<String> = award.games_of_chance().iter().map(quoted).collect();
+            let games = chances.join("           # or ");
             let _ = write!(
                 text,
                 "\n# One block for each game of chance, in the order they were settled:\n\
@@ -271,16 +252,14 @@ pub fn parse_as<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
         serde_json::from_str(&typed::without_point_zero(text))
             .map_err(|error| BadSheet(error.to_string()))
     } else if first_line.is_some_and(|line| line.starts_with('{')) {
-        Err(BadSheet(
-            "JSON has no comments; delete the lines before `{`".to_owned(),
-        ))
+        let why = "JSON has no comments; delete the lines before `{`";
+        Err(BadSheet(why.to_owned()))
     } else {
         toml::from_str(text).map_err(|error| BadSheet(error.to_string().trim_end().to_owned()))
     }
 }
 
 impl Game {
-    /// Converts the game for `caucus` to check.
     pub fn to_raw(&self) -> Result<RawTie, BadSheet> {
         let Game { kind, by, .. } = self;
         let bad_kind = format!("a tie is `award`, `reduce` or `merge`, not `{kind}`");

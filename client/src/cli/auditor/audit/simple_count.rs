@@ -28,18 +28,15 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
         CliError::usage(format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
-    for skipped_file in &count.skipped_files {
-        warn(&format!(
-            "{skipped_file} belongs to another vote and was skipped"
-        ));
+    for file in &count.skipped_files {
+        warn(&format!("{file} belongs to another vote and was skipped"));
     }
     for warning in &snapshot.warnings {
         warn(warning);
     }
     let audit = CountAudit::new(&count, snapshot)?;
-    output.result("tally.audit-count/v1", &audit.to_json(show_all), || {
-        audit.to_text(show_all)
-    })
+    let text = || audit.to_text(show_all);
+    output.result("tally.audit-count/v1", &audit.to_json(show_all), text)
 }
 
 struct CountAudit<'c> {
@@ -102,10 +99,8 @@ impl<'c> CountAudit<'c> {
     }
 
     fn finding_counts(&self) -> Vec<(&'static str, usize)> {
-        let codes = self
-            .findings
-            .chunk_by(|(_, one), (_, other)| one.code == other.code);
-        codes
+        self.findings
+            .chunk_by(|(_, one), (_, other)| one.code == other.code)
             .filter_map(|chunk| Some((chunk.first()?.1.code.as_str(), chunk.len())))
             .collect()
     }
@@ -150,12 +145,12 @@ impl<'c> CountAudit<'c> {
             let counts = counts.map(|(code, count)| [code.to_owned(), count.to_string()]);
             sections.push(table(["finding", "precincts"], counts));
         }
-        let rows = self.findings.iter();
-        let mut rows = rows
+        let findings = self.findings.iter();
+        let rows: Vec<_> = findings
             .filter(|(_, finding)| show_all || finding.severity() == Severity::Error)
             .map(|(unit, finding)| [unit.to_string(), finding.for_headquarters()])
-            .peekable();
-        if rows.peek().is_some() {
+            .collect();
+        if !rows.is_empty() {
             sections.push(table(["where", "what"], rows));
         }
         sections.join("\n\n")

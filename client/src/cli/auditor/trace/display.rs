@@ -6,9 +6,9 @@ use proto::v1;
 use receipt::{Election, Leaf};
 use tlog::UnixSeconds;
 
-use super::{ReceiptState, TracedUnit, story};
+use super::{TracedUnit, story};
 use crate::cli::auditor::results::has_figures;
-use crate::cli::shared::{Wording, describe, findings, table};
+use crate::cli::shared::{Joined, Wording, describe, findings, table};
 
 impl TracedUnit {
     /// Nodes send the names of candidates and contests. Those of columns and counties need the bundle's `election`.
@@ -36,10 +36,9 @@ impl TracedUnit {
             section("Notes", &wire.trail, |it| {
                 entry_text(it, &self.unit.unit, wording)
             }),
-            Some(self.receipt.to_text()),
+            Some(format!("Receipt: {}", self.receipt)),
         ];
-        let sections: Vec<String> = sections.into_iter().flatten().collect();
-        sections.join("\n\n")
+        sections.into_iter().flatten().joined("\n\n")
     }
 
     fn other_records(&self) -> Option<String> {
@@ -140,8 +139,8 @@ impl TracedUnit {
         let groups =
             groups.filter(|row| has_figures(row) || is_all_contests && is_contest(&row.group));
         let rows = precinct_totals.into_iter().chain(groups);
-        let rows: Vec<String> = rows.map(|row| numbers_text(row, wording)).collect();
-        format!("{}\n  {}", self.source_text(), rows.join("\n  "))
+        let rows = rows.map(|row| numbers_text(row, wording)).joined("\n  ");
+        format!("{}\n  {rows}", self.source_text())
     }
 
     /// The alignments and the delegates, as reported and by the rules.
@@ -183,31 +182,10 @@ impl TracedUnit {
     }
 }
 
-impl ReceiptState {
-    fn to_text(&self) -> String {
-        match self {
-            Self::NoCurrentReport => {
-                "Receipt: none, because the precinct has no current report".to_owned()
-            }
-            Self::Pending => {
-                "Receipt: not yet; the report is recorded, but too few nodes have cosigned"
-                    .to_owned()
-            }
-            Self::NotVerified => {
-                "Receipt: fetched, but not verified; give --bundle DIR to verify it".to_owned()
-            }
-            Self::Verified { code, cosigned_by } => format!(
-                "Receipt: verified; code {code}, cosigned by {}",
-                cosigned_by.join(", ")
-            ),
-            Self::Invalid { why } => format!("Receipt: NOT VALID: {why}"),
-        }
-    }
-}
-
 fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
-    let settlement = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
-    let settlement = settlement.unwrap_or_default();
+    let settlement = finding
+        .settled_by
+        .map_or_default(|leaf| format!(" by leaf {leaf}"));
     let text = findings::describe(finding, wording);
     format!("{}{settlement}: {text}", finding.state)
 }
@@ -246,9 +224,7 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     };
     let leaf = entry.leaf_index;
     let act = act_name(entry);
-    let parsed_leaf = Leaf::parse_entry(&entry.note)
-        .ok()
-        .map(|(parsed_leaf, _)| parsed_leaf);
+    let parsed_leaf = Leaf::parse_entry(&entry.note).ok().map(|(it, _)| it);
     let unit = parsed_leaf.as_ref().and_then(Leaf::unit);
     let other_unit = unit.filter(|unit| unit.as_str() != own_unit);
     let unit_text = other_unit.map_or_default(|unit| format!(" of precinct {unit}"));
@@ -263,10 +239,8 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
         seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
     };
     let colon = if details.is_empty() { "" } else { ": " };
-    format!(
-        "leaf {leaf} {act}{unit_text} by {signer_text}{time_text}{colon}{}",
-        details.join(", ")
-    )
+    let details = details.join(", ");
+    format!("leaf {leaf} {act}{unit_text} by {signer_text}{time_text}{colon}{details}")
 }
 
 /// What a leaf did to the precinct, from the name of the ledger's event.
@@ -313,9 +287,7 @@ fn signer_name(key: &str) -> String {
     match key.split('/').collect::<Vec<_>>().as_slice() {
         [_, "hq", person] => (*person).to_owned(),
         [_, "person" | "desk", number, ..] => format!("card {number}"),
-        [_, _, slot] => {
-            (Slot::parse(slot).map_or(key, |slot| describe::slot_holder(slot))).to_owned()
-        }
+        [_, _, slot] if let Some(slot) = Slot::parse(slot) => describe::slot_holder(slot).into(),
         _ => key.to_owned(),
     }
 }
@@ -340,14 +312,12 @@ fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<S
 /// A row of counted votes, such as `Romney: early 12, hall 17`. The row of the room has no name.
 fn numbers_text(row: &v1::GroupResult, wording: &Wording) -> String {
     let numbers = row.numbers.iter();
-    let numbers: Vec<String> = numbers
-        .map(|(id, number)| format!("{} {number}", wording.column(id)))
-        .collect();
+    let numbers = numbers.map(|(id, number)| format!("{} {number}", wording.column(id)));
     let name = match row.group.as_str() {
         "" => String::new(),
         group => format!("{}: ", wording.row_name(group)),
     };
-    format!("{name}{}", numbers.join(", "))
+    format!("{name}{}", numbers.joined(", "))
 }
 
 /// `Biden 12/15/2` for first alignment, final alignment and delegates, or `Biden 12` for votes.

@@ -3,7 +3,7 @@
 use proto::v1;
 use tlog::UnixSeconds;
 
-use crate::cli::shared::{Wording, findings};
+use crate::cli::shared::{Joined, Wording, findings};
 
 /// One line for each event, and one about the certification if there is none or it has other figures.
 pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
@@ -37,10 +37,10 @@ fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
     };
     let is_sheet = ["paper", "photo"].contains(&event.by.as_str());
     let name = |cell| findings::cell_name(cell, wording);
-    let names = event.cells.iter().map(name).collect::<Vec<_>>().join("; ");
+    let names = event.cells.iter().map(name).joined("; ");
     let cells = event.cells.iter();
     let changes = cells.map(|it| format!("{} from {} to {}", name(it), it.before, it.after));
-    let changes = changes.collect::<Vec<_>>().join("; ");
+    let changes = changes.joined("; ");
     let action = match event.kind.as_str() {
         "reported" => "sent the report",
         "corrected" | "changed" if !changes.is_empty() => &format!("changed {changes}"),

@@ -1,9 +1,6 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
-use super::{
-    GuideInputs, GuidePage, GuideSection, answers_section, labelled_rows, steps_section,
-    with_advice,
-};
+use super::{GuideInputs, GuidePage, GuideSection, labelled_rows, steps_section, with_advice};
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
     const EMBARGO_ADVICE: [&str; 2] = [
@@ -150,9 +147,9 @@ fn secretary_in_spanish() -> GuideSection {
 
 /// The page's messages after sending.
 fn answers_in_english() -> GuideSection {
-    answers_section(
-        "What the page answers",
-        [
+    GuideSection {
+        title: "What the page answers".to_owned(),
+        items: labelled_rows([
             (
                 "Received. Your report counts.",
                 "You are done after the photograph.",
@@ -174,14 +171,14 @@ fn answers_in_english() -> GuideSection {
                 "NOT SENT",
                 "Headquarters does not have your numbers. Follow the steps below it.",
             ),
-        ],
-    )
+        ]),
+    }
 }
 
 fn answers_in_spanish() -> GuideSection {
-    answers_section(
-        "Lo que responde la página",
-        [
+    GuideSection {
+        title: "Lo que responde la página".to_owned(),
+        items: labelled_rows([
             (
                 "Recibido. Su reporte cuenta.",
                 "Después de la foto, usted ha terminado.",
@@ -203,8 +200,8 @@ fn answers_in_spanish() -> GuideSection {
                 "NO ENVIADO",
                 "La sede no tiene sus números. Siga los pasos de abajo.",
             ),
-        ],
-    )
+        ]),
+    }
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ impl ImportOptions {
             || self.ballot.has_canary_flag()
     }
 
-    /// The earlier rules with the sheet that the options ask for. [`Self::protect`] completes them.
+    /// The earlier rules with the sheet that the options ask for. [`Self::apply_protections`] completes them.
     pub(crate) fn change_sheet(
         &self,
         old_rules: &ElectionRules,
@@ -68,9 +68,8 @@ impl ImportOptions {
         let names = list.names;
         let old_method = old_rules.only_contest().map_or_default(|it| it.method());
         let old = WinningRule::of_method(old_method);
-        let new = self
-            .winning
-            .merge(None, list.winning_rule, list.seats_doubt.as_deref())?;
+        let doubt = list.seats_doubt.as_deref();
+        let new = self.winning.merge(None, list.winning_rule, doubt)?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = WinningRule {
             threshold: new.threshold.or(old.threshold),
@@ -91,10 +90,9 @@ impl ImportOptions {
         dialogue: Dialogue,
     ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         if self.winning.flag_values() != WinningRule::default() {
-            return Err(CliError::usage(
-                "--seats, --marks and --needs are for an election with one contest",
-            )
-            .advise("write them into the table of contests, and give it with --contests"));
+            let what = "--seats, --marks and --needs are for an election with one contest";
+            let advice = "write them into the table of contests, and give it with --contests";
+            return Err(CliError::usage(what).advise(advice));
         }
         let (mut contests, mut sheets) = Contest::all_of(old_rules);
         for (contest, part) in contests.iter_mut().zip(old_rules.parts()) {
@@ -110,10 +108,8 @@ impl ImportOptions {
                 }
                 contest.split_sheets = old_contest.map_or_default(|it| it.split_sheets.clone());
                 contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
-                contest.winning_rule.threshold = contest
-                    .winning_rule
-                    .threshold
-                    .or_else(|| old_contest?.winning_rule.threshold);
+                let threshold = &mut contest.winning_rule.threshold;
+                *threshold = threshold.or_else(|| old_contest?.winning_rule.threshold);
             }
             contests = new_contests;
             retain_contests(&mut sheets, &contests);
@@ -134,10 +130,8 @@ impl ImportOptions {
             let advice = "write them into the table of contests, as columns of the same names";
             return Err(CliError::usage(what).advise(advice));
         }
-        Ok(contests
-            .iter()
-            .map(|it| it.delegate_settings.clone())
-            .collect())
+        let settings = contests.iter().map(|it| it.delegate_settings.clone());
+        Ok(settings.collect())
     }
 }
 

@@ -8,7 +8,7 @@ use clap::Args;
 use import::election::{DelegateSettings, ParsedPrecincts, Threshold};
 use import::table::named_lines;
 
-use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
+use crate::cli::shared::contests::{delegate_plan, district_sizes};
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult, Output, warn};
 
@@ -50,11 +50,8 @@ pub(super) fn apply(
 ) -> CliResult<ElectionRules> {
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
-    let has_delegates = |rules: &ElectionRules| {
-        rules
-            .parts()
-            .any(|it| it.delegate_rule_of_count().is_some())
-    };
+    let has_rule = |contest_rules: &ContestRules| contest_rules.delegate_rule_of_count().is_some();
+    let has_delegates = |rules: &ElectionRules| rules.parts().any(has_rule);
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
@@ -164,19 +161,16 @@ fn with_settings(
             Some(contest) => format!("in `{}`, {why}", contest.name),
             None => why,
         };
-        let rule = settings
-            .apply_to_rule(old_rule, &districts)
-            .map_err(in_contest)?;
+        let rule = settings.apply_to_rule(old_rule, &districts);
+        let rule = rule.map_err(in_contest)?;
         delegate_rules.extend(rule.map(|it| (contest_rules.clone(), it)));
     }
     if delegate_rules.is_empty() {
         return Ok(rules);
     }
     let rule_of = |contest_rules: &ContestRules| {
-        let found = delegate_rules
-            .iter()
-            .find(|(owner, _)| owner == contest_rules);
-        found.map(|(_, it)| it.clone())
+        let found = delegate_rules.iter().find(|(it, _)| it == contest_rules);
+        found.map(|(_, rule)| rule.clone())
     };
     let rules = rules.with_delegate_rules(rule_of)?;
     rules

@@ -62,9 +62,7 @@ impl PartialOptions {
         let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
         let partial = || old_rules.parts().filter(|it| it.method().is_partial());
         let all_partial = partial().count() == old_rules.parts().count();
-        Ok(rules.with_partial(|contest_rules| {
-            all_partial || partial().any(|it| id(it) == id(contest_rules))
-        }))
+        Ok(rules.with_partial(|new| all_partial || partial().any(|old| id(old) == id(new))))
     }
 
     fn apply_flags(&self, rules: ElectionRules) -> CliResult<ElectionRules> {
@@ -75,8 +73,7 @@ impl PartialOptions {
                     .advise("give a name from the table of contests, or --partial for all")
             })?);
         }
-        Ok(rules
-            .with_partial(|contest_rules| self.partial || named_contests.contains(contest_rules)))
+        Ok(rules.with_partial(|it| self.partial || named_contests.contains(it)))
     }
 }
 
@@ -87,11 +84,8 @@ fn ask(rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
     if is_decisive || !rules.has_contests() {
         return Ok(rules.with_partial(|_| !is_decisive));
     }
-    let contests: Vec<_> = rules
-        .parts()
-        .filter_map(|it| it.contest())
-        .cloned()
-        .collect();
+    let contests = rules.parts().filter_map(|it| it.contest());
+    let contests: Vec<_> = contests.cloned().collect();
     let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
     let indices = dialogue.select_many(
         "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter continues)",

@@ -49,22 +49,21 @@ impl ImportOptions {
         let mut list = PrecinctFile::open(file, selection, template, contests, warn)?;
         while let Some(doubt) = list.doubt() {
             let kind = doubt.kind;
-            let choices = doubt.columns.into_iter().map(|column| Alternative {
-                value: column.index,
-                flag: format!(
-                    "--column {kind}={}",
-                    column.label.as_deref().map_or_default(shell::word)
-                ),
-                meaning: column.contents,
+            let choices = doubt.columns.into_iter().map(|column| {
+                let label = column.label.as_deref().map_or_default(shell::word);
+                Alternative {
+                    value: column.index,
+                    flag: format!("--column {kind}={label}"),
+                    meaning: column.contents,
+                }
             });
             let question =
                 format!("Which column has the {kind}? A wrong one can change the outcome.");
             let dialogue = self.dialogue(output);
             list.choose_column(kind, dialogue.choose(&question, choices.collect())?);
         }
-        if let Some(column) =
-            list.find_districts(self.needs_districts(contests) && !template.elects_delegates())
-        {
+        let needs_districts = self.needs_districts(contests) && !template.elects_delegates();
+        if let Some(column) = list.find_districts(needs_districts) {
             let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
         }
@@ -110,15 +109,11 @@ impl PrecinctOptions {
 
 fn parse_join_rows(text: &str) -> Result<JoinRows, &'static str> {
     let mut choices = [JoinRows::Once, JoinRows::Add].into_iter();
-    choices
-        .find(|join| join.to_string() == text)
-        .ok_or("write `once` or `add`")
+    let choice = choices.find(|join| join.to_string() == text);
+    choice.ok_or("write `once` or `add`")
 }
 
 fn earlier_roster(path: &Path) -> CliResult<Roster> {
-    if path.is_dir() {
-        input_files::read_roster(&path.join(ROSTER_FILE))
-    } else {
-        input_files::read_roster(path)
-    }
+    let file_in_folder = path.is_dir().then(|| path.join(ROSTER_FILE));
+    input_files::read_roster(file_in_folder.as_deref().unwrap_or(path))
 }

@@ -1,16 +1,14 @@
 //! What `tally election import` shows and asks before it writes anything.
 
-use caucus::{ElectionRules, Roster, SheetRules, Telephone};
+use caucus::{ElectionRules, Roster, SheetRules, Telephone, counted};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use files::text;
 use import::election::{HeadingUse, JoinRows, NightTemplate, ParsedPrecincts, SumLine};
 use import::table::named_lines;
 
-use crate::cli::shared::contests::how_won_lines;
-use crate::cli::shared::delegate_plan::delegate_plans;
+use crate::cli::shared::contests::{delegate_plans, how_won_lines};
 use crate::cli::shared::dialogue::{Alternative, Dialogue};
-use crate::cli::shared::output::counted;
-use crate::cli::shared::{CliResult, Output, args, names, warn};
+use crate::cli::shared::{CliResult, Joined, Output, args, names, warn};
 
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
@@ -20,9 +18,8 @@ pub(super) fn template_parser() -> impl TypedValueParser<Value = NightTemplate> 
         .map(|template| PossibleValue::new(template.as_str()).help(template.description()));
     PossibleValuesParser::new(values).try_map(|name| {
         let mut templates = NightTemplate::ALL.into_iter();
-        templates
-            .find(|template| template.as_str() == name)
-            .ok_or("not a kind of night")
+        let template = templates.find(|it| it.as_str() == name);
+        template.ok_or("not a kind of night")
     })
 }
 
@@ -90,7 +87,7 @@ pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster
 fn show_sheet(output: Output, rules: &SheetRules) {
     let precinct_lines = rules.form().room().iter().map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
-    let lines = precinct_lines.chain(groups).collect::<Vec<_>>().join("; ");
+    let lines = precinct_lines.chain(groups).joined("; ");
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
 }
 
@@ -103,8 +100,8 @@ fn show_contests(output: Output, rules: &ElectionRules) {
         let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
         let contest_columns = contest_rules.per_contest_columns().iter();
         let names = groups.chain(contest_columns.map(|it| it.name.as_str()));
-        let names = names.collect::<Vec<_>>().join("; ");
-        Some(format!("{}: {names}", contest_rules.contest()?.name))
+        let contest = contest_rules.contest()?;
+        Some(format!("{}: {}", contest.name, names.joined("; ")))
     }));
     output.say(&lines.join("\n  "));
 }
@@ -125,10 +122,8 @@ pub(super) fn show_summary(
     roster: &Roster,
     template: NightTemplate,
 ) {
-    let sizes = parsed_list
-        .precincts
-        .iter()
-        .map(|precinct| precinct.delegates_or_voters);
+    let precincts = parsed_list.precincts.iter();
+    let sizes = precincts.map(|precinct| precinct.delegates_or_voters);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
     let noun = if template.elects_delegates() {
         "delegates"
@@ -165,14 +160,13 @@ pub(super) fn show_summary(
     }
     if !parsed_list.sum_lines.is_empty() {
         let listed = parsed_list.sum_lines.iter().take(MAX_LISTED);
-        let lines: Vec<String> = listed.map(sum_line_text).collect();
+        let lines = listed.map(sum_line_text).joined(", ");
         let more = match parsed_list.sum_lines.len().saturating_sub(MAX_LISTED) {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
         output.say(&format!(
-            "left out, because they are sums of other lines: {}{more}",
-            lines.join(", ")
+            "left out, because they are sums of other lines: {lines}{more}"
         ));
     }
     warn_of_unclear_lines(output, parsed_list);
@@ -237,7 +231,7 @@ fn warn_of_zero_voters(roster: &Roster) {
 }
 
 fn sum_line_text(line: &SumLine) -> String {
-    let size = line.size.map(|size| size.to_string());
-    let cells = [line.label.clone(), size.unwrap_or_default()].join(" ");
+    let size = line.size.map_or_default(|size| size.to_string());
+    let cells = format!("{} {size}", line.label);
     format!("line {} ({})", line.line, cells.trim())
 }

@@ -50,11 +50,9 @@ impl WinningOptions {
         if !merged.has_seats_or_marks()
             && let Some(doubt) = file_doubt.or(title_doubt.as_deref())
         {
-            return Err(
-                CliError::usage("the number of seats is not clear; nothing was written")
-                    .why(doubt)
-                    .advise("give --seats NUMBER, also if it is 1"),
-            );
+            let failure = CliError::usage("the number of seats is not clear; nothing was written");
+            let advice = "give --seats NUMBER, also if it is 1";
+            return Err(failure.why(doubt).advise(advice));
         }
         title_doubt.inspect(|warning| warn(warning));
         Ok(merged)

@@ -1,14 +1,17 @@
 //! The part of a manifest that key holders can check without technical knowledge.
 
+use std::path::{Path, PathBuf};
+
+use admin::auditor::log::folder::Folder;
 use caucus::{ContestRules, ElectionRules, Roster, Telephone};
 use jiff::tz::TimeZone;
-use receipt::{ElectionKind, Manifest};
+use receipt::{ElectionKind, Leaf, Manifest, RecoveredPrefix};
 
+use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::{embargo, safeguards};
-use crate::cli::shared::Facts;
-use crate::cli::shared::contests::{candidates, how_won_lines, with_contests};
-use crate::cli::shared::delegate_plan::delegate_plans;
+use crate::cli::shared::contests::{candidates, delegate_plans, how_won_lines, with_contests};
 use crate::cli::shared::time::in_words;
+use crate::cli::shared::{CliError, CliResult, Facts};
 
 const HEADING: &str = "Proofread what chairs and the public will read:";
 
@@ -76,11 +79,6 @@ pub(super) fn json_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> 
     section(HEADING, &with_rule_facts(facts, rules, roster).lines())
 }
 
-pub(super) fn changes(manifest: &Manifest, differences: &[String]) -> Vec<String> {
-    let heading = format!("Check what version {} changes:", manifest.version);
-    section(&heading, differences)
-}
-
 fn telephone(rules: &ElectionRules) -> &str {
     rules.telephone().map_or("none", Telephone::as_str)
 }
@@ -95,7 +93,62 @@ fn with_rule_facts(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Fact
         .with("safeguards", safeguards::in_words(rules))
 }
 
-fn section(heading: &str, lines: &[String]) -> Vec<String> {
+pub(super) fn section(heading: &str, lines: &[String]) -> Vec<String> {
     let lines = lines.iter().map(|line| format!("  {line}"));
     std::iter::once(heading.to_owned()).chain(lines).collect()
+}
+
+/// What the version changes. The copy of a recovered log is in `copy_flag`, or else around one of the bundles.
+///
+/// A recovering version lists the people whom the log has admitted. Without the copy, a signer cannot tell them from
+/// keys that an administrator has added.
+pub(super) fn changes(
+    (previous, next): (&Manifest, &Manifest),
+    copy_flag: Option<&Path>,
+    bundles: &[PathBuf],
+) -> CliResult<Vec<String>> {
+    let Some(recovery) = &next.recovered_prefix else {
+        return Ok(setup::differences(previous, next));
+    };
+    let read = |folder: PathBuf| recovered_leaves(&folder, recovery).map(|leaves| (folder, leaves));
+    let copy = match copy_flag {
+        Some(folder) => Some(read(folder.to_owned()).ok_or_else(|| {
+            let folder = folder.display();
+            let what = format!("`{folder}` is not the copy that this version recovers");
+            CliError::invalid(what).advise("do not sign; ask the administrator for that copy")
+        })?),
+        None => bundles.iter().find_map(|bundle| read(bundle.join(".."))),
+    };
+    let Some((folder, leaves)) = copy else {
+        let mut lines = setup::differences(previous, next);
+        let warning = "WARNING: it is not checked whether the log has admitted the added keys; give its copy with --from";
+        lines.extend((previous.keys != next.keys).then(|| warning.to_owned()));
+        return Ok(lines);
+    };
+    let restored = Manifest {
+        keys: setup::restored_keys(previous, &leaves),
+        ..previous.clone()
+    };
+    let mut lines = setup::differences(&restored, next);
+    let time_of = |entry: &Vec<u8>| Some(Leaf::parse_entry(entry).ok()?.0.header()?.time);
+    let times = leaves.iter().filter_map(time_of);
+    let zone = time_zone::from_folder(&folder).unwrap_or(TimeZone::UTC);
+    let newest = times.max().map(|time| in_words(time, &zone));
+    lines.extend(newest.map(|time| format!("the copy's newest entry was signed {time}")));
+    for person in next.keys.iter().filter(|it| !previous.keys.contains(it)) {
+        let role = person.role;
+        let name = person.key.name();
+        lines.push(if restored.keys.contains(person) {
+            format!("{role} {name} is restored: the log had admitted this key")
+        } else {
+            format!("WARNING: {role} {name} is NEW: the log never admitted this key; sign only if you know who has it")
+        });
+    }
+    Ok(lines)
+}
+
+/// The leaves of a folder, if they are the recovered ones.
+fn recovered_leaves(folder: &Path, recovery: &RecoveredPrefix) -> Option<Vec<Vec<u8>>> {
+    let leaves = Folder::at(folder).leaves().ok()?;
+    (admin::recovery::root_of(&leaves) == recovery.root).then_some(leaves)
 }

@@ -10,12 +10,12 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 use tlog::{VerifierKey, b64};
 
 use super::version_files::VersionFiles;
-use super::{check_signatures, proofread, recovery, signed_note, signer_names};
+use super::{check_signatures, proofread, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Output, Passphrases, SessionKey, file_io,
+    CliError, CliResult, Exit, Facts, Joined, Output, Passphrases, SessionKey, file_io,
 };
 
 /// Show a manifest and add one signature of the authority.
@@ -79,11 +79,8 @@ impl SignManifest {
         let previous = versions.previous_version(&manifest)?;
         let governing_version = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
-        immutable_files::check_unchanged(
-            governing_version,
-            manifest.rules_hash,
-            manifest.roster.hash,
-        )?;
+        let hashes = [manifest.rules_hash, manifest.roster.hash];
+        immutable_files::check_unchanged(governing_version, hashes)?;
         check_signatures(governing_version, &input)?;
         check_may_sign(governing_version, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
@@ -93,8 +90,9 @@ impl SignManifest {
         let summary = match (&previous, &files) {
             (Some(previous), _) => {
                 let changes =
-                    recovery::changes((previous, &manifest), self.from.as_deref(), &self.bundle)?;
-                proofread::changes(&manifest, &changes)
+                    proofread::changes((previous, &manifest), self.from.as_deref(), &self.bundle)?;
+                let heading = format!("Check what version {} changes:", manifest.version);
+                proofread::section(&heading, &changes)
             }
             (None, Some((rules, roster))) => {
                 let zone = time_zone::from_folder(folder_of(file)).unwrap_or(TimeZone::UTC);
@@ -125,14 +123,11 @@ impl SignManifest {
             .with("note", &out)
             .with("signers", signer_names(&note))
             .with("needed", governing_version.authority.threshold);
-        output.result("tally.manifest-signed/v1", &facts, || {
-            format!(
-                "signed by {}; {} must sign\n  note  {}",
-                signer_names(&note).join(" and "),
-                governing_version.authority.threshold,
-                out.display()
-            )
-        })?;
+        let signers = signer_names(&note).join(" and ");
+        let needed = governing_version.authority.threshold;
+        let file = out.display();
+        let text = || format!("signed by {signers}; {needed} must sign\n  note  {file}");
+        output.result("tally.manifest-signed/v1", &facts, text)?;
         Ok(())
     }
 }
@@ -145,9 +140,8 @@ fn check_may_sign(
     let mut authority = governing_version.keys_of(Role::Authority);
     if !authority.any(|member| member.to_string() == key.to_string()) {
         let names = governing_version.authority.names.iter();
-        let names: Vec<&str> = names.map(tlog::KeyName::as_str).collect();
         let what = format!("`{}` is not a key of the authority", key.name());
-        return Err(CliError::usage(what).why(format!("the authority is {}", names.join(", "))));
+        return Err(CliError::usage(what).why(format!("the authority is {}", names.joined(", "))));
     }
     if input.signatures.iter().any(|line| key.is_claimed_by(line)) {
         let what = format!("`{}` has already signed it", key.name());

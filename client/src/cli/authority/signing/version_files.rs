@@ -86,9 +86,8 @@ impl VersionFiles {
             CliError::new(Exit::CannotVerify, "version 1 is missing")
                 .advise("give the folder of the bundle with --bundle DIR")
         })?;
-        Election::open(&self.bundle, fingerprint)
-            .map(|_| ())
-            .or_fail(Exit::Invalid, "the signed manifest is not valid")
+        let opened = Election::open(&self.bundle, fingerprint).map(drop);
+        opened.or_fail(Exit::Invalid, "the signed manifest is not valid")
     }
 
     pub(super) fn into_bundle(mut self) -> CliResult<Bundle> {

@@ -6,7 +6,7 @@ use clap::Args;
 use receipt::ShortCode;
 use serde::Serialize;
 
-use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, Joined, OrFail, Output};
 
 /// Print the code of a receipt to read aloud, or compare it with a code that you heard.
 #[derive(Debug, Args)]
@@ -69,17 +69,14 @@ fn compare(code: &ShortCode, heard_code: &str) -> CliResult<()> {
     let difference = mismatch.map_or_else(String::new, |((own_code, other), number)| {
         format!("group {number} is {own_code} here and {other} there")
     });
-    Err(
-        CliError::invalid("the code that you heard belongs to another report")
-            .why(difference)
-            .advise("the other person has another report or other figures: ask them to check"),
-    )
+    let what = "the code that you heard belongs to another report";
+    let advice = "the other person has another report or other figures: ask them to check";
+    Err(CliError::invalid(what).why(difference).advise(advice))
 }
 
 /// A group of a code in the ICAO spelling alphabet, which is clear on the telephone.
 fn spell_chunk(chunk: &str) -> String {
-    let words: Vec<&str> = chunk.chars().map(spelling).collect();
-    format!("{chunk}  {}", words.join(" "))
+    format!("{chunk}  {}", chunk.chars().map(spelling).joined(" "))
 }
 
 fn spelling(symbol: char) -> &'static str {

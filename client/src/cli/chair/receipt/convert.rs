@@ -7,8 +7,7 @@ use cluster_client::form::{self, ReceiptForm};
 use cluster_client::verify_receipt;
 use receipt::UnverifiedReceipt;
 
-use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliError, CliResult, Exit, OrFail, print, trust};
+use crate::cli::shared::{BundleFlags, CliError, CliResult, Exit, OrFail, print, trust};
 
 /// Write a receipt in another form, with the same content.
 #[derive(Debug, Args)]

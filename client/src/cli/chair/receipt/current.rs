@@ -6,13 +6,13 @@ use std::path::PathBuf;
 use clap::Args;
 use cluster_client::connection::Connections;
 use cluster_client::{bundle, leaf_index};
-use receipt::{Election, LeafKind};
+use receipt::{Election, LeafKind, Receipt};
 use serde::Serialize;
 use tlog::LeafHash;
 
-use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, describe, trust,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, current_report,
+    describe, trust,
 };
 
 /// Ask the cluster whether a receipt's report still counts for its precinct.
@@ -79,10 +79,8 @@ impl Current {
         let index = receipt.index().get();
         let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verification = unverified.verify(election);
-        let was_lost = verification
-            .receipt()
-            .is_some_and(|it| it.lost_in_recovery().is_some());
-        let lost = was_lost || current_index != Some(index);
+        let loss = verification.receipt().and_then(Receipt::lost_in_recovery);
+        let lost = loss.is_some() || current_index != Some(index);
         let report = match current_report::find(&connections, unit).await {
             Err(_) if current_index.is_none() => None,
             found => found?,
@@ -91,12 +89,8 @@ impl Current {
         let is_current = current_index.zip(current).is_some_and(|(index, current)| {
             current.hash == receipt.leaf_hash() || current.figures_leaf == index
         });
-        let relation_of = |current: &CurrentReport| {
-            let mut records = current.other_records.iter();
-            records
-                .find(|record| Some(record.leaf_index) == current_index)
-                .map(|record| record.standing.clone())
-        };
+        let mut records = current.into_iter().flat_map(|it| &it.other_records);
+        let own_record = records.find(|record| Some(record.leaf_index) == current_index);
         let answer = CurrentReportAnswer {
             unit: unit.to_string(),
             leaf_index: index,
@@ -106,12 +100,11 @@ impl Current {
             unit_state: current.map(|current| current.state.clone()),
             head_leaf_index: current.map(|current| current.leaf_index),
             head_seq: current.map(|current| current.seq),
-            relation_to_current: current.and_then(relation_of),
+            relation_to_current: own_record.map(|record| record.standing.clone()),
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
-        output.result("tally.receipt-current/v1", &answer, || {
-            answer.to_text(&describe::unit(election, unit))
-        })?;
+        let text = || answer.to_text(&describe::unit(election, unit));
+        output.result("tally.receipt-current/v1", &answer, text)?;
         Ok(Exit::Conflict.or_done_if(is_current))
     }
 }
@@ -127,14 +120,11 @@ async fn find_leaf_index(
     let majority = connections.majority_of(election);
     let is_common = |index: &Option<u64>| indices().filter(|it| it == index).count() >= majority;
     indices().find(is_common).ok_or_else(|| {
-        let errors = poll
-            .failures
-            .iter()
-            .map(|(node, why)| format!("{node}: {why}"));
+        let failures = poll.failures.iter();
         let what = "could not check whether the log still has this report";
         CliError::new(Exit::NoAnswer, what)
             .why("no majority of the nodes gives one answer")
-            .why_each(errors)
+            .why_each(failures.map(|(node, why)| format!("{node}: {why}")))
             .advise("the receipt is valid: keep it, and try again in a moment")
     })
 }

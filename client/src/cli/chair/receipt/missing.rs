@@ -48,8 +48,7 @@ impl MissingSignatures {
                 Err(_) => no_answer.push(address.to_string()),
             }
         }
-        // Signatures only count together if they are on the same checkpoint. Take the one with the
-        // most.
+        // Signatures only count together if they are on the same checkpoint. Take the one with the most.
         let largest_set = signers.into_values().max_by_key(BTreeSet::len);
         let signers = largest_set.unwrap_or_default();
         MissingSignatures::new(version.manifest(), level, &signers, no_answer)
@@ -109,11 +108,10 @@ impl MissingSignatures {
         if clauses.is_empty() {
             clauses.push("all required signers have signed; try again in a moment".to_owned());
         }
-        let signed = match self.signed.as_slice() {
+        clauses.push(match self.signed.as_slice() {
             [] => "no node has signed for it yet".to_owned(),
             signed => format!("signed by {}", signed.join(", ")),
-        };
-        clauses.push(signed);
+        });
         if !self.no_answer.is_empty() {
             clauses.push(format!("no answer from {}", self.no_answer.join(", ")));
         }
@@ -132,14 +130,10 @@ fn add_signers(
     if checkpoint.origin != version.manifest().origin || checkpoint.size.get() <= leaf.get() {
         return;
     }
-    let policy = version
-        .final_policy()
-        .unwrap_or_else(|| version.receipt_policy());
-    let cosigners = policy.evaluate(signed).cosigners.into_keys();
-    signers
-        .entry(checkpoint.size.get())
-        .or_default()
-        .extend(cosigners);
+    let policy = version.final_policy();
+    let policy = policy.unwrap_or_else(|| version.receipt_policy());
+    let same_size = signers.entry(checkpoint.size.get()).or_default();
+    same_size.extend(policy.evaluate(signed).cosigners.into_keys());
 }
 
 #[cfg(test)]

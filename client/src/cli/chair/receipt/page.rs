@@ -11,8 +11,7 @@ use receipt::{Check, Election, ElectionKind, Receipt, ReceiptLevel};
 use serde::Serialize;
 
 use super::{figures_text, qr};
-use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{CliResult, Output, file_io, trust};
+use crate::cli::shared::{BundleFlags, CliResult, Output, file_io, trust};
 
 /// Verify a receipt and write it as a page to print.
 #[derive(Debug, Args)]

@@ -5,7 +5,7 @@ use receipt::{
     Author, Check, CheckName, CheckResult, CosignerKind, Election, Leaf, Receipt, ReceiptLevel,
 };
 
-use crate::cli::shared::describe;
+use crate::cli::shared::{Joined, describe};
 
 /// The sentence for a check that has passed.
 pub(super) fn check(check: &Check, receipt: &Receipt, election: &Election) -> Option<String> {
@@ -48,12 +48,9 @@ pub(super) fn verdict(receipt: &Receipt, election: &Election) -> String {
 /// What a receipt is for, such as `report of Polk 2 (P-0002)`.
 pub(super) fn subject(leaf: &Leaf, election: &Election) -> String {
     let kind = if let Leaf::Submission(report) = leaf {
-        report
-            .supersedes
-            .map_or("report", |_| "correction")
-            .to_owned()
+        report.supersedes.map_or("report", |_| "correction")
     } else {
-        format!("signed act `{}`", leaf.kind())
+        &format!("signed act `{}`", leaf.kind())
     };
     let precinct = leaf.unit().map(|it| describe::unit(election, it));
     let precinct = precinct.map_or_default(|it| format!(" of {it}"));
@@ -71,5 +68,5 @@ fn signers(receipt: &Receipt, election: &Election) -> Option<String> {
         }
         KeyPurpose::Role(role) => format!("{role} {}", person.name),
     });
-    Some(holders.collect::<Vec<_>>().join(" and ")).filter(|it| !it.is_empty())
+    Some(holders.joined(" and ")).filter(|it| !it.is_empty())
 }

@@ -109,9 +109,8 @@ pub(crate) fn encode(
 
 /// The code as an SVG picture with its quiet zone.
 pub(crate) fn to_svg(qr: &QrCode) -> String {
-    qr.render::<svg::Color<'_>>()
-        .min_dimensions(320, 320)
-        .build()
+    let mut renderer = qr.render::<svg::Color<'_>>();
+    renderer.min_dimensions(320, 320).build()
 }
 
 /// A code that fits the terminal. If the code is too wide, it is made again with the lowest error correction, which is
@@ -131,8 +130,7 @@ fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> CliResult<QrCode> 
 }
 
 fn draw_on_terminal(qr: &QrCode) -> String {
-    // Light modules are drawn in the text colour, so the code is dark on light if the terminal's
-    // background is dark.
+    // Light modules are drawn in the text colour, so the code is dark on light if the terminal's background is dark.
     qr.render::<unicode::Dense1x2>()
         .dark_color(unicode::Dense1x2::Light)
         .light_color(unicode::Dense1x2::Dark)

@@ -10,13 +10,12 @@ use receipt::{Election, Receipt, ReceiptLevel, ShortCode};
 use serde::Serialize;
 use tlog::{LeafHash, LeafIndex};
 
+use super::missing::MissingSignatures;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, parse_hash, selector_for_hash};
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, trust,
+    Advise, CliError, CliResult, Exit, Joined, OrFail, Output, ReadKeyFlag, file_io, trust,
 };
-
-use super::missing::MissingSignatures;
 
 /// Replace receipts by their final form when the cluster has it.
 #[derive(Debug, Args)]
@@ -114,10 +113,8 @@ impl UpgradeReceipt {
         };
         output.result("tally.receipts-upgraded/v1", &answer, || {
             let final_lines = upgraded.iter().map(|file| format!("final: {file}"));
-            let waiting = waiting
-                .iter()
-                .map(|item| format!("not yet: {}: {}", item.file, item.sentence));
-            final_lines.chain(waiting).collect::<Vec<_>>().join("\n")
+            let line = |it: &PendingReceipt| format!("not yet: {}: {}", it.file, it.sentence);
+            final_lines.chain(waiting.iter().map(line)).joined("\n")
         })?;
         Ok(Exit::CannotVerify.or_done_if(waiting.is_empty()))
     }
@@ -133,9 +130,8 @@ impl Fetch {
             Level::Final => (ReceiptLevel::Final, v1::Level::Final),
         };
         if self.level == Level::Final && election.latest().final_policy().is_none() {
-            return Err(
-                CliError::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
-            );
+            let failure = CliError::new(Exit::CannotVerify, NO_WITNESS);
+            return Err(failure.advise("ask for --level receipt"));
         }
         let unverified = match fetch_receipt(&connections, selector.clone(), wire_level).await? {
             FoundReceipt::Receipt(unverified) => unverified,
@@ -154,12 +150,10 @@ impl Fetch {
         let receipt = verify_receipt(&unverified, election)
             .map_err(|why| CliError::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&selector, &receipt) {
-            return Err(CliError::invalid(
-                "a node sent the receipt of another entry",
-            ));
+            return Err(CliError::invalid(OTHER_ENTRY));
         }
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
-            return Err(CliError::invalid("a node sent a receipt that is not final"));
+            return Err(CliError::invalid(NOT_FINAL));
         }
         file_io::write_figures(&self.out, &receipt.to_bytes(), election)?;
         let fetched = FetchedReceipt {
@@ -191,6 +185,8 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> CliError
         .advise(advice)
 }
 
+const OTHER_ENTRY: &str = "a node sent the receipt of another entry";
+const NOT_FINAL: &str = "a node sent a receipt that is not final";
 const NO_WITNESS: &str = "the manifest names no outside witness, so no receipt can be final";
 
 /// Replaces a receipt's file by its final form, unless it is final already. Returns the reason if it is not final yet.
@@ -227,18 +223,15 @@ async fn upgrade(
     };
     let why = match verify_receipt(&unverified, election) {
         Err(why) => format!("a node sent a receipt that is not valid: {why}"),
-        Ok(new_receipt)
-            if new_receipt.entry() != old_receipt.entry()
-                || new_receipt.index() != old_receipt.index() =>
-        {
-            "a node sent the receipt of another entry".to_owned()
+        Ok(new) if new.entry() != old_receipt.entry() || new.index() != old_receipt.index() => {
+            OTHER_ENTRY.to_owned()
         }
-        Ok(new_receipt) if new_receipt.level() == ReceiptLevel::Final => {
-            file_io::replace(file, &new_receipt.to_bytes())
+        Ok(new) if new.level() == ReceiptLevel::Final => {
+            file_io::replace(file, &new.to_bytes())
                 .advise("the old receipt is unchanged and still valid")?;
             return Ok(None);
         }
-        Ok(_) => "a node sent a receipt that is not final".to_owned(),
+        Ok(_) => NOT_FINAL.to_owned(),
     };
     pending(why, None)
 }

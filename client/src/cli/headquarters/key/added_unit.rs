@@ -18,11 +18,10 @@ use tlog::{SignedNote, SignerKey};
 use super::cards::CardLayout;
 use super::{card_text, lookup};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, SigningSession, amendments, describe, file_io,
+    CliError, CliResult, Exit, Facts, Joined, SigningSession, amendments, describe, file_io,
 };
 
 const SCHEMA: &str = "tally.unit-added/v1";
-const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
 
 /// The flags for the cards of an added precinct.
 #[derive(Debug, Args)]
@@ -74,11 +73,8 @@ impl AddedUnitCards {
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
-        let mut files = vec![file_io::begin(
-            pdf,
-            &self.layout.draw(&cards)?,
-            Access::Owner,
-        )?];
+        let drawn = self.layout.draw(&cards)?;
+        let mut files = vec![file_io::begin(pdf, &drawn, Access::Owner)?];
         for (file, note) in note_files.iter().zip(&notes) {
             files.push(file_io::begin(file, note.bytes(), Access::Everyone)?);
         }
@@ -112,7 +108,7 @@ impl AddedUnitCards {
         let urls = self.layout.addresses(election)?;
         let telephone = self.layout.telephone.number(election);
         let mut secrets = Vec::new();
-        for slot in SLOTS {
+        for slot in Slot::ALL {
             let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
@@ -125,7 +121,8 @@ impl AddedUnitCards {
             let card = card_text::unit_card(election, unit, slot, &key, (urls.as_ref(), telephone));
             secrets.push((Leaf::Enrol(enrol), card));
         }
-        let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
+        let new_code = |_| VoucherCode::from_bytes(SystemRandom.array());
+        let codes: Vec<VoucherCode> = (0..self.vouchers).map(new_code).collect();
         if !codes.is_empty() {
             let leaf = Leaf::Vouchers(Vouchers {
                 header: session.header(),
@@ -138,12 +135,6 @@ impl AddedUnitCards {
         }
         Ok(secrets)
     }
-}
-
-fn telephone_code() -> VoucherCode {
-    let mut bytes = [0; 10];
-    SystemRandom.fill(&mut bytes);
-    VoucherCode::from_bytes(bytes)
 }
 
 /// The act that adds the unit; none if it was added without cards. Refuses a second set of cards.
@@ -160,7 +151,7 @@ async fn addition_act(
             !lookup::current_keys(&session.election, &log, &key_owner(unit, slot)).is_empty()
         };
         let duplicate_id = CliError::usage(format!("`{}` is already on the roster", unit.id));
-        return if SLOTS.into_iter().any(has_key) {
+        return if Slot::ALL.into_iter().any(has_key) {
             Err(duplicate_id.why(format!("{} has a key already", listed_unit.name)).advise(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
                 unit.id
@@ -168,12 +159,9 @@ async fn addition_act(
         } else if log.iter().any(is_added) {
             Ok(None)
         } else {
-            Err(duplicate_id
-                .why(format!(
-                    "it is {}",
-                    describe::roster_line(&session.election, &listed_unit)
-                ))
-                .advise("choose another id; to print that precinct's cards, give the same values"))
+            let line = describe::roster_line(&session.election, &listed_unit);
+            let advice = "choose another id; to print that precinct's cards, give the same values";
+            Err(duplicate_id.why(format!("it is {line}")).advise(advice))
         };
     }
     Ok(Some(Leaf::Roster(RosterChange {
@@ -245,6 +233,6 @@ async fn send(
 }
 
 fn sign_command(note_files: &[PathBuf]) -> String {
-    let arguments: Vec<String> = note_files.iter().map(shell::path).collect();
-    format!("tally sign {}", arguments.join(" "))
+    let arguments = note_files.iter().map(shell::path).joined(" ");
+    format!("tally sign {arguments}")
 }

@@ -23,10 +23,7 @@ fn unit_label(roster: &Roster, unit: &Unit) -> String {
     }
     let is_useful =
         |name: &str| !unit.name.contains(name) && pdf::unprintable_chars(name).is_empty();
-    match roster
-        .county_of(unit)
-        .filter(|county| is_useful(&county.name))
-    {
+    match roster.county_of(unit).filter(|it| is_useful(&it.name)) {
         Some(county) => format!("{}, {}", unit.name, county.name),
         None => unit.name.clone(),
     }
@@ -75,19 +72,15 @@ pub(super) fn unit_card(
     let label = unit_label(election.latest().roster(), unit);
     let mut card = key_card(election, title, (PRECINCT, &label), key, advice);
     card.small_print = format!("precinct id: {} · {}", unit.id, card.small_print);
-    let mut contacts = Vec::new();
     if let Some(addresses) = addresses.map(|it| it.for_slot(slot)) {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |base_url: &str| chair::page_url_with_key(base_url, key, fingerprint);
         card.qr_text = Some(link(&addresses.first));
         card.second_qr = addresses.second_qr("/report", link);
-        contacts.push((
-            "page / página".to_owned(),
-            chair::page_url(&addresses.first),
-        ));
+        let page = chair::page_url(&addresses.first);
+        card.details.push(("page / página".to_owned(), page));
     }
-    contacts.push(telephone_fact(telephone));
-    card.details.extend(contacts);
+    card.details.push(telephone_fact(telephone));
     // A command compares a typed key with the bundle. For a key that is not in it, it asks for the id.
     let listed_key = signers::find_key(election, key.verifier().name().as_str());
     if listed_key.is_none_or(|(listed_key, _)| listed_key != *key.verifier()) {
@@ -122,12 +115,10 @@ fn add_key_id(card: &mut Card, key: &SignerKey) {
 }
 
 fn election_fact(election: &Election) -> (String, String) {
-    let title =
-        Some(election.latest().rules().title()).filter(|it| pdf::unprintable_chars(it).is_empty());
-    (
-        "election / elección".to_owned(),
-        title.unwrap_or_else(|| election.id().as_str()).to_owned(),
-    )
+    let title = Some(election.latest().rules().title());
+    let title = title.filter(|it| pdf::unprintable_chars(it).is_empty());
+    let title = title.unwrap_or_else(|| election.id().as_str());
+    ("election / elección".to_owned(), title.to_owned())
 }
 
 fn key_card(
@@ -185,8 +176,6 @@ pub(super) fn voucher_card(
             telephone_fact(telephone),
         ],
         small_print: format!("precinct id: {} · election id: {}", unit.id, election.id()),
-        qr_text: None,
-        second_qr: None,
         secret_chunks: codes.map(|code| split_in_threes(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \
@@ -197,6 +186,7 @@ pub(super) fn voucher_card(
              teléfono."
                 .to_owned(),
         ],
+        ..Card::default()
     }
 }
 

@@ -191,9 +191,8 @@ fn check_roll_key(
     }
     let what = format!("`{}` is not the key in the roll", path.display());
     let why = format!("precinct {unit}, slot {slot}: the key is {}", key.name());
-    Err(CliError::usage(what)
-        .why(why)
-        .advise("give the bundle and the folder of the same election"))
+    let advice = "give the bundle and the folder of the same election";
+    Err(CliError::usage(what).why(why).advise(advice))
 }
 
 impl FromCard {
@@ -203,10 +202,8 @@ impl FromCard {
             key_card::check_id(&key, printed_id)?;
         }
         let key = SecretKey::Signer(key);
-        let passphrase =
-            self.encryption
-                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
-        secrets::write_key(&self.out, &key, passphrase.as_ref())?;
+        self.encryption
+            .write_key(output, &self.passphrases, &self.out, &key)?;
         output.print_facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 
@@ -215,10 +212,9 @@ impl FromCard {
             key_card::CardContent::Scanned(key) => return Ok(*key),
             key_card::CardContent::Typed(card) => card.seed,
         };
-        let name = self.name.clone().ok_or_else(|| {
-            CliError::usage("the owner of the key was not given")
-                .advise("give --name NAME as printed on the card, and --key-id ID if it shows one")
-        })?;
+        let advice = "give --name NAME as printed on the card, and --key-id ID if it shows one";
+        let no_name = || super::no_owner().advise(advice);
+        let name = self.name.clone().ok_or_else(no_name)?;
         if self.key_id.is_none() {
             output
                 .say("the key was not checked, because --key-id was not given; if the card shows a key id, compare it");

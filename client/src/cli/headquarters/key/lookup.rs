@@ -44,12 +44,11 @@ pub(crate) fn current_keys(
 /// The keys of the bundle, and those that these leaves enrol or replace.
 pub(crate) fn known_keys(election: &Election, leaves: &[Leaf]) -> Vec<KeyReference> {
     let latest = election.latest();
-    let role_keys = Role::ALL
-        .iter()
-        .flat_map(|role| latest.manifest().keys_of(*role));
+    let manifest = latest.manifest();
+    let role_keys = Role::ALL.iter().flat_map(|role| manifest.keys_of(*role));
     let mut keys: Vec<KeyReference> = role_keys.map(KeyReference::from).collect();
     for unit in latest.roster().units() {
-        let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.key_of_slot(&unit.id, slot));
+        let slots = Slot::ALL.map(|slot| latest.key_of_slot(&unit.id, slot));
         keys.extend(slots.iter().flatten().map(KeyReference::from));
     }
     for leaf in leaves {

@@ -21,8 +21,8 @@ use super::{card_text, lookup};
 use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
-    container, file_io, key_flags, secrets, send, warn,
+    CliError, CliResult, Exit, Facts, Joined, Output, Passphrases, ReasonFlag, SignerFlags,
+    SigningSession, container, file_io, secrets, send, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -53,10 +53,10 @@ pub(crate) struct ReplaceKey {
     #[arg(long, conflicts_with = "role")]
     unit: Option<String>,
     /// The slot: `a` for the chair, `b` for the sealed spare, `s` for the secretary.
-    #[arg(long, value_parser = key_flags::parse_slot, default_value = "a", conflicts_with = "role")]
+    #[arg(long, value_parser = super::parse_slot, default_value = "a", conflicts_with = "role")]
     slot: Slot,
     /// The role of the old key: admin, observer, operator, publisher, registrar or reviewer.
-    #[arg(long, value_parser = key_flags::parse_role, required_unless_present = "unit", requires = "person")]
+    #[arg(long, value_parser = super::parse_role, required_unless_present = "unit", requires = "person")]
     role: Option<Role>,
     /// The owner's name at headquarters.
     #[arg(long, value_name = "NAME", requires = "role")]
@@ -119,7 +119,7 @@ impl ReplaceKey {
     async fn replace(self, output: Output) -> CliResult {
         let mut session = self.signers.open(output).await?;
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
-        let owner = key_flags::purpose(unit.map(|it| (it, self.slot)), self.role)?;
+        let owner = super::purpose(unit.map(|it| (it, self.slot)), self.role)?;
         let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&file_io::read_verifier(file)?)),
@@ -361,9 +361,7 @@ async fn current_key(
     let matching_keys: Vec<&KeyReference> = owner_keys.iter().filter(has_name).collect();
     match (matching_keys.as_slice(), owner) {
         ([key], _) => {
-            if let Some(predecessor) =
-                lookup::undoubted_predecessor(&leaves, key).filter(|_| is_stolen)
-            {
+            if is_stolen && let Some(predecessor) = lookup::undoubted_predecessor(&leaves, key) {
                 let new_id = key.id;
                 let old_id = predecessor.id;
                 warn(&format!(
@@ -378,20 +376,16 @@ async fn current_key(
             Ok(None)
         }
         ([], KeyPurpose::Role(role)) => {
-            let names: Vec<&str> = owner_keys.iter().map(|key| key.name.as_str()).collect();
-            Err(
-                CliError::usage(format!("`{name}` is not a key of role {role}"))
-                    .why(format!("the role's keys are {}", names.join(", ")))
-                    .advise("give the person's name as listed there; `tally enrol` adds a person"),
-            )
+            let names = owner_keys.iter().map(|key| &key.name).joined(", ");
+            let failure = CliError::usage(format!("`{name}` is not a key of role {role}"));
+            let why = format!("the role's keys are {names}");
+            let advice = "give the person's name as listed there; `tally enrol` adds a person";
+            Err(failure.why(why).advise(advice))
         }
-        (_, _) => {
-            let keys: Vec<String> = matching_keys.iter().map(ToString::to_string).collect();
-            Err(
-                CliError::usage("this place has more than one key")
-                    .why(keys.join(", "))
-                    .advise("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
-            )
+        (keys, _) => {
+            let failure = CliError::usage("this place has more than one key");
+            let advice = "revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE";
+            Err(failure.why(keys.iter().joined(", ")).advise(advice))
         }
     }
 }
@@ -400,13 +394,11 @@ async fn current_key(
 fn key_name(election: &ElectionId, owner: &KeyPurpose, person: Option<&str>) -> CliResult<KeyName> {
     let name = match (owner, person) {
         (KeyPurpose::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
-        (KeyPurpose::Role(_), Some(full_name))
-            if full_name.starts_with(&format!("{election}/")) =>
-        {
-            full_name.to_owned()
+        (KeyPurpose::Role(_), Some(name)) if name.starts_with(&format!("{election}/")) => {
+            name.to_owned()
         }
         (KeyPurpose::Role(_), Some(person)) => format!("{election}/hq/{person}"),
-        (KeyPurpose::Role(_), None) => return Err(key_flags::no_owner()),
+        (KeyPurpose::Role(_), None) => return Err(super::no_owner()),
     };
     super::key_name(&name)
 }

@@ -148,19 +148,14 @@ impl Poller {
         }
         let (uid_validity, uid) = key;
         let name = format!("message {uid} of mailbox state {uid_validity}");
-        uploader
-            .send_action(DeskAction::Mail(undelivered_item(&name, error)))
-            .await?;
+        let item = Mail {
+            subject: name.clone(),
+            remarks: vec![format!("{error}; open it in the mailbox")],
+            ..unreadable(name.as_bytes()).mail
+        };
+        uploader.send_action(DeskAction::Mail(item)).await?;
         self.skipped.insert(key);
         Ok(())
-    }
-}
-
-fn undelivered_item(name: &str, error: &MailboxError) -> Mail {
-    Mail {
-        subject: name.to_owned(),
-        remarks: vec![format!("{error}; open it in the mailbox")],
-        ..unreadable(name.as_bytes()).mail
     }
 }
 

@@ -20,9 +20,9 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
         if let EditSubject::District(id) = edit.subject()
             && let Some(unit) = roster.unit(id)
         {
+            let name = &unit.name;
             lines.push(format!(
-                "  {} keeps its county, and its cards stay valid.",
-                unit.name
+                "  {name} keeps its county, and its cards stay valid."
             ));
         }
     }
@@ -42,10 +42,8 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
 }
 
 fn kind_of(rules: &ContestRules) -> (bool, Option<&GroupId>) {
-    (
-        rules.is_question(),
-        rules.answer_in_favour().map(|it| &it.id),
-    )
+    let answer = rules.answer_in_favour().map(|it| &it.id);
+    (rules.is_question(), answer)
 }
 
 fn kind_in_words(rules: &ContestRules) -> String {

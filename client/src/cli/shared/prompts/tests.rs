@@ -2,8 +2,6 @@
 
 use std::collections::VecDeque;
 
-use caucus::TieKind;
-
 use super::*;
 use caucus::ElectionRules;
 
@@ -28,7 +26,7 @@ impl Prompter for Script {
 
     fn cell(&mut self, question: &str) -> CliResult<Cell> {
         Ok(match self.number(question, None)? {
-            -1 => Cell::Unreadable(Dash::Dash),
+            -1 => Cell::Unreadable,
             number => Cell::Number(number),
         })
     }
@@ -175,7 +173,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
         ..Script::default()
     };
     let sheet = ask_second_entry(&mut script, &unit(5), &ElectionRules::iowa_2020()).unwrap();
-    assert_eq!(sheet.room["attendees"], Cell::Unreadable(Dash::Dash));
+    assert_eq!(sheet.room["attendees"], Cell::Unreadable);
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
     assert_eq!(script.said.len(), 1);
 }

@@ -14,20 +14,17 @@ use crate::cause;
 /// How long to wait for a busy node that gives no time.
 const BUSY_PAUSE: Duration = Duration::from_millis(250);
 
-/// Classifies a failed call by what the caller does next.
 pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
+    let message = status.message();
+    let unavailable = || NodeFailure::Unavailable(cause::sanitise(message));
     match status.code() {
         Code::Unavailable | Code::Unknown if status.source().is_some() => {
             NodeFailure::Unreachable(cause::root_cause(status))
         }
-        Code::Unavailable => NodeFailure::Unavailable(cause::sanitise(status.message())),
-        Code::FailedPrecondition if status.message().starts_with(NodeFailure::NO_ELECTION) => {
-            NodeFailure::Unavailable(cause::sanitise(status.message()))
-        }
-        Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
-            NodeFailure::Unavailable(cause::sanitise(status.message()))
-        }
-        Code::NotFound => NodeFailure::UnknownName(cause::sanitise(status.message())),
+        Code::Unavailable => unavailable(),
+        Code::FailedPrecondition if message.starts_with(NodeFailure::NO_ELECTION) => unavailable(),
+        Code::PermissionDenied if message.starts_with(EMBARGOED) => unavailable(),
+        Code::NotFound => NodeFailure::UnknownName(cause::sanitise(message)),
         Code::ResourceExhausted => NodeFailure::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => NodeFailure::TimedOut,
         Code::Ok
