@@ -29,8 +29,8 @@ fn every_metric_asked_for_exists() {
         .filter_map(|line| line.split(' ').next())
         .collect();
     let sources = [
-        "client/src/cli/administrator/canary.rs",
-        "client/src/cli/administrator/backup/keep.rs",
+        "crates/admin/src/canary.rs",
+        "crates/admin/src/auditor/backup/keep.rs",
         "crates/admin/src/health/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
