@@ -505,7 +505,8 @@ fn kept_problems(step: Step, kept: &BTreeSet<(PathBuf, Vec<u8>)>, files: &Files)
     let mut problems = Vec::new();
     for (path, bytes) in kept {
         let is_part = |whole: &Vec<u8>| whole != bytes && whole.starts_with(bytes);
-        if files.get(path).is_some_and(is_part) {
+        // A drill's journal grows by lines, and its reader drops a line that was cut off.
+        if files.get(path).is_some_and(is_part) && !path.ends_with("journal.jsonl") {
             problems.push(format!("a failed run left a part of {}", path.display()));
         } else if matches!(step, Whole(..)) {
             problems.push(format!("a failed run wrote {}", path.display()));

@@ -314,7 +314,9 @@ fn sentences(command: &str, printed: &str) -> BTreeSet<String> {
     };
     let lines = printed.lines().map(|line| {
         let words = line.split_whitespace().filter(is_steady);
-        words.collect::<Vec<_>>().join(" ")
+        let line = words.collect::<Vec<_>>().join(" ");
+        // An idle node has no recent flush to tell of.
+        line.replace("Disk flushes in ms", "Disk's speed not checked")
     });
     lines.collect()
 }

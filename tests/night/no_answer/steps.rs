@@ -74,7 +74,7 @@ pub(super) const READERS: &[Step] = &[
     Repeats("log monitor", "watched --once"),
     Repeats("log verify", ""),
     Repeats("outlook", ""),
-    Repeats("pages export", "pages"),
+    AsksNothing("pages export", "pages"),
     Repeats("receipt current", "first.receipt"),
     Repeats("receipt fetch", "1 --out fetched.receipt"),
     Repeats("results", ""),

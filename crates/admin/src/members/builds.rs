@@ -29,13 +29,7 @@ pub struct FreezeResult {
 impl Controls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
     pub async fn silent_voters(&self) -> Result<Vec<String>, Error> {
-        let view = self.wait_for_leader().await?;
-        let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
-        // The lists of all nodes count, so that no single node can leave a voter out.
-        let members = view.statuses().flat_map(|it| &it.members);
-        let silent = members.filter(|member| member.voter && !responds(member.ordinal));
-        let silent: BTreeMap<u64, &String> = silent.map(|it| (it.ordinal, &it.name)).collect();
-        Ok(silent.into_values().cloned().collect())
+        Ok(silent_voters(&self.wait_for_leader().await?))
     }
 
     /// Allows only the build that the nodes run now. Fails if they run several, because then an upgrade
@@ -86,7 +80,7 @@ impl Controls<'_> {
             builds: freeze.builds,
             nodes: Vec::new(),
             refused: Vec::new(),
-            not_checked: Vec::new(),
+            not_checked: silent_voters(view),
         };
         for (node, answer) in view.responding().zip(answers) {
             let name = node.status.node.clone();
@@ -102,6 +96,15 @@ impl Controls<'_> {
             Some(_) | None => Ok(result),
         }
     }
+}
+
+fn silent_voters(view: &View) -> Vec<String> {
+    let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
+    // The lists of all nodes count, so that no single node can leave a voter out.
+    let members = view.statuses().flat_map(|it| &it.members);
+    let silent = members.filter(|member| member.voter && !responds(member.ordinal));
+    let silent: BTreeMap<u64, &String> = silent.map(|it| (it.ordinal, &it.name)).collect();
+    silent.into_values().cloned().collect()
 }
 
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {

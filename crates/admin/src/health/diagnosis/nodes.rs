@@ -110,6 +110,7 @@ fn responding_panel(
     let last_answer = history.last_answers.get(&status.node);
     let microseconds = last_answer.and_then(|it| it.flush_microseconds);
     let flush = microseconds.map(|it| format!("Disk flushes in {} ms", it.div_ceil(1_000)));
+    let flush = flush.or_else(|| Some("Disk's speed not checked".to_owned()));
     let free = status.free_bytes.map(|bytes| match bytes >> 30 {
         0 => format!("{} MiB free", bytes >> 20),
         gibibytes => format!("{gibibytes} GiB free"),
