@@ -78,8 +78,7 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
               <small>
                 {[`${minute(at)}, ${day(at)}`, county, isLate && words.afterCertifying].filter(Boolean).join(" · ")}
               </small>
-              <NameLink href={addressOfUnit(unit)} name={name} />{" "}
-              {words.change[what] ?? what}. {figures.join(" ")}
+              <NameLink href={addressOfUnit(unit)} name={name} /> {words.change[what] ?? what}. {figures.join(" ")}
               {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
               {moves && <b>{withFullStops(toldOf({ headline: [moves] }, totals.groups).sentences)} </b>}
               {reason && (

@@ -58,10 +58,7 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
 const MAX_OPEN_LINES = 8;
 
 /** The votes, shares and national delegates of each district. */
-const Districts = ({
-  totals,
-  districts = [],
-}: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
+const Districts = ({ totals, districts = [] }: Pick<Counties, "districts"> & { totals: Totals }): JSX.Element => (
   <div class="districts">
     {districts.map(({ id, seats, lines }) => (
       <details key={id} open={districts.length * lines.length <= MAX_OPEN_LINES}>

@@ -56,8 +56,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
         {name}
       </h1>
       <p class="status">
-        <NameLink href={addressOfArea(area)} name={county} />{" "}
-        <i class={`dot ${state}`} />
+        <NameLink href={addressOfArea(area)} name={county} /> <i class={`dot ${state}`} />
         {terms.join(" · ")}
       </p>
       {remark !== null && <p class="notes">{remark}</p>}

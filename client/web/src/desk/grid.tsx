@@ -156,8 +156,6 @@ export function Grid({ rules, cells, change, only, first, marked, changed = [], 
         <td key={column.id}>{field(column.id, id)}</td>
       ))}
       {byRules !== undefined && <ByRules given={byRules.get(id) ?? "0"} typed={ofGroup(sheet, result, id)} />}
-        />
-      )}
     </tr>
   );
   const sums = (part: Rules) => {
