@@ -26,7 +26,7 @@ Component = dict[str, Any]
 # with it.
 C_LIBRARIES = {
     "aws-lc-sys": ("aws-lc", None, "aws-lc/include/openssl/base.h"),
-    "libmimalloc-sys": ("mimalloc", "MIT", "c_src/mimalloc/v3/include/mimalloc.h"),
+    "libmimalloc-sys": ("mimalloc", "MIT", "mimalloc/include/mimalloc.h"),
     "librocksdb-sys": ("rocksdb", "Apache-2.0 OR GPL-2.0-only", None),
     "lz4-sys": ("lz4", "BSD-2-Clause", None),
     "tikv-jemalloc-sys": ("jemalloc", "BSD-2-Clause", None),
