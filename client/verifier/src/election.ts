@@ -17,9 +17,9 @@ import { verify } from "./verify.js";
 /** The bundle cannot be trusted, for this reason. */
 export class BadBundle extends Error {}
 
-/** No file has a hash that a manifest names. `file` is the name that `tally` gives it. */
+/** No file has a hash that a manifest names. `tally` begins the names of such files with `kind`. */
 export class MissingFile extends BadBundle {
-  constructor(message: string, readonly file: string) {
+  constructor(message: string, readonly kind: string) {
     super(message);
   }
 }
@@ -256,8 +256,7 @@ function withFiles(link: Link, files: ReadonlyMap<string, Uint8Array>, parsed: M
     const bytes = files.get(hash);
     if (bytes === undefined) {
       const kind = what.split(" ").reverse().join(".");
-      const name = manifest.version === 1n ? `${kind}.txt` : `${kind}-${manifest.version}.txt`;
-      throw new MissingFile(`the ${what} of manifest version ${manifest.version} is missing`, name);
+      throw new MissingFile(`the ${what} of manifest version ${manifest.version} is missing`, kind);
     }
     const text = fromUtf8(bytes);
     try {

@@ -74,7 +74,8 @@ function required<T>(path: string, exit: number, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new Problem(exit, `cannot read the archive's \`${path}\``, causeOf(error), WHOLE_COPY);
+    const isDenied = error instanceof Error && "code" in error && error.code === "EACCES";
+    throw new Problem(isDenied ? EXIT.usage : exit, `cannot read the archive's \`${path}\``, causeOf(error), WHOLE_COPY);
   }
 }
 
@@ -84,6 +85,19 @@ function required<T>(path: string, exit: number, read: () => T): T {
  */
 const endsWithinLine = (text: Uint8Array): boolean => !/[\n\r\t=\0]/.test(String.fromCharCode(...text.slice(-1)));
 
+/** Whether a file of this kind is whole, although no manifest names its hash. */
+function hasChangedFile(stored: Map<string, Uint8Array>, kind: string): boolean {
+  const manifests = [...stored].filter(([name]) => name.endsWith(".note")).map(([, file]) => fromUtf8(asWritten(file)));
+  const isNamed = (file: Uint8Array): boolean => manifests.some((it) => it?.includes(base64(sha256(asWritten(file)))));
+  return [...stored].some(([name, file]) => name.startsWith(kind) && !endsWithinLine(file) && !isNamed(file));
+}
+
+/** Whether the names of the manifests count from 1 without a gap. */
+function hasAllVersions(stored: Map<string, Uint8Array>): boolean {
+  const versions = new Set([...stored.keys()].flatMap((name) => /^manifest-(\d+).*\.note$/.exec(name)?.[1] ?? []));
+  return versions.size > 0 && [...versions].every((it) => Number(it) <= versions.size);
+}
+
 /** `stored` has the same files by name, as they are on disk. */
 function electionOf(files: Uint8Array[], stored: Map<string, Uint8Array>, pinned: Fingerprint): Election {
   let election: Election;
@@ -91,11 +105,9 @@ function electionOf(files: Uint8Array[], stored: Map<string, Uint8Array>, pinned
     election = openBundle(files, null);
   } catch (error) {
     if (!(error instanceof BadBundle)) throw error;
-    const name = error instanceof MissingFile ? error.file : "manifest-1.note";
-    if (endsWithinLine(stored.get(name) ?? new Uint8Array())) {
-      throw incompleteArchive(`\`bundle/${name}\` is missing or cut short`);
-    }
-    throw invalidArchive(`its bundle: ${error.message}`);
+    const isWrong = error instanceof MissingFile ? hasChangedFile(stored, error.kind) : hasAllVersions(stored);
+    if (isWrong) throw invalidArchive(`its bundle: ${error.message}`);
+    throw incompleteArchive(`a file of its bundle is missing or cut short: ${error.message}`);
   }
   if (pins(pinned, election.genesis)) return election;
   throw new Problem(
