@@ -55,7 +55,8 @@ struct NodeAnswer {
 
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), None).await?;
+        let readers = verdict::parse_env("TALLY_READERS");
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), readers).await?;
         let report = StatusReport::new(&view, &verdict, &verdict);
         output.result("tally.status/v1", &report, || report.text(&view))?;
         Ok(health_exit(report.healthy, &view))

@@ -25,7 +25,7 @@ pub(super) async fn fetch(
         nodes: network.nodes.clone(),
         ca_pem: file_io::read(network.ca_file()?)?,
         card_sites: [card_sites.first().cloned(), card_sites.get(1).cloned()],
-        results_site: results_site.or_else(|| parse_env("TALLY_READERS")),
+        results_site,
         backups: None,
     });
     let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;
@@ -52,7 +52,7 @@ pub(super) fn with_local_paths(text: &str) -> String {
 }
 
 /// A value that cannot be used leaves out its check. It must not keep a command from judging the nodes.
-fn parse_env<T: FromStr>(name: &str) -> Option<T> {
+pub(super) fn parse_env<T: FromStr>(name: &str) -> Option<T> {
     let text = std::env::var(name).ok().filter(|it| !it.is_empty())?;
     text.parse().ok()
 }

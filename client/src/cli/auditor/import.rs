@@ -183,7 +183,7 @@ impl ReplayReleases {
             let differences = replay::replay_release(replayer, rules, &roster_files.roster, step)?;
             let release = step.snapshot.name.clone();
             let added = step.added.len();
-            output.say(&format!("{release}: {added} units"));
+            output.say(&format!("{release}: {added} precincts"));
             releases.push(PublishedRelease {
                 added,
                 changed: step.changed.len(),
@@ -235,7 +235,7 @@ impl ReplayReleases {
             let failure = CliError::new(result.exit, format!("{what} has no receipt"));
             Err(failure.why(result.message))
         };
-        output.say(&format!("sending {} notes", notes.len()));
+        output.say(&format!("sending {} reports and acts", notes.len()));
         let mut in_flight =
             futures::stream::iter(reports.iter().map(send_one)).buffer_unordered(MAX_IN_FLIGHT);
         while let Some(result) = in_flight.next().await {

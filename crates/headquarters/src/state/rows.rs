@@ -275,7 +275,8 @@ impl<'a, T: Tables> Rows<'a, T> {
         })
     }
 
-    /// The items that have `text` anywhere in their JSON. Decoding the others would be most of the work of a search.
+    /// The items that have `text` anywhere in their JSON. The others are not decoded, and so not checked: that would be
+    /// most of the work of a search.
     pub(crate) fn mentioning(&self, kind: RowKind<Item>, text: &str) -> Result<Vec<Item>, Fault> {
         let quoted = serde_json::Value::from(text).to_string();
         let escaped = quoted.trim_matches('"');

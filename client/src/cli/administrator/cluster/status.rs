@@ -81,7 +81,8 @@ struct MemberRow {
 
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), None).await?;
+        let readers = verdict::parse_env("TALLY_READERS");
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new(), readers).await?;
         let summary = ClusterSummary::new(&view, verdict);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
