@@ -102,7 +102,7 @@ const IN_TEXT = {
   beingChecked: (text, { beingChecked = {} }) => Object.values(beingChecked).filter((name) => text.includes(name)),
   progress: countsIn,
   reported: (text) => /(\d+ of \d+) precincts reported/.exec(text)?.[1],
-  included: (text) => /\d+ of \d+(?= precincts(?! agree))/.exec(flat(text))?.[0],
+  included: (text) => /(?<!No report from )\b\d+ of \d+(?= precincts(?! agree))/.exec(flat(text))?.[0],
   status(text) {
     const statuses = Object.values(OFFICIAL).map(([words]) => words);
     const [found] = new RegExp(statuses.join("|"), "i").exec(text) ?? [];
