@@ -75,7 +75,12 @@ function required<T>(path: string, exit: number, read: () => T): T {
     return read();
   } catch (error) {
     const isDenied = error instanceof Error && "code" in error && error.code === "EACCES";
-    throw new Problem(isDenied ? EXIT.usage : exit, `cannot read the archive's \`${path}\``, causeOf(error), WHOLE_COPY);
+    throw new Problem(
+      isDenied ? EXIT.usage : exit,
+      `cannot read the archive's \`${path}\``,
+      causeOf(error),
+      WHOLE_COPY,
+    );
   }
 }
 
