@@ -6,7 +6,7 @@ use std::path::Path;
 use testkit::Fixture;
 
 use crate::log::made::{fixture, write_log};
-use crate::log::serve::{START_PAGE, serve};
+use crate::log::serve::{START_PAGE, ZONE_FAULT, serve};
 use crate::log::verify::files;
 use crate::tally;
 
@@ -215,6 +215,34 @@ async fn verify_makes_no_temporary_copy_of_a_log_from_the_network() {
     );
     let tally = tally().variable("TMPDIR", folder.path().join("missing"));
     tally.arg_line(&line).run().exits(0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn statement_and_archive_fail_if_the_request_for_the_zone_fails() {
+    let fixture = fixture(20);
+    let [source, work] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+    write_log(&fixture, 10, source.path());
+    let server = serve(source.path()).await;
+    let run = |command: &str, exit: i32| {
+        let fingerprint = fixture.fingerprint();
+        let line = format!(
+            "{command} --fingerprint {fingerprint} --from {}",
+            server.url
+        );
+        let program = tally().folder(work.path()).arg_line(&line);
+        program.run().exits(exit).stderr
+    };
+    fs::write(source.path().join(ZONE_FAULT), "").unwrap();
+    let text = run("statement", 3);
+    assert!(text.contains("give --time-zone"), "{text}");
+    assert!(!work.path().join("statement.pdf").exists());
+    run("statement --time-zone America/Chicago", 0);
+    let text = run("log archive copy", 3);
+    assert!(text.contains("time zone"), "{text}");
+
+    // The server answers now, and has no zone.
+    fs::remove_file(source.path().join(ZONE_FAULT)).unwrap();
+    run("log archive copy", 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -13,6 +13,9 @@ pub(crate) const EMBARGO: &str = "embargo";
 /// If the folder has a file of this name, it is the answer for every path that has no file.
 pub(crate) const START_PAGE: &str = "start.html";
 
+/// While the folder has a file of this name, the request for the time zone fails.
+pub(crate) const ZONE_FAULT: &str = "zone-fault";
+
 /// Serves a folder on the loopback address until it is dropped.
 pub(crate) struct FolderServer {
     pub(crate) url: String,
@@ -37,6 +40,8 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> FolderServer {
         let is_closed = uri.path().starts_with("/tile/") && folder.join(EMBARGO).exists();
         std::future::ready(if is_closed {
             Err((StatusCode::FORBIDDEN, notice().to_headers()))
+        } else if uri.path() == "/time-zone" && folder.join(ZONE_FAULT).exists() {
+            Err((StatusCode::SERVICE_UNAVAILABLE, HeaderMap::new()))
         } else {
             std::fs::read(file)
                 .or_else(|_| std::fs::read(folder.join(START_PAGE)))

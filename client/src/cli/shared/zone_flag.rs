@@ -3,7 +3,7 @@
 
 use clap::Args;
 use files::dates::{timestamp, zone_name};
-use jiff::tz::TimeZone;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
 use tlog::UnixSeconds;
 
 /// The time zone that dates the results.
@@ -29,6 +29,9 @@ impl ZoneFlag {
     }
 }
 
+/// A zone of the program's own database, so that times in it are the same on every machine.
 pub(crate) fn parse_zone(name: &str) -> Result<TimeZone, String> {
-    TimeZone::get(name).map_err(|_| "a time zone is named as in America/Chicago".to_owned())
+    let zone = TimeZoneDatabase::bundled().get(name).ok();
+    zone.filter(|it| it.iana_name().is_some())
+        .ok_or_else(|| "a time zone is named as in America/Chicago".to_owned())
 }
