@@ -21,6 +21,8 @@ pub use rebuild::{RebuiltLog, rebuild};
 pub use refill::{Refill, Refilled};
 pub use start::{Publication, Recovered, start};
 
+pub const GAP_ADVICE: &str = "some entries of the old log were not handed in; ask the chairs of all precincts without a report";
+
 /// The leaves to continue from, and their election.
 #[derive(Debug)]
 pub struct LogCopy {

@@ -23,8 +23,6 @@ use crate::cli::shared::{
 };
 pub(crate) use list::EvidenceFlags;
 
-const GAP_ADVICE: &str = "some entries of the old log were not handed in; ask the chairs of all precincts without a report";
-
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
 #[derive(Debug, Subcommand)]
 pub(crate) enum RecoverCommand {
@@ -45,8 +43,9 @@ has and the copy lacks come into force again before any report.
 
 It then does what `tally recover refill` does, with this computer's outbox and with --receipts and
 --log. The nodes take no other report until it has ended, so a lost revocation or hold is in force
-again first. It ends with 4 if a note was not recorded again or a result may differ; with --receipts
-or --log also if an act must be signed again.
+again first. If the nodes give no answer about a lost note, it ends with 3, and they stay closed
+until you have run it again. It ends with 4 if a note was refused or a result may differ; with
+--receipts or --log also if an act must be signed again.
 
 Nothing is published afterwards, if the rule file names level 5. Publishers sign again.
 
@@ -130,7 +129,7 @@ impl StartRecovery {
 }
 
 fn text(recovered: &Recovered) -> String {
-    let refill = refill::text(&recovered.refill);
+    let refill = &recovered.refill;
     let amendments = match recovered.amendments {
         0 => String::new(),
         count => format!("lost amendments that are in force again: {count}\n"),

@@ -1,19 +1,21 @@
 //! Sends again what receipts, outboxes and other copies of the log still have, except what people must decide anew.
 
 use std::collections::{BTreeSet, HashSet};
+use std::fmt;
 use std::path::Path;
 
 use caucus::UnitId;
 use cluster_client::answer::{Effect, NodeFailure};
 use cluster_client::connection::{self, Connections};
 use cluster_client::retry::Delivery;
-use cluster_client::{CliResult, Client, Narrator, file_io};
+use cluster_client::{CliError, CliResult, Client, Exit, Narrator, file_io};
 use proto::v1;
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Bundle, Election, Leaf};
 use serde::Serialize;
 use tlog::SignedNote;
 
+use super::GAP_ADVICE;
 use super::lost_notes::{HandedIn, ParsedNote, certifies, is_canary};
 use crate::auditor::log::fetch::fetch_log;
 
@@ -34,7 +36,7 @@ pub struct Refilled {
     pub recorded: usize,
     /// The last recorded leaf of the old log before which some leaves were not handed in.
     pub gap_before: Option<u64>,
-    /// The nodes have refused these, or sent no receipt in time.
+    /// The nodes have refused these.
     pub not_sent: Vec<String>,
     /// No node has answered about these.
     pub not_checked: Vec<String>,
@@ -51,6 +53,9 @@ pub struct Refilled {
     pub not_blocked: Vec<String>,
     /// Whether the results were certified before, and have changed.
     pub changes_certified: bool,
+    /// Whether a note got no answer, so that it and the later ones may be missing.
+    #[serde(skip)]
+    has_stopped: bool,
 }
 
 impl Refill {
@@ -107,15 +112,19 @@ impl Refill {
                 Ok(Decision::SignAgain) => refilled.sign_again.push(name(&lost)),
                 Ok(Decision::KeepBack) => refilled.after_certification.push(name(&lost)),
                 Ok(Decision::Send) => match resend(&self.client, &lost.note, &in_log, out).await? {
-                    Ok(effect) => refilled.add(&lost, effect, newer.as_deref(), election, &name),
-                    Err(why) => refilled.not_sent.push(format!("{}: {why}", name(&lost))),
+                    Resent::Receipted(effect) => {
+                        refilled.add(&lost, effect, newer.as_deref(), election, &name);
+                    }
+                    Resent::Refused(why) => {
+                        refilled.not_sent.push(format!("{}: {why}", name(&lost)));
+                    }
+                    Resent::Unanswered => refilled.stop_at(&name(&lost), "no receipt in time"),
                 },
-                // What becomes of the later notes depends on this one.
-                Err(error) => {
-                    let line = format!("{}, and all after it: {error}", name(&lost));
-                    refilled.not_checked.push(line);
-                    break;
-                }
+                Err(error) => refilled.stop_at(&name(&lost), &error.to_string()),
+            }
+            // What becomes of the later notes depends on this one.
+            if refilled.has_stopped {
+                break;
             }
         }
         if self.was_certified {
@@ -132,6 +141,57 @@ impl Refill {
 }
 
 impl Refilled {
+    /// Whether people have nothing to look at.
+    pub fn is_complete(&self) -> bool {
+        self.sections().iter().all(|(_, list)| list.is_empty()) && !self.changes_certified
+    }
+
+    /// Fails unless every note got an answer. Only then may the nodes take new notes.
+    pub(super) fn expect_all_answered(&self) -> CliResult<()> {
+        if !self.has_stopped {
+            return Ok(());
+        }
+        let what = "lost entries may still be missing, so the nodes take no new report yet";
+        let advice = "check the nodes with `tally status`, and run this command again; it continues where it stopped";
+        Err(CliError::new(Exit::NoAnswer, what).advise(advice))
+    }
+
+    fn sections(&self) -> [(&'static str, &[String]); 7] {
+        [
+            (
+                "not checked, because no node has answered; run this command again, and look at `tally results`:",
+                &self.not_checked,
+            ),
+            (
+                "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
+                &self.not_blocked,
+            ),
+            (
+                "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
+                &self.corrections,
+            ),
+            (
+                "these are in the log, but another report counts for their precincts; reviewers must decide:",
+                &self.rivals,
+            ),
+            ("not in the log again:", &self.not_sent),
+            (
+                "not sent; sign again the acts that you still want:",
+                &self.sign_again,
+            ),
+            (
+                "kept back by this command, because they followed the certification; certify again, then repeat this command:",
+                &self.after_certification,
+            ),
+        ]
+    }
+
+    fn stop_at(&mut self, note_name: &str, why: &str) {
+        let line = format!("{note_name}, and all after it: {why}");
+        self.not_checked.push(line);
+        self.has_stopped = true;
+    }
+
     /// `newer` is `None` if the log cannot be read.
     fn add(
         &mut self,
@@ -176,6 +236,21 @@ impl Refilled {
                 self.not_blocked.push(line);
             }
         }
+    }
+}
+
+impl fmt::Display for Refilled {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let recorded = self.recorded;
+        let mut lines = vec![format!("lost entries that were recorded now: {recorded}")];
+        lines.extend(self.gap_before.map(|_| GAP_ADVICE.to_owned()));
+        let changed = "the certified results have changed; publishers must check them, then close and certify again";
+        lines.extend(self.changes_certified.then(|| changed.to_owned()));
+        for (heading, list) in self.sections() {
+            lines.extend((!list.is_empty()).then(|| heading.to_owned()));
+            lines.extend(list.iter().map(|act| format!("  {act}")));
+        }
+        f.write_str(&lines.join("\n"))
     }
 }
 
@@ -292,13 +367,20 @@ impl Triage<'_> {
     }
 }
 
-/// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
+enum Resent {
+    Receipted(Effect),
+    Refused(String),
+    /// The note may or may not be recorded.
+    Unanswered,
+}
+
+/// Sends a note again and saves its receipt.
 async fn resend(
     client: &Client,
     note: &SignedNote,
     in_log: &HashSet<&[u8]>,
     out: &Path,
-) -> CliResult<Result<Effect, String>> {
+) -> CliResult<Resent> {
     let is_new = !in_log.contains(note.bytes());
     let client = client.clone().sending_new_notes(is_new);
     match client.submit_signed(note).await {
@@ -308,12 +390,12 @@ async fn resend(
             // If an attempt without an answer has recorded a report that is not current, people must look at it.
             let is_own_retry = is_new && receipted.attempts > 1;
             if is_own_retry && receipted.effect == Effect::AlreadyRecorded {
-                return Ok(Ok(Effect::Rival));
+                return Ok(Resent::Receipted(Effect::Rival));
             }
-            Ok(Ok(receipted.effect))
+            Ok(Resent::Receipted(receipted.effect))
         }
-        Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
-        Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
+        Delivery::Refused { refusal, .. } => Ok(Resent::Refused(refusal.message)),
+        Delivery::NotYet(_) => Ok(Resent::Unanswered),
     }
 }
 
@@ -351,4 +433,56 @@ const fn confirms(leaf: &Leaf) -> bool {
             | Leaf::Recount(_)
             | Leaf::CellCorrection(_)
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+    use std::sync::Arc;
+    use std::time::Duration;
+
+    use cluster_client::connection::NodeAddress;
+    use cluster_client::retry::RetrySchedule;
+    use testkit::Fixture;
+    use tlog::UnixSeconds;
+
+    use super::*;
+    use crate::certificate::CertificateAuthority;
+
+    #[tokio::test]
+    async fn send_stops_at_a_note_without_an_answer_and_forbids_the_opening() {
+        let fixture = Fixture::small();
+        let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
+        let mute_node = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = NodeAddress::parse(&mute_node.local_addr().unwrap().to_string()).unwrap();
+        let now = UnixSeconds::new(1_700_000_000);
+        let authority = CertificateAuthority::new(&fixture.election, now).unwrap();
+        let ca_pem = authority.pair().certificate.as_bytes();
+        let connections = Connections::open(&[address], ca_pem).unwrap();
+        let schedule = RetrySchedule {
+            budget: Duration::from_millis(20),
+            ..RetrySchedule::default()
+        };
+        let refill = Refill {
+            client: Client::new(connections, Arc::new(election)).with_schedule(schedule),
+            log: None,
+            was_certified: false,
+        };
+        let reports = (1..=2_u64).zip(&fixture.night.reports);
+        let notes = reports.filter_map(|(index, report)| {
+            let note = fixture.submission(report);
+            ParsedNote::new(format!("report {index}"), note.bytes(), Some(index))
+        });
+        let out = tempfile::tempdir().unwrap();
+        let name = |note: &ParsedNote| note.source_name.clone();
+
+        let sending = refill.send(notes.collect(), out.path(), name);
+        let refilled = Box::pin(sending).await.unwrap();
+
+        let expected = "report 1, and all after it: no receipt in time";
+        assert_eq!(refilled.not_checked, [expected]);
+        assert!(refilled.not_sent.is_empty() && !refilled.is_complete());
+        let failure = refilled.expect_all_answered().unwrap_err();
+        assert_eq!(failure.exit, Exit::NoAnswer);
+    }
 }

@@ -6,7 +6,9 @@ use std::sync::Arc;
 
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
-use cluster_client::{Advise, CliResult, Client, Exit, Narrator, OrFail, bundle, file_io};
+use cluster_client::{
+    Advise, CliError, CliResult, Client, Exit, Narrator, OrFail, bundle, file_io,
+};
 use receipt::Fingerprint;
 use serde::Serialize;
 use tlog::SignerKey;
@@ -47,8 +49,8 @@ pub enum Publication {
     NotChecked,
 }
 
-/// Recovers the log, with an administrator's key. Until the end the nodes take only the lost notes, whose new receipts
-/// are saved in `out`. `name` names a note for the reader.
+/// Recovers the log, with an administrator's key. The nodes take only the lost notes until each has got an answer. The
+/// new receipts are saved in `out`. `name` names a note for the reader.
 pub async fn start(
     copy: &LogCopy,
     connections: &Connections,
@@ -84,8 +86,11 @@ pub async fn start(
     let what = "cannot check whether the results are certified";
     let refill = refill.or_fail(Exit::NoAnswer, what).advise(RUN_AGAIN)?;
     let refilled = refill.send(notes, out, name).await?;
+    // The next run finds the recorded notes in the log, so only this run can say what people must check about them.
+    let with_findings = |failure: CliError| failure.why(refilled.to_string());
+    refilled.expect_all_answered().map_err(with_findings)?;
     // An empty list lifts the restriction.
-    check(nodes.accept_only(manifest, &[], &clock).await)?;
+    check(nodes.accept_only(manifest, &[], &clock).await).map_err(with_findings)?;
     Ok(Recovered {
         origin: manifest.origin.to_string(),
         leaves: leaves.len(),

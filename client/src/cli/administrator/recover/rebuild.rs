@@ -41,7 +41,7 @@ impl RebuildLog {
                 let advice = "`tally recover refill` sends them again";
                 lines.push(format!("receipts have {count} later entries: {advice}"));
             }
-            lines.extend((!rebuilt.gaps.is_empty()).then(|| super::GAP_ADVICE.to_owned()));
+            lines.extend((!rebuilt.gaps.is_empty()).then(|| recovery::GAP_ADVICE.to_owned()));
             lines.join("\n")
         })
     }

@@ -77,57 +77,13 @@ impl ResendLost {
         let name = |note: &ParsedNote| note_name(note, opened.election.latest().roster(), output);
         let refilling = refill.run(&opened.bundle, &handed_in, &self.out, output, name);
         let refilled = refilling.await?;
-        output.result("tally.refilled/v1", &refilled, || text(&refilled))?;
+        output.result("tally.refilled/v1", &refilled, || refilled.to_string())?;
         Ok(exit(&refilled))
     }
 }
 
-fn sections(refilled: &Refilled) -> [(&'static str, &[String]); 7] {
-    [
-        (
-            "not checked, because no node has answered; run `tally recover refill` again, and look at `tally results`:",
-            &refilled.not_checked,
-        ),
-        (
-            "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
-            &refilled.not_blocked,
-        ),
-        (
-            "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
-            &refilled.corrections,
-        ),
-        (
-            "these are in the log, but another report counts for their precincts; reviewers must decide:",
-            &refilled.rivals,
-        ),
-        ("not in the log again:", &refilled.not_sent),
-        (
-            "not sent; sign again the acts that you still want:",
-            &refilled.sign_again,
-        ),
-        (
-            "kept back by this command, because they followed the certification; certify again, then repeat this command:",
-            &refilled.after_certification,
-        ),
-    ]
-}
-
 pub(super) fn exit(refilled: &Refilled) -> Exit {
-    let is_complete = sections(refilled).iter().all(|(_, list)| list.is_empty());
-    Exit::Refused.or_done_if(is_complete && !refilled.changes_certified)
-}
-
-pub(super) fn text(refilled: &Refilled) -> String {
-    let recorded = refilled.recorded;
-    let mut lines = vec![format!("lost entries that were recorded now: {recorded}")];
-    lines.extend(refilled.gap_before.map(|_| super::GAP_ADVICE.to_owned()));
-    let changed = "the certified results have changed; publishers must check them, then close and certify again";
-    lines.extend(refilled.changes_certified.then(|| changed.to_owned()));
-    for (heading, list) in sections(refilled) {
-        lines.extend((!list.is_empty()).then(|| heading.to_owned()));
-        lines.extend(list.iter().map(|act| format!("  {act}")));
-    }
-    lines.join("\n")
+    Exit::Refused.or_done_if(refilled.is_complete())
 }
 
 /// JSON names a note by its leaf and ids; people get the names that they know.
