@@ -20,7 +20,7 @@ use receipt::{Election, Fingerprint};
 use serde::{Deserialize, Serialize};
 use setup::folder::Folder;
 
-pub use self::nodes::{Nodes, find_node_program};
+pub use self::nodes::Nodes;
 pub use self::ports::Ports;
 pub use self::proxy::{Proxy, lan_address};
 pub use self::reset::read_acts_to_keep;

@@ -21,6 +21,7 @@ pub mod folder;
 pub mod hosting;
 mod make;
 pub mod node;
+mod node_process;
 mod plan;
 mod promote;
 mod recover;
@@ -38,9 +39,10 @@ pub use make::{
     make_node_keys, make_roll, make_unit_keys, make_with_people,
 };
 pub use node::install::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};
+pub use node_process::{find_node_program, is_node_running, node_command};
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, person_names};
-pub use recover::practice::{PracticeNodes, is_node_running, run_recovery_nodes};
+pub use recover::practice::{PracticeNodes, run_recovery_nodes};
 pub use recover::{RecoveryVersion, recovery_version, restored_keys, write_unsigned};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};

@@ -10,9 +10,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use receipt::ElectionKind;
-use rehearsal::local::{
-    Nodes, Ports, Proxy, Rehearsal, SETTINGS_FILE, Settings, find_node_program, lan_address,
-};
+use rehearsal::local::{Nodes, Ports, Proxy, Rehearsal, SETTINGS_FILE, Settings, lan_address};
 use setup::folder::Folder;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -102,7 +100,7 @@ impl Rehearse {
             return Err(CliError::usage(what)
                 .advise("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
         }
-        let program = find_node_program()?;
+        let program = setup::find_node_program()?;
         let lan = self.address_for_phones()?;
         let is_new = given_folder.is_none() && !folder.has(SETTINGS_FILE);
         if is_new {

@@ -1,8 +1,6 @@
 //! The node processes of a rehearsal.
 
-use std::fs::File;
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::path::Path;
 use std::time::Duration;
 
 use cluster_client::{CliError, CliResult, Exit, Narrator, OrFail};
@@ -17,28 +15,12 @@ use tokio::process::{Child, Command};
 use super::Rehearsal;
 use super::ports::pages_address;
 
-const PROGRAM: &str = "tally-node";
-
 /// How long a node may take to stop before it is killed. That loses no acknowledged report.
 const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Three nodes and a browser share a laptop's processor, so a slow leader gets more time than by default.
 const RAFT_TIMERS_TOML: &str =
     "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
-
-/// Finds `tally-node` beside this program, or else on the search path.
-pub fn find_node_program() -> CliResult<PathBuf> {
-    let sibling = std::env::current_exe().map(|program| program.with_file_name(PROGRAM));
-    let search_path = std::env::var_os("PATH").unwrap_or_default();
-    let on_path = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
-    let mut candidates = sibling.into_iter().chain(on_path);
-    candidates.find(|path| path.is_file()).ok_or_else(|| {
-        CliError::usage(format!("the program `{PROGRAM}` is not installed")).advise(
-            "install the Debian package: apt-get install ./tally_*.deb\n\
-             or build it from Tally's repository: cargo install --locked --git URL node",
-        )
-    })
-}
 
 /// Fails if nodes have outlived a rehearsal that was killed.
 pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
@@ -120,17 +102,8 @@ impl Node {
         })?;
         let [first, second, _] = rehearsal.settings.ports.proxy_addresses();
         folder.write("nodes.txt", format!("http://{first}\nhttp://{second}\n"))?;
-        let path = folder.path("log");
-        let log = File::create(&path).or_unwritable(&path)?;
-        // The node inherits the lock with the file.
-        let _ = log.try_lock();
         let what = format!("cannot start `{}`", program.display());
-        let process = Command::new(program)
-            .arg("--config")
-            .arg(folder.path("node.toml"))
-            .stdin(Stdio::null())
-            .stdout(log.try_clone().or_unwritable(&path)?)
-            .stderr(log)
+        let process = Command::from(setup::node_command(program, folder.root())?)
             .kill_on_drop(true)
             .spawn()
             .or_fail(Exit::Failed, what)?;

@@ -1,9 +1,7 @@
 //! Practises a recovery on one computer, with the folder of a rehearsal or of development, which has all keys.
 
-use std::fs::{File, TryLockError};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use admin::certificate::{CertificateAndKey, CertificateAuthority};
@@ -19,6 +17,7 @@ use receipt::{BundledManifest, Election, Leaf, Manifest, NodeLine};
 use tlog::{Origin, SignedNote, SignerKey, sha256};
 
 use super::{RecoveryVersion, write_unsigned};
+use crate::node_process::{find_node_program, is_node_running, node_command};
 use crate::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, write_node};
 
 /// How long the nodes may take to answer on a busy laptop.
@@ -198,7 +197,11 @@ pub async fn run_recovery_nodes(
     let node_folder = |node: &NodeLine| folder.join("nodes").join(node.id.as_str());
     let folders: Vec<PathBuf> = manifest.nodes.iter().map(node_folder).collect();
     for folder in folders.iter().filter(|it| !is_node_running(it)) {
-        spawn_node(folder)?;
+        let started = node_command(&find_node_program()?, folder)?.spawn();
+        let pid = started
+            .map(|node| node.id())
+            .or_fail(Exit::Failed, "cannot start `tally-node`")?;
+        file_io::replace(&folder.join("pid"), format!("{pid}\n").as_bytes())?;
     }
     let stop = format!("kill $(cat {}/nodes/*/pid)", shell::path(folder));
     narrator.say(&format!(
@@ -218,31 +221,6 @@ pub async fn run_recovery_nodes(
     let advice = "if its port is in use, end the rehearsal; then run this command again";
     let failure = CliError::new(Exit::Failed, what).advise(advice);
     Err(failure.why_each(log.lines().next_back()))
-}
-
-/// Whether the node in this folder runs. It has inherited a lock with its log file.
-pub fn is_node_running(folder: &Path) -> bool {
-    let log = File::open(folder.join("log"));
-    log.is_ok_and(|log| matches!(log.try_lock(), Err(TryLockError::WouldBlock)))
-}
-
-/// Runs `tally-node` from beside this program, or else from the search path.
-fn spawn_node(folder: &Path) -> CliResult<()> {
-    let sibling = std::env::current_exe().map(|it| it.with_file_name("tally-node"));
-    let sibling = sibling.ok().filter(|it| it.is_file());
-    let path = folder.join("log");
-    let log = File::create(&path).or_unwritable(&path)?;
-    log.lock().or_unwritable(&path)?;
-    let pid = Command::new(sibling.unwrap_or_else(|| "tally-node".into()))
-        .arg("--config")
-        .arg(folder.join("node.toml"))
-        .stdin(Stdio::null())
-        .stdout(log.try_clone().or_unwritable(&path)?)
-        .stderr(log)
-        .spawn()
-        .map(|node| node.id())
-        .or_fail(Exit::Failed, "cannot start `tally-node`")?;
-    file_io::replace(&folder.join("pid"), format!("{pid}\n").as_bytes())
 }
 
 #[cfg(test)]
