@@ -17,6 +17,7 @@ use assets::runbooks;
 use crate::health::checks::{self, Check, CheckName, Impact, Severity};
 use crate::health::history::{CHART_MINUTES, History};
 use crate::health::observation::Observation;
+use crate::health::scripts::SiteDifferences;
 use crate::health::summary::{ChartData, Health, Progress, State};
 use crate::health::verdict::{Problem, UNKNOWN_HEADLINE, Verdict};
 use crate::health::wording;
@@ -29,6 +30,8 @@ pub(super) struct Diagnosis {
     /// Causes come before their effects.
     pub(super) findings: Vec<Finding>,
     impact: Impact,
+    /// The sites whose scripts were downloaded for this diagnosis.
+    pub(super) compared_sites: Vec<SiteDifferences>,
 }
 
 #[derive(Debug)]

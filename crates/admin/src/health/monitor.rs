@@ -18,7 +18,7 @@ use crate::health::members::Members;
 use crate::health::observation::{
     BackupState, CanaryState, Comparison, Comparisons, ExternalChecks,
 };
-use crate::health::scripts::compare_once;
+use crate::health::scripts::compare_sites;
 use crate::health::server::LatestHealth;
 use crate::health::summary::Health;
 use crate::health::verdict::Verdict;
@@ -119,7 +119,7 @@ impl Monitor {
         let sites: Vec<WebSite> = targets.card_sites.iter().flatten().cloned().collect();
         let log = log_monitor.as_mut().map(|it| Box::pin(it.check()));
         let scripts = (!sites.is_empty())
-            .then(|| Box::pin(compare_once(&sites, &targets.ca_pem, connections)));
+            .then(|| Box::pin(compare_sites(&sites, &targets.ca_pem, connections)));
         let observing = Box::pin(async {
             let mut observation = self.members.fetch_known(1).await;
             self.browser.expect_election_of(&observation.view);
@@ -132,8 +132,10 @@ impl Monitor {
             OptionFuture::from(scripts)
         );
         observation.comparisons.log = log;
+        let (scripts, compared_sites) = scripts.unzip();
         observation.comparisons.scripts = scripts;
-        let health = diagnosis::evaluate(&observation, &self.history);
+        let mut health = diagnosis::evaluate(&observation, &self.history);
+        health.verdict.diagnosis.compared_sites = compared_sites.unwrap_or_default();
         (observation.view, health.verdict)
     }
 }

@@ -13,15 +13,18 @@ use crate::members::{View, contact};
 use crate::page_files::{exported_file, exported_nodes, uncompressed_files};
 
 /// How a machine's files differ from this program's.
-#[derive(Debug, PartialEq, Eq)]
-enum Difference {
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Difference {
     /// The paths of files that are changed or missing.
     Files(Vec<String>),
     /// Why they could not be compared.
     Unknown(String),
 }
 
-/// The doctor's check of every machine behind these addresses.
+/// The machines behind a site whose files differ or could not be compared.
+pub(super) type SiteDifferences = (WebSite, Vec<(String, Difference)>);
+
+/// The doctor's check of every machine behind these addresses. It downloads only what the verdict has not compared.
 pub(super) async fn check(
     page_hosts: &[NodeAddress],
     ca_pem: &[u8],
@@ -32,7 +35,10 @@ pub(super) async fn check(
     let must_match = view.statuses().any(|it| it.version == files::VERSION);
     for host in page_hosts {
         let differences = match host.as_str().parse::<WebSite>() {
-            Ok(site) => differences(&site, ca_pem).await,
+            Ok(site) => match diagnosis.compared_sites.iter().find(|(it, _)| *it == site) {
+                Some((_, known)) => known.clone(),
+                None => differences(&site, ca_pem).await,
+            },
             Err(cause) => vec![(host.to_string(), Difference::Unknown(cause.to_owned()))],
         };
         for (server, difference) in &differences {
@@ -46,25 +52,26 @@ pub(super) async fn check(
     }
 }
 
-/// Other scripts are expected during an upgrade.
-pub async fn compare_once(
+/// Other scripts are expected during an upgrade. The second value has the details, for the doctor.
+pub(super) async fn compare_sites(
     sites: &[WebSite],
     ca_pem: &[u8],
     connections: &Connections,
-) -> Comparison {
+) -> (Comparison, Vec<SiteDifferences>) {
     let comparing = async {
-        let mut all = Vec::new();
+        let mut by_site = Vec::new();
         for site in sites {
-            all.extend(differences(site, ca_pem).await);
+            by_site.push((site.clone(), differences(site, ca_pem).await));
         }
-        all
+        by_site
     };
-    let (view_before, mut found) = futures::join!(View::fetch(connections), comparing);
-    if found.is_empty() {
-        return Comparison::Same(format!("those of version {}", files::VERSION));
-    }
+    let (view_before, by_site) = futures::join!(View::fetch(connections), comparing);
+    let mut found: Vec<_> = by_site.iter().flat_map(|(_, it)| it.clone()).collect();
+    let is_same = found.is_empty();
     found.retain(|(_, it)| matches!(it, Difference::Files(_)));
-    if found.is_empty() {
+    let comparison = if is_same {
+        Comparison::Same(format!("those of version {}", files::VERSION))
+    } else if found.is_empty() {
         Comparison::Unknown("not every machine has sent them".to_owned())
     } else if must_serve_our_scripts(&view_before)
         && must_serve_our_scripts(&View::fetch(connections).await)
@@ -73,7 +80,17 @@ pub async fn compare_once(
         Comparison::Differs(sentences.collect::<Vec<_>>().join("; "))
     } else {
         Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
-    }
+    };
+    (comparison, by_site)
+}
+
+/// The canary's check of every machine behind these addresses.
+pub async fn compare_once(
+    sites: &[WebSite],
+    ca_pem: &[u8],
+    connections: &Connections,
+) -> Comparison {
+    compare_sites(sites, ca_pem, connections).await.0
 }
 
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
@@ -85,7 +102,7 @@ fn must_serve_our_scripts(view: &View) -> bool {
     is_own_version || frozen.count() > contact::list(view).len() / 2
 }
 
-/// The machines behind a site whose files differ or could not be compared.
+/// Downloads the files from each machine behind a site.
 async fn differences(site: &WebSite, ca_pem: &[u8]) -> Vec<(String, Difference)> {
     let unknown = |cause| vec![(site.to_string(), Difference::Unknown(cause))];
     let expected: BTreeMap<String, Vec<u8>> = uncompressed_files().collect();
@@ -244,6 +261,24 @@ mod tests {
         assert!(!check([our_version, our_version, "9"], &[]));
         assert!(!check([our_version, our_version, "9"], &[our_version, "9"]));
         assert!(check([our_version, our_version, "9"], &[our_version]));
+    }
+
+    #[tokio::test]
+    async fn check_downloads_nothing_that_the_verdict_has_compared() {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        listener.set_nonblocking(true).unwrap();
+        let host = NodeAddress::parse(&listener.local_addr().unwrap().to_string()).unwrap();
+        let known = ("a".to_owned(), Difference::Unknown("no answer".into()));
+        let site: WebSite = host.as_str().parse().unwrap();
+        let mut diagnosis = Diagnosis::default();
+        diagnosis.compared_sites.push((site, vec![known]));
+        let view = View { nodes: Vec::new() };
+
+        Box::pin(check(&[host], &[], &view, &mut diagnosis)).await;
+
+        let expected = "the scripts of a were not compared: no answer";
+        assert_eq!(diagnosis.findings.first().unwrap().message, expected);
+        assert!(listener.accept().is_err());
     }
 
     #[test]
