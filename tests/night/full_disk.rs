@@ -190,6 +190,11 @@ const SERVICES: &[Step] = &[
         "canary",
         "--key $ELECTION/chairs/canary.key --reports 2 --every 2 --metrics $METRICS --state remembered",
     ),
+    // On a busy machine the canary may end before it has compared the log.
+    Shell(
+        "for run in 1 2 3 4 5; do ls remembered/*.json || \
+        tally canary --key $ELECTION/chairs/canary.key --reports 2 --every 2 --metrics $METRICS --state remembered; done",
+    ),
     Shell("ls remembered/*.json"),
     Serves("backup keep", "--to backups --json"),
     Shell("tally backup verify backups/*.tar"),
@@ -460,7 +465,7 @@ impl Scene {
             let hidden: Vec<_> = files.extract_if(.., |path, _| is_hidden(path)).collect();
             let mut problems = Vec::from_iter(exit_problem(step, disk, &outcome).map(String::from));
             if outcome.code != KILLED {
-                let left = hidden.iter().filter(|(path, _)| !is_outbox_style(path));
+                let left = hidden.iter().filter(|(path, _)| !is_monitor_leftover(path));
                 problems.extend(left.map(|(path, _)| format!("it left {}", path.display())));
             }
             let is_done = outcome.code == 0 && (disk == ROOMY || !matches!(step, Tolerates(..)));
@@ -515,11 +520,11 @@ fn kept_problems(step: Step, kept: &BTreeSet<(PathBuf, Vec<u8>)>, files: &Files)
     problems
 }
 
-/// Whether this is `NAME.unfinished`, without a dot in front. Outboxes and the services' remembered checkpoints keep such
-/// a file until its next write.
-fn is_outbox_style(path: &Path) -> bool {
+/// Whether this is the checkpoint that a service was remembering when it was killed. Its next write removes the file, but
+/// a later run may end before that.
+fn is_monitor_leftover(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    name.ends_with(".unfinished") && !name.starts_with('.')
+    name.ends_with(".json.unfinished") && !name.starts_with('.')
 }
 
 fn is_hidden(path: &Path) -> bool {

@@ -9,6 +9,7 @@ use std::{fs, io};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::{CliResult, Exit, Narrator, OrFail};
 use files::dates::timestamp;
+use files::whole::{Access, UNFINISHED, Unfinished};
 use receipt::Election;
 use tlog::UnixSeconds;
 
@@ -95,6 +96,20 @@ fn remove_oldest(
         fs::remove_file(folder.join(name))?;
     }
     Ok(())
+}
+
+/// Removes the backups that killed runs have begun. Their names have a time, so no later write would remove them.
+pub(super) fn remove_leftovers(folder: &Path) {
+    let entries = fs::read_dir(folder).into_iter().flatten();
+    for hidden in entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok()) {
+        let name = hidden
+            .strip_prefix('.')
+            .and_then(|it| it.strip_suffix(UNFINISHED));
+        if let Some(name) = name.filter(|it| is_backup_name(it)) {
+            // This fails while another run still writes the file.
+            drop(Unfinished::file(&folder.join(name), &[], Access::Owner));
+        }
+    }
 }
 
 fn is_backup_name(name: &str) -> bool {
@@ -216,6 +231,22 @@ mod tests {
         for name in all {
             assert!(folder.path().join(name).exists(), "{name}");
         }
+    }
+
+    #[test]
+    fn remove_leftovers_spares_a_running_backup_and_other_files() {
+        let folder = tempfile::tempdir().unwrap();
+        let killed = backup_name(UnixSeconds::new(100));
+        let killed = folder.path().join(format!(".{killed}{UNFINISHED}"));
+        let other = folder.path().join(".night.tar.unfinished");
+        for file in [&killed, &other] {
+            fs::write(file, "half").unwrap();
+        }
+        let target = folder.path().join(backup_name(UnixSeconds::new(200)));
+        let running = Unfinished::file(&target, b"half", Access::Owner).unwrap();
+        remove_leftovers(folder.path());
+        assert!(!killed.exists() && other.exists());
+        running.finish().unwrap();
     }
 
     #[test]

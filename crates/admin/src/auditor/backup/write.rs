@@ -66,6 +66,7 @@ pub fn write(
     let (inventory, access) = describe(folder, fingerprint, taken_at)
         .map_err(|error| verify_failure(folder.path(), &error))?;
     let unwritten = |error: io::Error| file_io::write_failure(NOT_SAVED, &error);
+    super::keep::remove_leftovers(files::whole::folder_of(file));
     let backup = file_io::begin(file, &[], access)?;
     pack(folder, &backup, &inventory).map_err(unwritten)?;
     read(backup.path(), FileRetention::Discard)
