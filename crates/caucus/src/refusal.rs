@@ -124,12 +124,12 @@ refusals! {
         /// What the note names.
         unit: UnitId,
     }, Unfit, "unknown_unit",
-        "there is no unit `{unit}`",
-        "check the unit's id against the election's list";
+        "there is no precinct `{unit}`",
+        "check the precinct's id against the election's list";
     /// A signature is by a key that no roll, manifest or enrolment lists.
     UnknownKey, Unfit, "unknown_key",
         "the note is signed with a key that is not enrolled",
-        "check that this is the key you were given for this unit; headquarters can enrol another";
+        "check that this is the key you were given for this precinct; headquarters can enrol another";
     /// A signature is by a key whose role may not sign this.
     WrongRole, Unfit, "wrong_role",
         "the note is signed in a role that may not sign it",
@@ -154,17 +154,17 @@ refusals! {
         "sign the changed sheet again as a correction, so that it gets a new id";
     /// A report taken by telephone carries no voucher.
     VoucherMissing, Unfit, "voucher_missing",
-        "a report by telephone needs a voucher",
-        "ask the caller to read out one of the unit's vouchers";
+        "a report by telephone needs a telephone code",
+        "ask the caller to read out one of the precinct's telephone codes";
     /// The voucher is not one of the unit's.
     VoucherUnknown, Unfit, "voucher_unknown",
-        "the voucher is not one of this unit's",
-        "have the voucher read out again, letter by letter, and check the unit";
+        "the telephone code is not one of this precinct's",
+        "have the code read out again, letter by letter, and check the precinct";
     VoucherUsed {
         leaf: u64,
     }, Unfit, "voucher_used",
-        "the voucher was used in leaf {leaf}",
-        "use another voucher; if nobody here used this one, tell headquarters";
+        "the telephone code was used before, in entry {leaf} of the log",
+        "use another code; if nobody here used this one, tell headquarters";
     /// The act names a report that is no longer the unit's head. With safeguards also: a record, a hold or a recovery
     /// has followed its signing, or it certifies totals that are outdated.
     Stale, Conflict, "stale",
@@ -173,19 +173,19 @@ refusals! {
     /// One key has sent too many reports for one unit that do not follow its head, or too many second entries. An
     /// operator whose paper entry differs from the head may send no further one.
     TooManyRecords, Unfit, "too_many",
-        "this signer has sent too many records for the unit, or a paper entry that differs from its report",
+        "this signer has sent too many records for the precinct, or a paper entry that differs from its report",
         "stop sending and call headquarters; if a sheet was mistyped, another operator types it, and reviewers decide";
     /// The sheet does not list exactly the contest's groups.
     WrongGroups, Unfit, "wrong_groups",
         "the sheet does not list exactly the candidates of this precinct",
-        "fetch the election's files again and fill in every group, 0 where there is nobody";
+        "fetch the election's files again and give figures for every candidate, 0 where there is nobody";
     EvidenceMissing, Unfit, "evidence_missing",
         "a report from paper or a photograph needs its evidence",
         "attach the photograph or scan of the sheet";
     /// A unit that is to be merged still has a report.
     HasHead, Unfit, "has_head",
-        "the unit still has a report",
-        "have the unit's report voided first";
+        "the precinct still has a report",
+        "have the precinct's report voided first";
     /// No manifest is recorded yet, and it must come first.
     NoManifest, NotBegun, "no_manifest",
         "the election has not begun: no manifest is recorded",
@@ -215,12 +215,12 @@ refusals! {
         "have two administrators activate the manifest first";
     /// A review accepts no code, or one for which the unit is not under review.
     FindingNotOpen, Unfit, "not_open",
-        "the review accepts a code for which the unit is not under review",
-        "check why the unit is under review now, and name the codes that you have settled";
+        "the review accepts a code for which the precinct is not under review",
+        "check why the precinct is under review now, and name the codes that you have settled";
     /// A review takes a leaf whose figures cannot become the unit's.
     NotTakable, Unfit, "not_takable",
-        "the leaf to take is neither another report of the unit nor a complete attestation of it",
-        "name the leaf of a rival of this unit, or of an attestation that states every cell";
+        "the record to take is neither another report of the precinct nor a complete second entry for it",
+        "name another report of this precinct, or a second entry that has every figure";
     /// A dispute was answered before.
     AlreadyAnswered, Unfit, "answered",
         "the dispute was answered before",

@@ -16,8 +16,9 @@ impl Trace for Service {
     async fn get_unit(&self, request: Request<GetUnitRequest>) -> Reply<UnitTrace> {
         let access = Access::from_grpc(&request)?;
         let request = request.into_inner();
-        let id = UnitId::parse(&request.unit)
-            .map_err(|_| status::invalid("a unit's id has letters, digits, `.`, `_` and `-`"))?;
+        let id = UnitId::parse(&request.unit).map_err(|_| {
+            status::invalid("a precinct's id has letters, digits, `.`, `_` and `-`")
+        })?;
         catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose_if_named(&self.core, &request.contest)?;
         let read_access = access.read_access().clone();
@@ -25,7 +26,7 @@ impl Trace for Service {
         access.check_unit(&self.core, &id)?;
         let mut trace = trace.ok_or_else(|| match contest {
             None => Status::not_found(proto::NO_SUCH_UNIT),
-            Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
+            Some(id) => Status::not_found(format!("the contest `{id}` has no such precinct")),
         })?;
         trace.linearizable = !request.local;
         Ok(Response::new(trace))
