@@ -16,7 +16,7 @@ caucus::words! {
         Note "note",
         /// Show it, and sign only if the person confirms.
         Confirm "confirm",
-        /// Do not sign, whatever the person or `--yes` says.
+        /// Show it, and refuse to sign. Neither a confirmation nor `--yes` overrides it.
         Stop "stop",
     }
 }

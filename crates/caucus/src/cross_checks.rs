@@ -240,7 +240,8 @@ impl Finding {
 
     fn differs(code: FindingCode, source: &str, differences: Vec<Difference>) -> Self {
         let describe = |it: &Difference| {
-            let (head, other) = (it.head_figure, it.other_figure);
+            let head = it.head_figure;
+            let other = it.other_figure;
             alloc::format!("{}: the head says {head}, {source} {other}", it.cell)
         };
         let details: Vec<String> = differences.iter().map(describe).collect();

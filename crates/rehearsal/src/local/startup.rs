@@ -17,7 +17,8 @@ use crate::units::read_key;
 const NO_CONNECTIONS: &str = "cannot set up the connections";
 
 impl Rehearsal {
-    /// Does what is left once the nodes were started, and warns of the cluster's problems.
+    /// Waits for the nodes, and warns of the cluster's problems. At the first start and after a reset, it also founds the
+    /// cluster, activates headquarters' cards, and sends the acts that the reset has kept.
     pub async fn finish_startup(&self, narrator: impl Narrator) -> CliResult<()> {
         narrator.say("waiting for the nodes");
         let (connections, nodes, ca_pem) = self.connect()?;

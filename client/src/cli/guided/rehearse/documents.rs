@@ -62,7 +62,8 @@ impl Documents {
     }
 }
 
-/// Deletes the PDFs that are out of date, so that nobody prints them meanwhile. Then draws those that are missing.
+/// Draws the PDFs that are missing or out of date. Drawing can take minutes, so it first deletes the outdated ones: the
+/// folder is served all the time, and an organiser could print cards with an old address.
 pub(super) fn draw(
     output: Output,
     rehearsal: &Rehearsal,
