@@ -6,7 +6,6 @@
 //! strict rule accepted it here.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -114,12 +113,14 @@ impl ParsedNote {
 ///
 /// [`VerifierKey::parse`] has examined every one of them here.
 #[derive(Debug, Clone, Default)]
-pub struct KnownKeys(Arc<Keys>);
+pub struct KnownKeys(Arc<Vec<KnownKey>>);
 
-#[derive(Debug, Clone, Default)]
-struct Keys {
-    by_id: BTreeMap<KeyId, Vec<(VerifierKey, Arc<str>)>>,
-    by_text: BTreeMap<Arc<str>, VerifierKey>,
+// INVARIANT: `KnownKeys` has these in ascending order of their ids.
+#[derive(Debug, Clone)]
+struct KnownKey {
+    key: VerifierKey,
+    /// The form that the state has, whatever form the text was read in.
+    vkey: Arc<str>,
 }
 
 impl KnownKeys {
@@ -130,42 +131,45 @@ impl KnownKeys {
 
     /// Examines keys, given as texts, and leaves out invalid ones. The rules report those where they are used.
     pub fn from_vkeys<T: AsRef<str>>(vkeys: impl IntoIterator<Item = T>) -> Self {
-        let mut known_keys = Self::none();
-        for vkey in vkeys {
-            if let Ok(key) = VerifierKey::parse(vkey.as_ref()) {
-                known_keys.put(key);
-            }
-        }
-        known_keys
+        let vkeys: Vec<T> = vkeys.into_iter().collect();
+        let vkeys: Vec<&str> = vkeys.iter().map(AsRef::as_ref).collect();
+        let keys = VerifierKey::parse_all(&vkeys).into_iter().flatten();
+        Self::sorted(keys.map(|key| KnownKey {
+            vkey: key.to_string().into(),
+            key,
+        }))
     }
 
-    pub fn join(&mut self, other_keys: &Self) {
-        for key in other_keys.0.by_text.values() {
-            self.put(key.clone());
-        }
+    /// The keys of all parts, which several threads may have examined.
+    pub fn join(parts: Vec<Self>) -> Self {
+        let parts = parts.into_iter();
+        Self::sorted(parts.flat_map(|part| Arc::unwrap_or_clone(part.0)))
+    }
+
+    fn sorted(keys: impl Iterator<Item = KnownKey>) -> Self {
+        let mut keys: Vec<KnownKey> = keys.collect();
+        keys.sort_by_cached_key(|it| it.key.id());
+        Self(Arc::new(keys))
     }
 
     /// The key with this text, if it was examined already.
     pub fn by_vkey(&self, vkey: &str) -> Option<&VerifierKey> {
-        self.0.by_text.get(vkey)
+        let id = KeyId::parse(vkey.split('+').nth(1)?)?;
+        let known = self.with_id(id).find(|it| *it.vkey == *vkey);
+        known.map(|it| &it.key)
     }
 
-    /// The key with this text, or the reason why it may not be enrolled.
-    pub(crate) fn get_or_parse(&self, vkey: &str) -> Result<VerifierKey, KeyError> {
-        let known_key = self.by_vkey(vkey).cloned();
-        known_key.map_or_else(|| VerifierKey::parse(vkey), Ok)
+    /// The key with each text, or the reason why it may not be enrolled.
+    pub(crate) fn get_or_parse_all(&self, vkeys: &[&str]) -> Vec<Result<VerifierKey, KeyError>> {
+        let known_keys = vkeys.iter().map(|vkey| self.by_vkey(vkey).cloned().map(Ok));
+        let known_keys: Option<Vec<_>> = known_keys.collect();
+        known_keys.unwrap_or_else(|| VerifierKey::parse_all(vkeys))
     }
 
-    fn put(&mut self, key: VerifierKey) {
-        // Use the form that the state has, whatever form the text was read in.
-        let vkey: Arc<str> = key.to_string().into();
-        if self.0.by_text.contains_key(&vkey) {
-            return;
-        }
-        let keys = Arc::make_mut(&mut self.0);
-        let candidates = keys.by_id.entry(key.id()).or_default();
-        candidates.push((key.clone(), Arc::clone(&vkey)));
-        keys.by_text.insert(vkey, key);
+    fn with_id(&self, id: KeyId) -> impl Iterator<Item = &KnownKey> {
+        let first = self.0.partition_point(|it| it.key.id() < id);
+        let from_first = self.0.iter().skip(first);
+        from_first.take_while(move |it| it.key.id() == id)
     }
 
     fn verified_keys(&self, note: &SignedNote) -> Vec<Option<Arc<str>>> {
@@ -174,11 +178,9 @@ impl KnownKeys {
     }
 
     fn signer(&self, text: &str, line: &SignatureLine) -> Option<Arc<str>> {
-        let candidates = self.0.by_id.get(&line.id)?.iter();
-        candidates
-            .filter(|(key, _)| key.is_claimed_by(line))
-            .find(|(key, _)| key.verifies(text, line))
-            .map(|(_, vkey)| Arc::clone(vkey))
+        let mut candidates = self.with_id(line.id);
+        let signer = candidates.find(|it| it.key.verifies(text, line));
+        signer.map(|it| Arc::clone(&it.vkey))
     }
 }
 

@@ -230,13 +230,13 @@ fn parse_roll(
         }
         Ok(())
     };
-    let mut keys = Vec::new();
-    for (unit, slot, vkey) in files.roll.keys() {
+    let vkeys: Vec<&str> = files.roll.keys().map(|(_, _, vkey)| vkey).collect();
+    let mut keys = Vec::with_capacity(vkeys.len());
+    for ((unit, slot, _), key) in files.roll.keys().zip(known_keys.get_or_parse_all(&vkeys)) {
         check_unit(unit)?;
         let name = format!("{}/{unit}/{slot}", manifest.header.election);
-        let key = known_keys
-            .get_or_parse(vkey)
-            .map_err(|error| bad_manifest(format!("the key of `{unit}` {slot}: {error}")))?;
+        let key =
+            key.map_err(|error| bad_manifest(format!("the key of `{unit}` {slot}: {error}")))?;
         if key.algorithm() != Algorithm::Ed25519 || key.name().as_str() != name {
             return Err(bad_manifest(format!(
                 "the key of `{unit}` {slot} is not a signing key named `{name}`"

@@ -19,6 +19,7 @@ mod signed_checkpoint;
 mod signed_note;
 mod signer;
 mod time;
+mod torsion;
 
 pub use checkpoint::{Checkpoint, CheckpointError};
 pub use decimal::parse_decimal;

@@ -1,5 +1,7 @@
 //! Tests keys as text, and which keys are refused.
 
+use curve25519_dalek::constants::EIGHT_TORSION;
+use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
 use proptest::prelude::*;
 use tlog::{
     Algorithm, CosignerKey, Hash, KeyError, KeyId, SecretKeyError, SignerKey, UnixSeconds,
@@ -112,6 +114,34 @@ fn a_key_that_verifiers_disagree_about_is_not_enrolled() {
     ] {
         let key = VerifierKey::new(name("k"), Algorithm::Ed25519, &hex32(&public));
         assert_eq!(key, Err(error), "{public}");
+    }
+}
+
+/// The torsion of two keys cancels in the sum of all, and in every subset that has both.
+#[test]
+fn parse_all_refuses_the_keys_that_parse_refuses() {
+    let sound: Vec<VerifierKey> = (0..300)
+        .map(|number| signer(&format!("k{number}")).verifier().clone())
+        .collect();
+    let with_torsion = |key: &VerifierKey, torsion: EdwardsPoint| {
+        let point = CompressedEdwardsY(*key.public_bytes())
+            .decompress()
+            .unwrap();
+        let bytes = [&[1], &(point + torsion).compress().0[..]].concat();
+        let id = tlog::sha256(&[b"k\n", &bytes[..]].concat()).to_hex();
+        format!("k+{id:.8}+{}", b64::encode(bytes))
+    };
+    for (order, torsion) in EIGHT_TORSION.into_iter().enumerate() {
+        let mut texts: Vec<String> = sound.iter().map(ToString::to_string).collect();
+        texts[order] = with_torsion(&sound[order], torsion);
+        texts[299] = with_torsion(&sound[299], -torsion);
+        texts[100] = "no key".to_owned();
+        let texts: Vec<&str> = texts.iter().map(String::as_str).collect();
+        let keys = VerifierKey::parse_all(&texts);
+        let one_by_one: Vec<_> = texts.iter().map(|it| VerifierKey::parse(it)).collect();
+        assert_eq!(keys, one_by_one);
+        let refused = keys.iter().filter(|it| **it == Err(KeyError::Torsion));
+        assert_eq!(refused.count(), if order == 0 { 0 } else { 2 });
     }
 }
 

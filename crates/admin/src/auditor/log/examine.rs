@@ -4,7 +4,6 @@
 //! examined while the rules are applied to the leaves of the previous ones.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use ledger::{ExaminedNote, KnownKeys};
 use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
@@ -17,9 +16,6 @@ use super::hashes::HashTree;
 
 /// Files for each thread that are examined together. Twice as many are in memory.
 const FILES_PER_THREAD: usize = 4;
-
-/// Keys that one thread examines at a time.
-const KEYS_PER_BATCH: usize = 64;
 
 /// Examines all files of the tree, and passes the leaves of each file to `apply`, in order.
 pub(super) fn examine_in_order<E: From<FileError> + Send>(
@@ -70,7 +66,7 @@ fn examine_file(
 }
 
 /// The keys of every version, people's and the roll's, examined on all threads.
-pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
+pub(super) fn known_keys(election: &Election) -> KnownKeys {
     let mut people_keys = Vec::new();
     let mut key_texts = BTreeSet::new();
     for version in election.versions() {
@@ -80,10 +76,8 @@ pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
     }
     key_texts.extend(people_keys.iter().map(String::as_str));
     let key_texts: Vec<_> = key_texts.into_iter().collect();
-    let batches = key_texts.par_chunks(KEYS_PER_BATCH);
-    let examined = batches.map(KnownKeys::from_vkeys);
-    Arc::new(examined.reduce(KnownKeys::none, |mut known, batch_keys| {
-        known.join(&batch_keys);
-        known
-    }))
+    // Keys cost less in large batches, so each thread gets one.
+    let batch_size = key_texts.len().div_ceil(rayon::current_num_threads());
+    let batches = key_texts.par_chunks(batch_size.max(1));
+    KnownKeys::join(batches.map(KnownKeys::from_vkeys).collect())
 }
