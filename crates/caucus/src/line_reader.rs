@@ -43,7 +43,7 @@ impl<'a> Lines<'a> {
             if content.is_empty() {
                 return Err(LineError::new(number, "the line is empty"));
             }
-            if let Some(character) = content.chars().find(|character| !is_visible(*character)) {
+            if let Some(character) = first_invisible(content) {
                 let code = u32::from(character);
                 let what =
                     alloc::format!("the invisible character U+{code:04X} is not allowed here");
@@ -155,6 +155,17 @@ const fn is_visible(character: char) -> bool {
             | '\u{fff9}'..='\u{ffff}'
             | '\u{e0000}'..='\u{e007f}'
     )
+}
+
+/// A roll has megabytes of ASCII, which are checked many bytes at a time.
+fn first_invisible(line: &str) -> Option<char> {
+    let bytes = line.bytes();
+    if bytes.fold(true, |is_plain, byte| {
+        is_plain & matches!(byte, b' '..=b'~')
+    }) {
+        return None;
+    }
+    line.chars().find(|character| !is_visible(*character))
 }
 
 #[cfg(test)]

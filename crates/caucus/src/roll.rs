@@ -4,6 +4,7 @@
 use alloc::collections::btree_map::Entry;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::fmt;
 
 use crate::id::UnitId;
@@ -11,6 +12,8 @@ use crate::line_reader::{LineError, Lines, field};
 
 const KEY_MAX: usize = 256;
 const HASH_LEN: usize = 44;
+
+const LISTED_TWICE: &str = "a unit has one key for each slot, and each voucher only once";
 
 crate::words! {
     /// Who has a unit's key. The chair's key and the spare count as one signer, the secretary's key as another.
@@ -53,18 +56,33 @@ impl Roll {
     /// Reads a roll file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
-        let mut roll = Self::default();
+        // Maps are built from sorted lists several times as fast as entry by entry.
+        let mut keys: Vec<((UnitId, Slot), String)> = Vec::new();
+        let mut vouchers = Vec::new();
         let mut last: Option<&str> = None;
         while let Some(line) = lines.peek() {
             if last.is_some_and(|last| last >= line) {
                 return Err(lines.error("lines must ascend, each once"));
             }
             let entry = RollEntry::parse_line(line).map_err(|what| lines.error(what))?;
-            roll.insert(entry).map_err(|what| lines.error(what))?;
+            match entry.kind {
+                RollKind::Key { slot, vkey } => {
+                    let owner = (entry.unit, slot);
+                    // The lines ascend, so two keys of one slot are neighbours.
+                    if keys.last().is_some_and(|(previous, _)| *previous == owner) {
+                        return Err(lines.error(LISTED_TWICE));
+                    }
+                    keys.push((owner, vkey));
+                }
+                RollKind::Voucher { hash } => vouchers.push((entry.unit, hash)),
+            }
             last = Some(line);
             lines.advance();
         }
-        Ok(roll)
+        Ok(Self {
+            keys: BTreeMap::from_iter(keys),
+            vouchers: BTreeSet::from_iter(vouchers),
+        })
     }
 
     /// Adds an entry. A second key for one slot, or a voucher that the roll already has, is an error.
@@ -83,7 +101,7 @@ impl Roll {
         if is_new {
             Ok(())
         } else {
-            Err("a unit has one key for each slot, and each voucher only once".to_string())
+            Err(LISTED_TWICE.to_string())
         }
     }
 

@@ -114,12 +114,9 @@ impl<'b> FileCache<'b> {
 /// Checks that chairs' keys are named for their unit and slot, belong to units of the roster, and appear only
 /// once. Whether a key is safe is checked when it is used, because there may be hundreds of thousands.
 fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), String> {
-    let public_key = |vkey: &str| vkey.splitn(3, '+').nth(2).map(ToString::to_string);
-    let mut keys: BTreeSet<Option<String>> = manifest
-        .keys
-        .iter()
-        .map(|person| public_key(&person.key.to_string()))
-        .collect();
+    let people = manifest.keys.iter();
+    let people_keys: Vec<String> = people.map(|person| person.key.to_string()).collect();
+    let mut keys: BTreeSet<Option<&str>> = people_keys.iter().map(|it| public_key(it)).collect();
     for (unit, slot, vkey) in roll.keys() {
         let name = format!("{}/{unit}/{slot}", manifest.header.election);
         if vkey.split('+').next() != Some(name.as_str()) {
@@ -132,11 +129,16 @@ fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result
         }
     }
     let key_units = roll.keys().map(|(unit, _, _)| unit);
-    let mut units = key_units.chain(roll.vouchers().map(|(unit, _)| unit));
-    match units.find(|unit| roster.unit(unit).is_none()) {
+    let mut units = Vec::from_iter(key_units.chain(roll.vouchers().map(|(unit, _)| unit)));
+    units.dedup();
+    match units.into_iter().find(|unit| roster.unit(unit).is_none()) {
         Some(unit) => Err(format!("there is no unit `{unit}` in the roster")),
         None => Ok(()),
     }
+}
+
+fn public_key(vkey: &str) -> Option<&str> {
+    vkey.splitn(3, '+').nth(2)
 }
 
 struct FileOfVersion<'b> {
