@@ -58,8 +58,12 @@ pub fn refresh(path: &Path, bytes: &[u8]) -> io::Result<()> {
 
 /// Writes a new file below the [path](Unfinished::path) of an unfinished folder, which flushes it later.
 pub fn write_inside(path: &Path, bytes: impl AsRef<[u8]>, access: Access) -> io::Result<()> {
-    fs::create_dir_all(folder_of(path))?;
-    create_file(path, access)?.write_all(bytes.as_ref())
+    // An archive has thousands of files in one folder, so the folder is made only if it is missing.
+    let file = create_file(path, access).or_else(|_| {
+        fs::create_dir_all(folder_of(path))?;
+        create_file(path, access)
+    });
+    file?.write_all(bytes.as_ref())
 }
 
 /// A file or folder under its hidden name. If it is dropped, it is removed.

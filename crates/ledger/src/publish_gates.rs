@@ -4,6 +4,7 @@
 //! its county's, else the one about everything. So an act about everything writes one row, no matter how many units
 //! there are.
 
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{CountyId, Roster, Unit, UnitKind};
@@ -42,8 +43,7 @@ pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope
     if let Scope::County(id) = scope
         && RuleLevel::WHOLE_COUNTIES.is_in_rule_file(tables)?
         && !rows::UNITS.scan(tables, &[], 1)?.is_empty()
-        // The sections of a county follow from the counties' lines alone.
-        && let Ok(roster) = Roster::new(rows::counties(tables)?, [])
+        && let Some(roster) = roster_of_counties(tables)?
     {
         return Ok(roster
             .sections_of(id)
@@ -51,6 +51,14 @@ pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope
             .collect());
     }
     Ok(alloc::vec![scope.clone()])
+}
+
+/// The sections of a county follow from the counties' lines alone, so no unit is read for this.
+fn roster_of_counties<T: Tables>(tables: &T) -> Result<Option<Arc<Roster>>, Fault> {
+    if let Some(roster) = tables.kept_roster() {
+        return Ok(Some(roster));
+    }
+    Ok(Roster::new(rows::counties(tables)?, []).ok().map(Arc::new))
 }
 
 /// Publishes or withholds a scope. `old_row` is the gate that has decided about it so far.

@@ -2,11 +2,12 @@
 
 use alloc::collections::BTreeSet;
 use alloc::string::ToString as _;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{UnitId, UnitKind, Worksheet};
 use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Role, Scope, StatedReason};
-use tlog::{LeafIndex, UnixSeconds};
+use tlog::{LeafIndex, SignedNote, UnixSeconds};
 
 use super::View;
 use crate::key_index::{KeyGroup, keys_in};
@@ -44,7 +45,13 @@ impl<T: Tables> View<'_, T> {
     pub fn changes(&self, from: LeafIndex, limit: usize) -> Result<Vec<LeafChange>, Fault> {
         let size = self.tree_size()?.get();
         let indices = (from.get()..size).take(limit).map(LeafIndex::new);
-        indices.map(|index| self.leaf_change(index)).collect()
+        let changes = indices.map(|index| self.leaf_change(index, self.unit_changes(index)?));
+        changes.collect()
+    }
+
+    /// The content of a leaf of the tree.
+    pub fn parsed_leaf(&self, index: LeafIndex) -> Result<Arc<Leaf>, Fault> {
+        rows::parsed_leaf(self.tables, index)
     }
 
     /// What the leaf `index` did to units, without reading the leaf itself: acts about a county or about everything
@@ -120,9 +127,12 @@ impl<T: Tables> View<'_, T> {
         leaves.dedup();
         let mut trail = Vec::with_capacity(leaves.len());
         for index in leaves {
-            let mut change = self.leaf_change(index)?;
-            change.units.retain(|change| change.unit == *id);
-            trail.push(change);
+            // One leaf may have changed every unit, so the other changes are not copied.
+            let changes = rows::UNIT_CHANGES.get_shared(self.tables, &index)?;
+            let changes = changes.as_deref().map_or_default(Vec::as_slice);
+            let position = changes.binary_search_by(|change| change.unit.cmp(id));
+            let own_change = position.ok().and_then(|position| changes.get(position));
+            trail.push(self.leaf_change(index, Vec::from_iter(own_change.cloned()))?);
         }
         Ok(trail)
     }
@@ -199,25 +209,29 @@ impl<T: Tables> View<'_, T> {
         Ok(staleness::signed_at(self.tables, leaf)?.map(|signed_at| Recovery { leaf, signed_at }))
     }
 
-    fn leaf_change(&self, index: LeafIndex) -> Result<LeafChange, Fault> {
+    fn leaf_change(&self, index: LeafIndex, units: Vec<UnitChange>) -> Result<LeafChange, Fault> {
         let bytes = rows::leaf(self.tables, index)?;
         let bytes = bytes.ok_or(corrupt(Table::Leaf, "a leaf of a trail is missing"))?;
-        let (leaf, note) = rows::parsed_leaf_and_note(self.tables, index)?;
-        let signatures = note.iter().flat_map(tlog::SignedNote::signatures);
+        let leaf = rows::leaf_ref(self.tables, index)?;
+        let content = rows::parsed_leaf_by_ref(self.tables, &leaf)?;
+        let is_signed = content.kind() != LeafKind::Totals;
+        let note = is_signed.then(|| SignedNote::parse(&bytes)).transpose();
+        let note = note.map_err(|_| corrupt(Table::Leaf, "a leaf does not parse"))?;
+        let signatures = note.iter().flat_map(SignedNote::signatures);
         Ok(LeafChange {
-            leaf: LeafRef::new(index, tlog::leaf_hash(&bytes)),
-            kind: leaf.kind(),
+            leaf,
+            kind: content.kind(),
             signers: signatures.map(KeyReference::of_line).collect(),
-            signed_at: leaf.header().map(|header| header.time),
-            scope: scope_of(leaf),
-            units: self.unit_changes(index)?,
+            signed_at: content.header().map(|header| header.time),
+            scope: scope_of(&content),
+            units,
         })
     }
 }
 
-fn scope_of(leaf: Leaf) -> Option<Scope> {
+fn scope_of(leaf: &Leaf) -> Option<Scope> {
     if let Leaf::Publish(gate) | Leaf::Hold(gate) = leaf {
-        Some(gate.scope)
+        Some(gate.scope.clone())
     } else {
         None
     }

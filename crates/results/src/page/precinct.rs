@@ -5,18 +5,16 @@ use std::collections::BTreeMap;
 use caucus::{
     ContestRules, FindingCode, GroupId, Ranking, ResultRow, Score, Standing, UnitId, Worksheet,
 };
-use ledger::{Fault, FindingState, Release, Tables, UnitView, View, WorthInputs};
+use ledger::{Fault, FindingState, LeafChange, Release, Tables, UnitView, View, WorthInputs};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
+use super::story::{MAX_EVENTS, recent_trail};
 use super::{Story, is_published};
 use crate::canvass::overrule_reason;
 use crate::decimal::SDE_DECIMALS;
 use crate::names::area_name;
 use crate::summary::current_sheet;
-
-/// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
-const MAX_NOTES: usize = 256;
 
 /// Every unit, ascending by id.
 #[derive(Debug, Clone, Serialize)]
@@ -289,6 +287,7 @@ impl PageSheet {
             let groups = question.groups().iter();
             groups.map(|it| question.whole_group(&it.id).to_string())
         });
+        let trail = recent_trail(view, &unit_view.unit.id)?;
         Ok(Some(Self {
             answers: answers.collect(),
             rules: rules.to_string(),
@@ -303,8 +302,8 @@ impl PageSheet {
             findings: findings(unit_view),
             figures_leaf: source.figures_leaf.get(),
             agreeing: unit_view.confirmations.iter().map(|it| it.get()).collect(),
-            notes: notes(view, &unit_view.unit.id)?,
-            story: Story::read(view, unit_view)?,
+            notes: notes(view, &trail)?,
+            story: Story::of_trail(view, unit_view, &trail)?,
         }))
     }
 }
@@ -337,10 +336,8 @@ fn findings(unit: &UnitView) -> Vec<Finding> {
     findings.map(Finding::new).collect()
 }
 
-fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
-    let trail =
-        view.recent_own_trail(id, tlog::LeafIndex::new(view.tree_size()?.get()), MAX_NOTES)?;
-    let newest = trail.iter().skip(trail.len().saturating_sub(MAX_NOTES));
+fn notes<T: Tables>(view: &View<'_, T>, trail: &[LeafChange]) -> Result<Vec<Note>, Fault> {
+    let newest = trail.iter().skip(trail.len().saturating_sub(MAX_EVENTS));
     let notes = newest.map(|change| {
         let text = view.leaf(change.leaf.index)?.unwrap_or_default();
         Ok(Note {

@@ -12,8 +12,8 @@ use tlog::LeafIndex;
 
 use super::corrections::in_order_of_paper;
 
-/// The largest number of events. If a unit has more, the newest are told; the log has all.
-const MAX_EVENTS: usize = 256;
+/// The largest number of a unit's events, and of its notes. If it has more, the newest are shown; the log has all.
+pub(super) const MAX_EVENTS: usize = 256;
 
 /// The events of one unit.
 #[derive(Debug, Clone, Serialize)]
@@ -67,11 +67,17 @@ impl Story {
     /// Reads a unit's story with all its contests, whether or not the unit is published.
     pub fn read<T: Tables>(view: &View<'_, T>, unit_view: &UnitView) -> Result<Self, Fault> {
         let view = &view.of_contest(None);
-        let id = &unit_view.unit.id;
-        let end = LeafIndex::new(view.tree_size()?.get());
-        let trail = view.recent_own_trail(id, end, MAX_EVENTS)?;
+        Self::of_trail(view, unit_view, &recent_trail(view, &unit_view.unit.id)?)
+    }
+
+    /// `view` covers the whole election, and `trail` is the unit's [`recent_trail`].
+    pub(super) fn of_trail<T: Tables>(
+        view: &View<'_, T>,
+        unit_view: &UnitView,
+        trail: &[LeafChange],
+    ) -> Result<Self, Fault> {
         let mut events = match view.shared_rules()? {
-            Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
+            Some(rules) => events(view, rules.of_unit(&unit_view.unit), trail)?,
             None => Vec::new(),
         };
         for event in events.iter_mut().filter(|it| it.kind == "cells_corrected") {
@@ -83,9 +89,16 @@ impl Story {
         events.drain(..events.len().saturating_sub(MAX_EVENTS));
         Ok(Self {
             events,
-            certification: certification(view, id, &trail)?,
+            certification: certification(view, &unit_view.unit.id, trail)?,
         })
     }
+}
+
+pub(super) fn recent_trail<T: Tables>(
+    view: &View<'_, T>,
+    id: &UnitId,
+) -> Result<Vec<LeafChange>, Fault> {
+    view.recent_own_trail(id, LeafIndex::new(view.tree_size()?.get()), MAX_EVENTS)
 }
 
 fn events<T: Tables>(
@@ -96,9 +109,7 @@ fn events<T: Tables>(
     let figures_now = figures_after(view, trail)?;
     let mut events = Vec::new();
     for (position, change) in trail.iter().enumerate() {
-        let Some(leaf) = leaf_of(view, change)? else {
-            continue;
-        };
+        let leaf = view.parsed_leaf(change.leaf.index)?;
         if view.is_certification(change.leaf.index)? {
             let mut event = StoryEvent::new("certified", change, &leaf);
             // Its reason is a hash.
@@ -151,9 +162,13 @@ fn certification<T: Tables>(
     }
     for change in trail.iter().rev() {
         if view.is_certification(change.leaf.index)?
-            && let Some(Leaf::Close(close)) = leaf_of(view, change)?
+            && let Leaf::Close(close) = &*view.parsed_leaf(change.leaf.index)?
             && let Some(totals) = close.certified_totals()
         {
+            let last_change = trail.iter().rfind(|it| !it.units.is_empty());
+            if last_change.is_some_and(|it| it.leaf.index < totals.index) {
+                return Ok("included");
+            }
             let certified = view.recent_own_trail(id, totals.index, MAX_EVENTS)?;
             let certified = figures_after(view, &certified)?;
             let is_same = certified == figures_after(view, trail)?;
@@ -161,11 +176,6 @@ fn certification<T: Tables>(
         }
     }
     Ok("none")
-}
-
-fn leaf_of<T: Tables>(view: &View<'_, T>, change: &LeafChange) -> Result<Option<Leaf>, Fault> {
-    let entry = view.leaf(change.leaf.index)?.unwrap_or_default();
-    Ok(Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf))
 }
 
 impl StoryEvent {

@@ -17,8 +17,10 @@ use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{State, VerifyError, verify_and_read};
 use admin::page_files::uncompressed_files;
 use assets::pages::{PageFiles, security_policy};
+use caucus::Unit;
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
+use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
 use receipt::{Fingerprint, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
@@ -128,28 +130,40 @@ fn write_documents(
         corrections: corrections(view)?,
         disputes: DisputeLog::read(view)?,
     };
-    write_lists(documents, "", view, &history)?;
-    let contests = view.contests()?;
-    for contest_view in &contests {
-        if let Some(id) = contest_view.contest() {
-            let prefix = format!("contest/{id}/");
-            write_lists(documents, &prefix, contest_view, &history)?;
-            write_tables(documents, &prefix, contest_view, as_of)?;
-        }
-    }
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
         documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    if let Some(worth) = WorthInputs::read(view)? {
-        for unit in worth.roster.units() {
-            let name = format!("precinct/{}", unit.id);
-            documents.write_json(&name, &Precinct::read_with_worth(view, &worth, &unit.id)?)?;
-        }
-    }
-    write_codes(documents, state)?;
-    // As on a node, a table without the name of a contest is that of the first.
-    let first_contest = contests.first().unwrap_or(view);
-    write_tables(documents, "", first_contest, as_of)
+    let contests = view.contests()?;
+    let write_whole_election = || {
+        write_lists(documents, "", view, &history)?;
+        write_codes(documents, state)?;
+        // As on a node, a table without the name of a contest is that of the first.
+        write_tables(documents, "", contests.first().unwrap_or(view), as_of)
+    };
+    let write_contest = |contest_view: &View<'_, State<'_>>| {
+        let Some(id) = contest_view.contest() else {
+            return Ok(());
+        };
+        let prefix = format!("contest/{id}/");
+        write_lists(documents, &prefix, contest_view, &history)?;
+        write_tables(documents, &prefix, contest_view, as_of)
+    };
+    let (whole_election, parts) = rayon::join(write_whole_election, || {
+        contests.par_iter().try_for_each(write_contest)?;
+        write_precincts(documents, view)
+    });
+    whole_election.and(parts)
+}
+
+fn write_precincts(documents: &Documents<'_>, view: &View<'_, State<'_>>) -> Result<(), PageError> {
+    let Some(worth) = WorthInputs::read(view)? else {
+        return Ok(());
+    };
+    let units: Vec<&Unit> = worth.roster.units().collect();
+    units.par_iter().try_for_each(|unit| {
+        let precinct = Precinct::read_with_worth(view, &worth, &unit.id)?;
+        Ok(documents.write_json(&format!("precinct/{}", unit.id), &precinct)?)
+    })
 }
 
 /// Writes the codes of all leaves about a precinct, and those of certifications with an empty precinct. They are split

@@ -11,11 +11,16 @@ use ledger::{
     Absorb, CachedValue, Changes, ExaminedNote, Fault, KeyGroup, Memory, Row, Table, Tables, Value,
     Visit,
 };
+use parking_lot::RwLock;
 use tlog::{EntryBundle, Hash, LeafHash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
 use super::hashes::HashTree;
 use super::submission_ids::SubmissionIds;
+
+/// The number of leaves that stay in memory once the replay has ended. That is several for each precinct of the largest
+/// election, whose pages and tables read each current report many times.
+const MAX_CACHED_LEAVES: usize = 100_000;
 
 /// Whether a state has the trails and moves of units. Every leaf adds some, and only the rules of an election with
 /// safeguards read them. Without them a view finds no history, no correction and no certification.
@@ -48,6 +53,21 @@ pub struct State<'f> {
     digest: Option<(Vec<u8>, Value)>,
     /// The roster in force, once it was read.
     roster: OnceLock<Arc<Roster>>,
+    /// `None` during the replay, which reads few leaves twice.
+    cache: Option<LeafCache>,
+}
+
+#[derive(Debug, Default)]
+struct LeafCache {
+    bytes: RwLock<HashMap<u64, Value>>,
+    parsed: RwLock<HashMap<Hash, CachedValue>>,
+}
+
+fn insert_if_room<K: Eq + std::hash::Hash, V>(cache: &RwLock<HashMap<K, V>>, key: K, value: V) {
+    let mut cache = cache.write();
+    if cache.len() < MAX_CACHED_LEAVES {
+        cache.insert(key, value);
+    }
 }
 
 impl<'f> State<'f> {
@@ -65,7 +85,13 @@ impl<'f> State<'f> {
             pending: BTreeMap::new(),
             digest: None,
             roster: OnceLock::new(),
+            cache: None,
         }
+    }
+
+    /// Call this after the last leaf was replayed.
+    pub(super) fn finish_replay(&mut self) {
+        self.cache = Some(LeafCache::default());
     }
 
     /// The hash of each leaf, and the unit that it is about. This reads no leaf again.
@@ -98,6 +124,17 @@ impl<'f> State<'f> {
     }
 
     fn leaf(&self, index: u64) -> Result<Option<Value>, Fault> {
+        let Some(cache) = &self.cache else {
+            return self.read_leaf(index);
+        };
+        if let Some(leaf) = cache.bytes.read().get(&index) {
+            return Ok(Some(leaf.clone()));
+        }
+        let leaf = self.read_leaf(index)?;
+        Ok(leaf.inspect(|leaf| insert_if_room(&cache.bytes, index, leaf.clone())))
+    }
+
+    fn read_leaf(&self, index: u64) -> Result<Option<Value>, Fault> {
         if let Some(pending) = self.pending.get(&index) {
             return Ok(Some(pending.clone()));
         }
@@ -218,7 +255,14 @@ impl Tables for State<'_> {
     }
 
     fn recall(&self, hash: &Hash) -> Option<CachedValue> {
-        self.memory.recall(hash)
+        let cached = || self.cache.as_ref()?.parsed.read().get(hash).cloned();
+        self.memory.recall(hash).or_else(cached)
+    }
+
+    fn remember(&self, hash: &Hash, parsed: &CachedValue) {
+        if let Some(cache) = &self.cache {
+            insert_if_room(&cache.parsed, *hash, Arc::clone(parsed));
+        }
     }
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {

@@ -163,7 +163,7 @@ fn verify_with<R>(
 ) -> Result<R, VerifyError> {
     let (tree, cosignatures) = cosigned_tree(folder, bundle, election)?;
     let empty = Replay::new(&bundle.files, State::new(folder, &tree, history));
-    let state = replay(folder, election, &tree, empty, |replay, leaves| {
+    let mut state = replay(folder, election, &tree, empty, |replay, leaves| {
         let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
         replay.state_mut().begin_file(&leaves);
         for leaf in leaves {
@@ -172,6 +172,7 @@ fn verify_with<R>(
         replay.state_mut().finish_file(&lengths);
         Ok(())
     })?;
+    state.finish_replay();
     let view = View::new(&state);
     let counts = view.unit_counts()?;
     let results = view.results_for_readers(Basis::Reported)?;
