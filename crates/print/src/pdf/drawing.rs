@@ -59,10 +59,13 @@ pub(crate) struct QrImage {
 }
 
 impl QrImage {
-    /// Encodes a text with a fixed mask. Scanners read all eight masks, and rating them would take most of the time of
-    /// drawing a card. This is the mask that the rating prefers most often for cards.
     pub(crate) fn of_text(text: &str) -> QrResult<Self> {
-        let bits = bits::encode_auto(text.as_bytes(), EC_LEVEL)?;
+        Self::of_bits(bits::encode_auto(text.as_bytes(), EC_LEVEL)?)
+    }
+
+    /// The mask is fixed. Scanners read all eight masks, and rating them would take most of the time of drawing a card
+    /// or a sheet. This is the mask that the rating prefers most often for cards.
+    pub(crate) fn of_bits(bits: bits::Bits) -> QrResult<Self> {
         let version = bits.version();
         let (data, correction) = ec::construct_codewords(&bits.into_bytes(), version, EC_LEVEL)?;
         let mut canvas = Canvas::new(version, EC_LEVEL);
@@ -72,7 +75,7 @@ impl QrImage {
         Ok(Self::of_squares(version, &canvas.into_colors()))
     }
 
-    pub(crate) fn of_squares(version: Version, squares: &[Color]) -> Self {
+    fn of_squares(version: Version, squares: &[Color]) -> Self {
         let half_byte = |square: Option<&Color>| square.map_or(0xF, |it| it.select(0, 0xF));
         let mut rows = Vec::new();
         for row in squares.chunks(version.width().unsigned_abs().into()) {

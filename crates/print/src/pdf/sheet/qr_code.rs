@@ -20,9 +20,9 @@
 //! An added candidate moves the rows. `groups` and `check` tell a reader that a sheet was printed before. The text is
 //! short and mostly digits, which keeps the squares at 1.2 mm or more, for blurred photographs.
 
+use qrcode::Version;
 use qrcode::bits::Bits;
 use qrcode::types::QrResult;
-use qrcode::{QrCode, Version};
 use receipt::Fingerprint;
 
 use super::SheetPage;
@@ -39,14 +39,13 @@ impl SheetPage<'_> {
         };
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
-        let qr = self.qr_code(3).or_else(|_| self.qr_code(4))?;
-        let code = QrImage::of_squares(qr.version(), &qr.into_colors());
+        let code = QrImage::of_bits(self.qr_bits(3).or_else(|_| self.qr_bits(4))?)?;
         let corner = (QR_AREA.x, -QR_AREA.y - QR_AREA.height);
         canvas.drawing.draw_qr(code, corner, QR_AREA.width);
         Ok(())
     }
 
-    fn qr_code(&self, version: i16) -> QrResult<QrCode> {
+    fn qr_bits(&self, version: i16) -> QrResult<Bits> {
         let fingerprint = Fingerprint::of(*self.election.genesis())
             .to_string()
             .replace('-', "");
@@ -62,7 +61,7 @@ impl SheetPage<'_> {
             bits.push_byte_data(format!(" {}", unit.id).as_bytes())?;
         }
         bits.push_terminator(EC_LEVEL)?;
-        QrCode::with_bits(bits, EC_LEVEL)
+        Ok(bits)
     }
 
     fn grid_digits(&self) -> String {
