@@ -21,6 +21,8 @@ pub enum Subject {
     Public,
     /// Figures. Under an embargo the request is signed with the reading key.
     Figures,
+    /// Figures that the node computes by trying an act, which may touch every precinct.
+    Preview,
     /// Figures in a file that the node may have to write first.
     File,
 }
@@ -70,7 +72,7 @@ requests! {
     Public RetireRequest => election_client::ElectionClient.retire -> v1::RetireResponse;
     Public SubmitRequest => submissions_client::SubmissionsClient.submit -> v1::SubmitResponse;
     Public SucceedRequest => cluster_client::ClusterClient.succeed -> v1::SucceedResponse;
-    Figures GetEffectRequest => effects_client::EffectsClient.get_effect -> v1::ActEffect;
+    Preview GetEffectRequest => effects_client::EffectsClient.get_effect -> v1::ActEffect;
     Figures GetEntriesRequest => transparency_client::TransparencyClient.get_entries -> v1::GetEntriesResponse;
     Figures GetOutlookRequest => results_client::ResultsClient.get_outlook -> v1::Outlook;
     Figures GetReceiptRequest => receipts_client::ReceiptsClient.get_receipt -> v1::GetReceiptResponse;

@@ -258,9 +258,10 @@ impl Connections {
     }
 
     /// After this time a node counts as not responding.
-    pub(crate) const fn timeout<R: Request>(&self) -> Duration {
+    pub(crate) fn timeout<R: Request>(&self) -> Duration {
         CONNECT_TIMEOUT.saturating_add(match R::SUBJECT {
             Subject::Public | Subject::Figures => self.patience,
+            Subject::Preview => self.patience.max(LONG_PATIENCE),
             Subject::File => FILE_TIMEOUT,
         })
     }
