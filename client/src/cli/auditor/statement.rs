@@ -17,6 +17,7 @@ use super::log::verify::{LATER_LEAVES, LogSource};
 use super::log::{source, time_zone};
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::paper_size::PaperSize;
+use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
     CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names, warn,
 };
@@ -47,7 +48,7 @@ pub(crate) struct PrintStatement {
     #[arg(long)]
     precincts: bool,
     /// The time zone, such as America/Chicago [default: that of the nodes or the archive].
-    #[arg(long, value_name = "ZONE", value_parser = time_zone::parse)]
+    #[arg(long, value_name = "ZONE", value_parser = parse_zone)]
     time_zone: Option<TimeZone>,
     #[command(flatten)]
     readers: ReadersFlag,
@@ -79,7 +80,7 @@ impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let (log, state, progress) = self.replay_to_certification(output).await?;
         let view = View::new(&state);
-        let zone = self.zone().await;
+        let zone = self.zone().await?;
         let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
@@ -177,16 +178,18 @@ impl PrintStatement {
     }
 
     /// The machine's own zone is never used, because the bytes would depend on it.
-    async fn zone(&self) -> TimeZone {
+    async fn zone(&self) -> CliResult<TimeZone> {
         let LogSource { from, remote, .. } = &self.source;
         let zone = match &self.time_zone {
             Some(zone) => Some(zone.clone()),
-            None => time_zone::read(from.as_deref(), &remote.network).await,
+            None => time_zone::read(from.as_deref(), &remote.network)
+                .await
+                .map_err(|failure| failure.advise("run the command again, or give --time-zone"))?,
         };
-        zone.unwrap_or_else(|| {
+        Ok(zone.unwrap_or_else(|| {
             warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
             TimeZone::UTC
-        })
+        }))
     }
 }
 

@@ -70,7 +70,7 @@ impl Archive {
             fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
         let progress = source::progress(output, "archiving", &election);
         let archive = download(Folder::at(&self.folder), &sources, &bundle, &election).await?;
-        if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
+        if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await? {
             time_zone::write(archive.folder(), &zone).or_unwritable(&self.folder)?;
         }
         let has_page = write_page(archive.folder(), fingerprint);
