@@ -1,6 +1,6 @@
 //! The areas for which figures are summed, and how complete each one is.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 
 use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, Unit};
 use serde::Serialize;
@@ -96,14 +96,20 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
         let place = Level::Pool.with_id(pool.id.as_str());
         areas.push(empty_area(place, &pool.name, pool.district.as_ref()));
     }
+    let mut counts: HashMap<PlaceId<'_>, (Counts, Counts)> = HashMap::new();
     for (unit, row) in publication.unit_rows() {
-        let places = areas_of(publication, unit);
-        for area in areas.iter_mut().filter(|area| places.contains(&area.place)) {
-            area.counts.add_unit(row);
-            if !publication.roster.is_test_line(unit) {
-                area.counts_without_test_line.add_unit(row);
+        let is_test_line = publication.roster.is_test_line(unit);
+        for place in areas_of(publication, unit) {
+            let (all, without_test_line) = counts.entry(place).or_default();
+            all.add_unit(row);
+            if !is_test_line {
+                without_test_line.add_unit(row);
             }
         }
+    }
+    for area in &mut areas {
+        let own_counts = counts.get(&area.place).copied();
+        (area.counts, area.counts_without_test_line) = own_counts.unwrap_or_default();
     }
     areas
 }

@@ -4,7 +4,7 @@
 //! publication. People and delegates are whole numbers and equivalents are exact fractions, so the sums must
 //! be exactly equal.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use caucus::{Basis, ColumnId, GroupId, Score, SheetRules, Standing};
 
@@ -22,7 +22,7 @@ struct Sum {
     sde: Score,
 }
 
-type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
+type Sums<'a> = HashMap<(PlaceId<'a>, Basis), BTreeMap<Option<&'a GroupId>, Sum>>;
 
 /// The rows of an area: one for each group, and in a count one for the room. A whole election with contests has
 /// none for the room.
@@ -104,8 +104,9 @@ fn add_figures<'a>(
     basis: Basis,
     figures: &Figures,
 ) {
+    let area_sums = sums.entry((place, basis)).or_default();
     for (group, columns) in row_layouts(rules) {
-        let sum = sums.entry((place, basis, group)).or_default();
+        let sum = area_sums.entry(group).or_default();
         sum.numbers.resize(columns.len(), 0);
         for (sum, column) in sum.numbers.iter_mut().zip(columns) {
             let number = figures.number(rules, basis, column.id, group);
@@ -145,7 +146,7 @@ fn check_area_sum(
     }
     for (group, columns) in row_layouts(rules) {
         let row = listed_rows.iter().find(|row| row.group.as_ref() == group);
-        let sum = sums.get(&(place, basis, group));
+        let sum = sums.get(&(place, basis)).and_then(|it| it.get(&group));
         let children = areas.iter().filter(|child| child.is_child_of(place));
         let children = children.filter_map(|child| area_rows(publication, basis, child.place));
         let group_rows = children.flatten().filter(|row| row.group.as_ref() == group);

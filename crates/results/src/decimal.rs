@@ -16,7 +16,7 @@ pub(crate) struct Decimal(pub(crate) String);
 
 impl Serialize for Decimal {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let digits = RawValue::from_string(self.0.clone()).map_err(S::Error::custom)?;
+        let digits: &RawValue = serde_json::from_str(&self.0).map_err(S::Error::custom)?;
         digits.serialize(serializer)
     }
 }

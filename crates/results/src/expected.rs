@@ -5,7 +5,7 @@
 //! compared, not numbers: `0.24` is not `0.2400`.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 
 use caucus::{
@@ -166,7 +166,7 @@ impl Key<'_> {
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
     publication: &'a Publication,
-    values: BTreeMap<Key<'a>, ExpectedValue>,
+    values: HashMap<PlaceId<'a>, BTreeMap<Column<'a>, ExpectedValue>>,
 }
 
 struct ExpectedValue {
@@ -180,7 +180,7 @@ impl<'a> ExpectedValues<'a> {
         let mut expected = Self {
             format,
             publication,
-            values: BTreeMap::new(),
+            values: HashMap::new(),
         };
         expected.add_header(publication);
         expected.add_outcomes(&publication.rules);
@@ -217,7 +217,8 @@ impl<'a> ExpectedValues<'a> {
                 text: text.to_string(),
                 is_matched: Cell::new(false),
             };
-            self.values.insert(Key { place, column }, expected);
+            let columns = self.values.entry(place).or_default();
+            columns.insert(column, expected);
         }
     }
 
@@ -430,7 +431,8 @@ impl<'a> ExpectedValues<'a> {
         written: &str,
     ) -> Result<bool, ExportFault> {
         let key = Key { place, column };
-        let Some(expected) = self.values.get(&key) else {
+        let columns = self.values.get(&place);
+        let Some(expected) = columns.and_then(|it| it.get(&column)) else {
             let written = written.to_owned();
             return Err(key.fault(self.format, Difference::Unexpected { written }));
         };
@@ -444,13 +446,15 @@ impl<'a> ExpectedValues<'a> {
 
     /// Returns an error for the first expected value that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        for (key, expected) in &self.values {
-            if !expected.is_matched.get() {
-                let meant = expected.text.clone();
-                return Err(key.fault(self.format, Difference::Missing { meant }));
-            }
-        }
-        Ok(())
+        let missing = self.values.iter().filter_map(|(&place, columns)| {
+            let (&column, expected) = columns.iter().find(|(_, it)| !it.is_matched.get())?;
+            Some((Key { place, column }, expected))
+        });
+        let Some((key, expected)) = missing.min_by_key(|(key, _)| *key) else {
+            return Ok(());
+        };
+        let meant = expected.text.clone();
+        Err(key.fault(self.format, Difference::Missing { meant }))
     }
 }
 

@@ -62,7 +62,7 @@ pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
     ShownReport, UnitRow,
 };
-pub use summary::{OfficialStatus, Progress, Summary, precincts};
+pub use summary::{OfficialStatus, Progress, Summary, current_sheet, precincts};
 
 use std::borrow::Cow;
 
@@ -136,12 +136,7 @@ fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<()
     match format {
         Format::CsvTidy | Format::CsvWide => read_csv::verify(format, &expected, bytes)?,
         Format::Json => json::verify(&expected, bytes)?,
-        Format::Nist => {
-            nist::verify(&expected, bytes)?;
-            if let Some(problem) = nist::check(bytes).into_iter().next() {
-                return Err(problem.into_fault());
-            }
-        }
+        Format::Nist => nist::verify(&expected, bytes)?,
     }
     expected.check_complete()
 }

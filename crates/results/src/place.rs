@@ -22,7 +22,7 @@ words! {
 }
 
 /// The place that a value is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct PlaceId<'a> {
     pub(crate) level: Level,
     /// Its id within its level. Empty if there is only one such place.

@@ -220,7 +220,7 @@ fn sheet_with_sdes<T: Tables>(
 }
 
 /// The part of a unit's current report that these rules cover.
-pub(crate) fn current_sheet<T: Tables>(
+pub fn current_sheet<T: Tables>(
     view: &View<'_, T>,
     unit: &UnitId,
     rules: &SheetRules,

@@ -21,12 +21,12 @@
 mod counts;
 mod tree;
 
-use std::collections::BTreeMap;
+use std::collections::HashMap;
 use std::fmt;
 
 use caucus::words;
 
-use super::index::{DocumentIndex, index_document, target_classes};
+use super::index::{index_document, target_classes};
 use super::input::File;
 use crate::Format;
 use crate::day::{Day, Moment};
@@ -113,13 +113,10 @@ impl Problem {
 pub fn check(bytes: &[u8]) -> Vec<Problem> {
     let unreadable =
         |error: serde_json::Error| vec![Problem::new(ProblemKind::Unreadable, "the file", error)];
-    let index = match index_document(bytes) {
-        Ok(index) => index,
+    let mut problems = match check_references(bytes) {
+        Ok(problems) => problems,
         Err(error) => return unreadable(error),
     };
-    let mut problems = Vec::new();
-    check_references(&index, &mut problems);
-    drop(index);
     match serde_json::from_slice::<File<'_>>(bytes) {
         Ok(file) => check_contents(&file, &mut problems),
         // Repeated names also cause this error, but they are already in the list.
@@ -130,7 +127,7 @@ pub fn check(bytes: &[u8]) -> Vec<Problem> {
     problems
 }
 
-fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
+pub(super) fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
     check_header(file, problems);
     let tree = UnitTree::new(file);
     tree.check(file, problems);
@@ -150,8 +147,11 @@ fn is_xml_id(id: &str) -> bool {
         && id.bytes().all(is_allowed)
 }
 
-fn check_references(index: &DocumentIndex<'_>, problems: &mut Vec<Problem>) {
-    let mut classes: BTreeMap<&str, &str> = BTreeMap::new();
+/// The problems of ids, references and names. It fails if the file is not JSON.
+pub(super) fn check_references(bytes: &[u8]) -> Result<Vec<Problem>, serde_json::Error> {
+    let index = index_document(bytes)?;
+    let mut problems = Vec::new();
+    let mut classes: HashMap<&str, &str> = HashMap::new();
     for (id, class) in &index.ids {
         if !is_xml_id(id) {
             let what = format!("`{id}` does not begin with a letter or has a forbidden character");
@@ -163,25 +163,25 @@ fn check_references(index: &DocumentIndex<'_>, problems: &mut Vec<Problem>) {
         }
     }
     for reference in &index.references {
-        let place = format!("{}.{}", reference.class, reference.field);
         let allowed_classes = target_classes(&reference.field).unwrap_or_default();
-        match classes.get(reference.target.as_ref()) {
-            Some(class) if allowed_classes.contains(class) => {}
-            Some(class) => {
-                let what = format!("`{}` is a {class}", reference.target);
-                problems.push(Problem::new(ProblemKind::WrongClass, place, what));
-            }
-            None => {
-                let what = format!("`{}` is nowhere in the file", reference.target);
-                problems.push(Problem::new(ProblemKind::Dangling, place, what));
-            }
-        }
+        let target = &*reference.target;
+        let (kind, what) = match classes.get(target) {
+            Some(class) if allowed_classes.contains(class) => continue,
+            Some(class) => (ProblemKind::WrongClass, format!("`{target}` is a {class}")),
+            None => (
+                ProblemKind::Dangling,
+                format!("`{target}` is nowhere in the file"),
+            ),
+        };
+        let place = format!("{}.{}", reference.class, reference.field);
+        problems.push(Problem::new(kind, place, what));
     }
     problems.extend_from_slice(&index.other_mismatches);
     for name in &index.repeated_names {
         let what = "is repeated in one object";
         problems.push(Problem::new(ProblemKind::DoubleName, name, what));
     }
+    Ok(problems)
 }
 
 fn check_header(file: &File<'_>, problems: &mut Vec<Problem>) {

@@ -31,6 +31,9 @@ pub(super) struct Reference<'a> {
 
 const CLASS_PREFIX: &str = "ElectionResults.";
 
+/// No count has more fields, and counts are most of a file.
+const USUAL_FIELDS: usize = 8;
+
 /// The fields that an `Other…` field can explain.
 const OTHER_FIELDS: [(&str, &str); 2] = [
     ("Type", "OtherType"),
@@ -141,7 +144,7 @@ impl<'a> Visitor<'a> for ValueVisitor<'_, 'a> {
     }
 
     fn visit_map<A: MapAccess<'a>>(self, mut map: A) -> Result<ChildContent<'a>, A::Error> {
-        let mut fields: Vec<(Cow<'a, str>, ChildContent<'a>)> = Vec::new();
+        let mut fields: Vec<(Cow<'a, str>, ChildContent<'a>)> = Vec::with_capacity(USUAL_FIELDS);
         while let Some(ChildContent::Text(name)) = map.next_key_seed(ValueVisitor(self.0))? {
             let value = map.next_value_seed(ValueVisitor(self.0))?;
             if fields.iter().any(|(other, _)| *other == name) {

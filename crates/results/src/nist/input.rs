@@ -1,7 +1,10 @@
 //! The parts of the document that this crate reads, from any publisher.
 //!
-//! An optional part that is absent is empty or `None`. A number is kept as its digits.
+//! An optional part that is absent is empty or `None`. A number is kept as its digits. Counts are most of a file, so
+//! they borrow their texts from it.
 #![expect(clippy::struct_field_names, reason = "the names are the standard's")]
+
+use std::borrow::Cow;
 
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -110,13 +113,14 @@ pub(super) struct Candidate {
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct BallotCounts<'a> {
-    pub(super) gp_unit_id: String,
-    #[serde(default)]
-    pub(super) r#type: String,
-    #[serde(default)]
-    pub(super) other_type: String,
+    #[serde(borrow)]
+    pub(super) gp_unit_id: Cow<'a, str>,
+    #[serde(borrow, default)]
+    pub(super) r#type: Cow<'a, str>,
+    #[serde(borrow, default)]
+    pub(super) other_type: Cow<'a, str>,
     pub(super) round: Option<i64>,
-    pub(super) device_class: Option<DeviceClass>,
+    pub(super) device_class: Option<Box<DeviceClass>>,
     #[serde(borrow)]
     pub(super) ballots_cast: Option<&'a RawValue>,
     #[serde(borrow)]
@@ -164,13 +168,14 @@ pub(super) struct Selection<'a> {
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct VoteCounts<'a> {
-    pub(super) gp_unit_id: String,
-    #[serde(default)]
-    pub(super) r#type: String,
-    #[serde(default)]
-    pub(super) other_type: String,
+    #[serde(borrow)]
+    pub(super) gp_unit_id: Cow<'a, str>,
+    #[serde(borrow, default)]
+    pub(super) r#type: Cow<'a, str>,
+    #[serde(borrow, default)]
+    pub(super) other_type: Cow<'a, str>,
     pub(super) round: Option<i64>,
-    pub(super) device_class: Option<DeviceClass>,
+    pub(super) device_class: Option<Box<DeviceClass>>,
     #[serde(borrow)]
     pub(super) count: &'a RawValue,
 }

@@ -224,7 +224,7 @@ pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
 pub(super) fn gp_id(place: PlaceId<'_>) -> String {
     match place.id {
         "" => STATE_ID.to_owned(),
-        id => format!("gp-{}-{id}", place.level),
+        id => ["gp-", place.level.as_str(), "-", id].concat(),
     }
 }
 

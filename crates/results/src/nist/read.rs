@@ -3,6 +3,7 @@
 
 use caucus::{Basis, ColumnId};
 
+use super::check::{check_contents, check_references};
 use super::input::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
 use super::{
     BALLOTS, CONTEST_DISTRICT, EARLY, ELECTION, LEAF, LEAF_HASH, LOG_ROOT, LOG_SIZE, POOL,
@@ -14,10 +15,11 @@ use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId, place_of};
 use crate::publication::Mark;
 
-/// Reads the document back and compares every value with the publication.
+/// Reads the document back, compares every value with the publication, and checks the rules of the format.
 pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
-    let file: File<'_> = serde_json::from_slice(bytes)
-        .map_err(|error| ExportFault::unreadable(Format::Nist, &error))?;
+    let unreadable = |error: serde_json::Error| ExportFault::unreadable(Format::Nist, &error);
+    let mut problems = check_references(bytes).map_err(unreadable)?;
+    let file: File<'_> = serde_json::from_slice(bytes).map_err(unreadable)?;
     let checker = ValueChecker(expected);
     checker.check_header(&file)?;
     for gp_unit in &file.gp_unit {
@@ -26,7 +28,9 @@ pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), 
     for election in &file.election {
         checker.check_election(election)?;
     }
-    Ok(())
+    check_contents(&file, &mut problems);
+    let first_problem = problems.into_iter().next();
+    first_problem.map_or(Ok(()), |problem| Err(problem.into_fault()))
 }
 
 fn unexpected(written: &str) -> ExportFault {
@@ -173,10 +177,10 @@ impl ValueChecker<'_, '_> {
         }
         for ballots in &election.ballot_counts {
             let place = parse_gp_id(&ballots.gp_unit_id)?;
-            let count_name = match ballots.r#type.as_str() {
+            let count_name = match &*ballots.r#type {
                 "total" => BALLOTS,
                 EARLY => EARLY,
-                _ => &ballots.other_type,
+                _ => &*ballots.other_type,
             };
             let (contest_id, count_name) = count_name.split_once('.').unwrap_or(("", count_name));
             if count_name == REJECTED && ballots.ballots_cast.is_some() {
@@ -248,16 +252,16 @@ impl ValueChecker<'_, '_> {
                     let column = column_of(name).ok_or_else(|| unexpected(name));
                     column.map(|column| Column::Cell(Basis::Reported, column, group))
                 };
-                let column = match cell.r#type.as_str() {
+                let column = match &*cell.r#type {
                     "total" => Column::RankingTotal(group),
                     EARLY => cell_column(EARLY)?,
                     _ => cell_column(&cell.other_type)?,
                 };
-                let gp_unit_id = &cell.gp_unit_id;
+                let gp_unit_id = &*cell.gp_unit_id;
                 let count = cell.count.get();
                 // The sums of a contest's district are those of the state, which come before them.
                 if gp_unit_id.starts_with(CONTEST_PREFIX)
-                    && *gp_unit_id == contest.election_district_id
+                    && gp_unit_id == contest.election_district_id
                 {
                     self.0.check_repeatable(PlaceId::STATE, column, count)?;
                 } else {

@@ -1,7 +1,7 @@
 //! Writes the document of a publication.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use caucus::{Cell, ColumnId, SheetRules, Standing, Unit, UnitKind};
 use receipt::ElectionKind;
@@ -32,6 +32,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let units = publication.unit_rows();
     let units =
         units.map(|(roster_unit, row)| roster_gp_unit(&publication.rules, roster_unit, row));
+    let unit_ids = unit_ids_by_area(publication);
     let log = publication.log;
     let rules_hash = publication.rules_hash.to_hex();
     let report = OutputReport {
@@ -52,7 +53,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         ],
         gp_unit: areas
             .iter()
-            .map(|area| area_gp_unit(publication, &areas, area))
+            .map(|area| area_gp_unit(publication, &areas, area, &unit_ids))
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
@@ -131,10 +132,26 @@ fn other_identifier<'a>(
     }
 }
 
+/// The ids of the units that are direct parts of each area, ascending.
+fn unit_ids_by_area(publication: &Publication) -> HashMap<PlaceId<'_>, Vec<&str>> {
+    let mut ids: HashMap<_, Vec<_>> = HashMap::new();
+    for unit in publication.roster.units() {
+        let district = publication.section_district_of(unit);
+        for place in district
+            .into_iter()
+            .chain([publication.county_or_pool_of(unit)])
+        {
+            ids.entry(place).or_default().push(unit.id.as_str());
+        }
+    }
+    ids
+}
+
 fn area_gp_unit<'a>(
     publication: &'a Publication,
     areas: &[Area<'a>],
     area: &Area<'a>,
+    unit_ids: &HashMap<PlaceId<'a>, Vec<&'a str>>,
 ) -> OutputGpUnit<'a> {
     let place = area.place;
     let id = |kind| vec![identifier(kind, place.id)];
@@ -157,14 +174,10 @@ fn area_gp_unit<'a>(
         | Level::Contest => ("state", None, Vec::new()),
     };
     let children = areas.iter().filter(|child| child.is_child_of(place));
-    let units = publication.roster.units();
-    let units = units.filter(|unit| {
-        publication.county_or_pool_of(unit) == place
-            || publication.section_district_of(unit) == Some(place)
-    });
+    let units = unit_ids.get(&place).into_iter().flatten();
     let children = children
         .map(|child| child.place)
-        .chain(units.map(|unit| Level::Unit.with_id(unit.id.as_str())))
+        .chain(units.map(|id| Level::Unit.with_id(id)))
         .map(gp_id);
     OutputGpUnit {
         id: gp_id(place),
@@ -335,7 +348,7 @@ fn sheet_wide_numbers(
 
 /// A cell for the released units that have it, and its sums for their areas, by their ids.
 fn cell_numbers(publication: &Publication, areas: &[Area<'_>], cell: &Cell) -> Vec<(String, u64)> {
-    let mut sums: BTreeMap<PlaceId<'_>, u64> = BTreeMap::new();
+    let mut sums: HashMap<PlaceId<'_>, u64> = HashMap::new();
     let mut units = Vec::new();
     for (unit, row) in publication.unit_rows() {
         let figures = row.report.figures();

@@ -1,6 +1,7 @@
 //! Checks the cells of a contest and of the ballots, and whether children add up to their parents.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::iter;
 
 use caucus::ColumnId;
 
@@ -20,9 +21,15 @@ struct Breakdown<'a> {
     devices: Option<[&'a str; 4]>,
 }
 
-/// Cells by unit, kind and part.
+/// Cells by kind, part and unit.
+type Cells<'a> = BTreeMap<CountType<'a>, CellsOfType<'a>>;
+
+/// The cells of one kind, by part and unit.
 #[derive(Default)]
-struct Cells<'a>(BTreeMap<(&'a str, CountType<'a>, Breakdown<'a>), TenThousandths>);
+struct CellsOfType<'a>(BTreeMap<Breakdown<'a>, HashMap<&'a str, TenThousandths>>);
+
+/// The units at which any selection of a contest has a cell of each kind.
+type UnitsByType<'a> = BTreeMap<CountType<'a>, HashSet<&'a str>>;
 
 impl<'a> Breakdown<'a> {
     fn new(round: Option<i64>, devices: Option<&'a DeviceClass>) -> Self {
@@ -33,33 +40,10 @@ impl<'a> Breakdown<'a> {
     }
 }
 
-impl<'a> Cells<'a> {
-    fn cell(
-        &self,
-        unit: &'a str,
-        count_type: CountType<'a>,
-        breakdown: Breakdown<'a>,
-    ) -> Option<TenThousandths> {
-        self.0.get(&(unit, count_type, breakdown)).copied()
-    }
-
+impl CellsOfType<'_> {
     /// Whether a unit has any part of what is counted.
-    fn has(&self, unit: &'a str, count_type: CountType<'a>) -> bool {
-        let mut range = self.0.range((unit, count_type, Breakdown::default())..);
-        let first = range
-            .next()
-            .map(|((unit, count_type, _), _)| (*unit, *count_type));
-        first == Some((unit, count_type))
-    }
-
-    fn count_types(&self) -> BTreeSet<CountType<'a>> {
-        let keys = self.0.keys();
-        keys.map(|(_, count_type, _)| *count_type).collect()
-    }
-
-    fn breakdowns(&self, count_type: CountType<'a>) -> BTreeSet<Breakdown<'a>> {
-        let keys = self.0.keys().filter(|(_, other, _)| *other == count_type);
-        keys.map(|(_, _, breakdown)| *breakdown).collect()
+    fn has(&self, unit: &str) -> bool {
+        self.0.values().any(|counts| counts.contains_key(unit))
     }
 }
 
@@ -76,12 +60,12 @@ pub(super) fn check_ballots(
     election: &Election<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    let mut cells = Cells::default();
-    let mut rejected = Cells::default();
+    let mut cells = Cells::new();
+    let mut rejected = Cells::new();
     for ballots in &election.ballot_counts {
-        let count_type = (ballots.r#type.as_str(), ballots.other_type.as_str());
-        let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_ref());
-        let key = (ballots.gp_unit_id.as_str(), count_type, breakdown);
+        let count_type = (&*ballots.r#type, &*ballots.other_type);
+        let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_deref());
+        let key = (&*ballots.gp_unit_id, count_type, breakdown);
         if let Some(count) = ballots.ballots_rejected {
             add_cell(&mut rejected, "BallotsRejected", key, count.get(), problems);
         }
@@ -91,11 +75,13 @@ pub(super) fn check_ballots(
     }
     check_sums(tree, "BallotCounts", None, &cells, problems);
     check_sums(tree, "BallotsRejected", None, &rejected, problems);
+    let attendees = cells.get(&("other", ATTENDEES));
+    let attendees = attendees.and_then(|it| it.0.get(&Breakdown::default()));
     for unit in tree.units() {
         let Some(participated) = unit.voters_participated else {
             continue;
         };
-        let cast = cells.cell(&unit.id, ("other", ATTENDEES), Breakdown::default());
+        let cast = attendees.and_then(|it| it.get(unit.id.as_str())).copied();
         if cast != Some(TenThousandths::from(participated) * 10_000) {
             let what = format!(
                 "VotersParticipated is `{participated}`, but BallotCounts has no such {ATTENDEES}"
@@ -108,32 +94,36 @@ pub(super) fn check_ballots(
 pub(super) fn check_votes(tree: &UnitTree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
     let selections = contest.contest_selection.iter();
     let selections: Vec<_> = selections.map(|it| (it, cells_of(it, problems))).collect();
-    let cell_keys: BTreeSet<(&str, CountType<'_>)> = selections
-        .iter()
-        .flat_map(|(_, cells)| cells.0.keys())
-        .map(|(unit, count_type, _)| (*unit, *count_type))
-        .collect();
+    let mut units_by_type = UnitsByType::new();
+    for (count_type, cells) in selections.iter().flat_map(|(_, cells)| cells) {
+        let units = cells.0.values().flat_map(HashMap::keys).copied();
+        units_by_type.entry(*count_type).or_default().extend(units);
+    }
     let district = contest.election_district_id.as_str();
     for (selection, cells) in &selections {
-        for (unit, count_type) in cell_keys
-            .iter()
-            .filter(|(unit, count_type)| !cells.has(unit, *count_type))
-        {
+        let mut missing = BTreeSet::new();
+        for (count_type, units) in &units_by_type {
+            let own_cells = cells.get(count_type);
+            let units = units.iter().copied();
+            let units = units.filter(|unit| own_cells.is_none_or(|it| !it.has(unit)));
+            missing.extend(units.map(|unit| (unit, *count_type)));
+        }
+        for (unit, count_type) in missing {
             let place = format!("{} at {unit}", selection.id);
             let what = format!("has no {} where others have", count_type.1);
             problems.push(Problem::new(ProblemKind::MissingCell, place, what));
         }
         check_sums(tree, &selection.id, Some(district), cells, problems);
     }
-    check_complete(tree, district, &cell_keys, problems);
+    check_complete(tree, district, &units_by_type, problems);
 }
 
 fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Cells<'a> {
-    let mut cells = Cells::default();
+    let mut cells = Cells::new();
     for cell in &selection.vote_counts {
-        let count_type = (cell.r#type.as_str(), cell.other_type.as_str());
-        let breakdown = Breakdown::new(cell.round, cell.device_class.as_ref());
-        let key = (cell.gp_unit_id.as_str(), count_type, breakdown);
+        let count_type = (&*cell.r#type, &*cell.other_type);
+        let breakdown = Breakdown::new(cell.round, cell.device_class.as_deref());
+        let key = (&*cell.gp_unit_id, count_type, breakdown);
         add_cell(&mut cells, &selection.id, key, cell.count.get(), problems);
     }
     cells
@@ -146,14 +136,16 @@ fn add_cell<'a>(
     digits: &str,
     problems: &mut Vec<Problem>,
 ) {
-    let (unit, count_type, _) = key;
+    let (unit, count_type, breakdown) = key;
     let mut report = |kind: ProblemKind| {
         let what = format!("{} `{digits}`", type_name(count_type));
         problems.push(Problem::new(kind, format!("{owner} at {unit}"), what));
     };
     match parse_count(digits, number_kind(count_type)) {
         Ok(count) => {
-            if cells.0.insert(key, count).is_some() {
+            let parts = &mut cells.entry(count_type).or_default().0;
+            let counts = parts.entry(breakdown).or_default();
+            if counts.insert(unit, count).is_some() {
                 report(ProblemKind::DoubleCell);
             }
         }
@@ -174,36 +166,32 @@ fn check_sums(
     cells: &Cells<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    let count_types = cells.count_types().into_iter();
-    let breakdowns_by_type: Vec<_> = count_types.map(|it| (it, cells.breakdowns(it))).collect();
     for parent in tree.units() {
+        let all_children: Vec<&str> = tree.children(parent).collect();
+        if all_children.is_empty() {
+            continue;
+        }
         let is_optional = tree.exists_only_as_district(&parent.id) && district != Some(&parent.id);
-        for (count_type, breakdowns) in &breakdowns_by_type {
-            if is_optional && !cells.has(&parent.id, *count_type) {
+        for (count_type, cells) in cells {
+            if is_optional && !cells.has(&parent.id) {
                 continue;
             }
-            let children: Vec<&str> = tree
-                .children(parent)
-                .filter(|child| cells.has(child, *count_type))
-                .collect();
+            let children = all_children.iter().copied();
+            let children: Vec<&str> = children.filter(|child| cells.has(child)).collect();
             if children.is_empty() {
                 continue;
             }
             let place = format!("{owner} at {}", parent.id);
-            if !cells.has(&parent.id, *count_type) {
+            if !cells.has(&parent.id) {
                 let what = format!("has no {}, but its parts do", type_name(*count_type));
                 problems.push(Problem::new(ProblemKind::MissingCell, place, what));
                 continue;
             }
-            for breakdown in breakdowns {
-                let counts = children
-                    .iter()
-                    .map(|id| cells.cell(id, *count_type, *breakdown));
+            for by_unit in cells.0.values() {
+                let counts = children.iter().map(|id| by_unit.get(*id).copied());
                 let counts = counts.collect::<Option<Vec<_>>>();
                 // If the children are divided in another way, they do not add up to this part.
-                let (Some(total), Some(counts)) =
-                    (cells.cell(&parent.id, *count_type, *breakdown), counts)
-                else {
+                let (Some(&total), Some(counts)) = (by_unit.get(parent.id.as_str()), counts) else {
                     continue;
                 };
                 if let Some(what) = sum_mismatch(*count_type, total, &counts) {
@@ -242,15 +230,14 @@ fn decimal(count: TenThousandths) -> String {
 fn check_complete(
     tree: &UnitTree<'_>,
     district: &str,
-    cell_keys: &BTreeSet<(&str, CountType<'_>)>,
+    units_by_type: &UnitsByType<'_>,
     problems: &mut Vec<Problem>,
 ) {
-    let count_types: BTreeSet<CountType<'_>> = cell_keys.iter().map(|(_, it)| *it).collect();
     let district_units = tree.leaf_units(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
         let is_in_district = district_units.contains(unit.id.as_str());
-        for count_type in &count_types {
-            let has_cell = cell_keys.contains(&(unit.id.as_str(), *count_type));
+        for (count_type, units) in units_by_type {
+            let has_cell = units.contains(unit.id.as_str());
             let (problem, what) = match total_status(unit) {
                 Some("completed") if is_in_district && !has_cell => {
                     (ProblemKind::MissingCell, "is completed and has no")
@@ -295,9 +282,9 @@ fn parse_count(digits: &str, kind: NumberKind) -> Result<TenThousandths, Problem
         NumberKind::Decimal if significant.len() > 4 => return Err(ProblemKind::BadNumber),
         NumberKind::Whole | NumberKind::Decimal => {}
     }
-    format!("{whole}{significant:0<4}")
-        .parse()
-        .map_err(|_| ProblemKind::BadNumber)
+    let decimals = significant.bytes().chain(iter::repeat(b'0')).take(4);
+    let values = whole.bytes().chain(decimals).map(|digit| digit - b'0');
+    Ok(values.fold(0, |count, value| count * 10 + TenThousandths::from(value)))
 }
 
 #[cfg(test)]

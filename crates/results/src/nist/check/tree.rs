@@ -1,13 +1,15 @@
 //! The reporting units and their parts. Here a unit is any area: the standard's `GpUnit`, a geopolitical unit.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::{Problem, ProblemKind};
 use crate::nist::input::{File, GpUnit};
 
 /// All reporting units by id.
 pub(super) struct UnitTree<'a> {
-    units: BTreeMap<&'a str, &'a GpUnit>,
+    units: HashMap<&'a str, &'a GpUnit>,
+    /// The same units, ascending by id.
+    sorted_units: Vec<&'a GpUnit>,
     /// The districts of contests that are neither the scope of an election nor a part of another unit.
     districts: BTreeSet<&'a str>,
 }
@@ -26,8 +28,12 @@ impl<'a> UnitTree<'a> {
         }
         let is_device = |unit: &GpUnit| unit.class.ends_with("ReportingDevice");
         let units = file.gp_unit.iter().filter(|unit| !is_device(unit));
+        let units: HashMap<_, _> = units.map(|unit| (unit.id.as_str(), unit)).collect();
+        let mut sorted_units: Vec<&GpUnit> = units.values().copied().collect();
+        sorted_units.sort_unstable_by(|one, next| one.id.cmp(&next.id));
         Self {
-            units: units.map(|unit| (unit.id.as_str(), unit)).collect(),
+            units,
+            sorted_units,
             districts,
         }
     }
@@ -39,7 +45,7 @@ impl<'a> UnitTree<'a> {
 
     /// The units, ascending by id.
     pub(super) fn units(&self) -> impl Iterator<Item = &'a GpUnit> {
-        self.units.values().copied()
+        self.sorted_units.iter().copied()
     }
 
     pub(super) fn unit(&self, id: &str) -> Option<&'a GpUnit> {
@@ -57,9 +63,9 @@ impl<'a> UnitTree<'a> {
     }
 
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
-    pub(super) fn leaf_units(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
-        let mut leaves = BTreeSet::new();
-        let mut visited = BTreeSet::new();
+    pub(super) fn leaf_units(&self, id: &str) -> Result<HashSet<&'a str>, String> {
+        let mut leaves = HashSet::new();
+        let mut visited = HashSet::new();
         let mut pending = vec![id];
         while let Some(id) = pending.pop() {
             let Some(unit) = self.unit(id) else { continue };
@@ -90,7 +96,7 @@ impl<'a> UnitTree<'a> {
                     problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what));
                 }
             }
-            let mut contest_units = BTreeSet::new();
+            let mut contest_units = HashSet::new();
             for contest in &election.contest {
                 let leaves = leaves_of(&contest.election_district_id);
                 let stated = (contest.sub_units_reported, contest.total_sub_units);
@@ -104,13 +110,13 @@ impl<'a> UnitTree<'a> {
         }
     }
 
-    fn completed_count(&self, leaves: &BTreeSet<&str>) -> usize {
+    fn completed_count(&self, leaves: &HashSet<&str>) -> usize {
         let units = leaves.iter().filter_map(|id| self.unit(id));
         let completed = units.filter(|unit| total_status(unit) == Some("completed"));
         completed.count()
     }
 
-    fn check_unit(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
+    fn check_unit(&self, unit: &GpUnit, leaves: &HashSet<&str>, problems: &mut Vec<Problem>) {
         let stated = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
             self.check_totals(&unit.id, stated, leaves, problems);
@@ -124,7 +130,7 @@ impl<'a> UnitTree<'a> {
         &self,
         place: &str,
         (reported, total): (Option<u64>, Option<u64>),
-        leaves: &BTreeSet<&str>,
+        leaves: &HashSet<&str>,
         problems: &mut Vec<Problem>,
     ) {
         for (field, stated, actual) in [
