@@ -6,7 +6,7 @@ use core::iter::Sum;
 
 use num_bigint::BigInt;
 use num_rational::Ratio;
-use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, Zero};
+use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, One, Zero};
 
 use crate::quantity::{Delegates, People};
 
@@ -106,6 +106,10 @@ impl Score {
         if denominator.is_zero() {
             return Self::zero();
         }
+        // Votes are whole numbers, and reducing a fraction takes much longer than all the rest.
+        if denominator.is_one() {
+            return Self(BigRational::from_integer(numerator));
+        }
         Self(BigRational::new(numerator, denominator))
     }
 
@@ -145,6 +149,10 @@ impl Score {
 // Big integers have no upper limit, so neither operation can fail. The checked forms are used because this crate denies
 // the unchecked ones everywhere.
 pub(crate) fn sum(left: &BigRational, right: &BigRational) -> BigRational {
+    if left.is_integer() && right.is_integer() {
+        let whole = left.numer().checked_add(right.numer());
+        return BigRational::from_integer(whole.unwrap_or_default());
+    }
     left.checked_add(right).unwrap_or_else(BigRational::zero)
 }
 
