@@ -201,7 +201,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// A unit's head: its current report.
     pub fn head(&self, unit: &UnitId) -> Result<Option<Head>, Fault> {
-        Ok(rows::status(self.tables, unit)?.head())
+        Ok(self.shared_status(unit)?.head())
     }
 
     /// Whether a chair's next report would wait for reviewers instead of counting at once.

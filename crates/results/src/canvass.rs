@@ -8,14 +8,14 @@ mod lead;
 
 use std::collections::BTreeMap;
 
-use caucus::{FindingCode, Roster, SheetRules, Unit};
-use ledger::{Fault, Paper, PaperState, Release, Tables, UnitChange, UnitEvent, UnitView, View};
+use caucus::{FindingCode, Roster, SheetRules, Standing, Unit, Worksheet};
+use ledger::{Fault, Paper, PaperState, Release, Tables, UnitChange, UnitEvent, UnitSummary, View};
 use serde::{Deserialize, Serialize};
 
 pub use self::counts::{PaperCounts, PaperStates};
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 use crate::names::{area_name, csv_name, csv_text};
-use crate::{Summary, Visibility};
+use crate::{Summary, Visibility, current_sheet, precincts};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,9 +79,11 @@ pub struct CanvassUnit {
     pub reason: Option<String>,
 }
 
-/// One unit's records and the state of its paper.
-struct UnitRecords {
-    unit_view: UnitView,
+/// One unit's current report and the state of its paper.
+struct UnitRecords<'r> {
+    unit: &'r Unit,
+    standing: Standing,
+    sheet: Option<Worksheet>,
     paper: Paper,
     is_shown: bool,
 }
@@ -93,8 +95,8 @@ impl Canvass {
             return Ok(None);
         };
         let mut units = Vec::with_capacity(roster.unit_count());
-        for unit in roster.real_units() {
-            units.extend(UnitRecords::read(view, unit, shown)?);
+        for precinct in precincts(view, &roster)? {
+            units.push(UnitRecords::read(view, &rules, &precinct, shown)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
         let summaries = Summary::of_contests(view, shown)?;
@@ -143,18 +145,21 @@ impl Canvass {
     }
 }
 
-impl UnitRecords {
+impl<'r> UnitRecords<'r> {
     fn read<T: Tables>(
         view: &View<'_, T>,
-        unit: &Unit,
+        rules: &SheetRules,
+        precinct: &UnitSummary<'r>,
         shown: Visibility,
-    ) -> Result<Option<Self>, Fault> {
-        let paper = view.paper(unit)?;
-        Ok(view.unit(&unit.id)?.map(|unit_view| Self {
-            is_shown: shown == Visibility::Everything || unit_view.release == Release::Released,
-            unit_view,
-            paper,
-        }))
+    ) -> Result<Self, Fault> {
+        let unit = precinct.unit;
+        Ok(Self {
+            unit,
+            standing: precinct.standing,
+            sheet: current_sheet(view, &unit.id, rules)?,
+            paper: view.paper(unit)?,
+            is_shown: shown == Visibility::Everything || precinct.release == Release::Released,
+        })
     }
 
     fn to_row<T: Tables>(
@@ -163,7 +168,7 @@ impl UnitRecords {
         roster: &Roster,
         rules: &SheetRules,
     ) -> Result<CanvassUnit, Fault> {
-        let unit = &self.unit_view.unit;
+        let unit = self.unit;
         Ok(CanvassUnit {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
@@ -177,11 +182,13 @@ impl UnitRecords {
 
     /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
     fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
-        let codes = &self.unit_view.review_codes;
+        let unit_view = (self.standing == Standing::UnderReview).then(|| view.unit(&self.unit.id));
+        let unit_view = unit_view.transpose()?.flatten();
+        let codes = unit_view.map_or_default(|it| it.review_codes);
         if !codes.contains(&FindingCode::HeldByReview) || self.paper.overruled_by.is_some() {
             return overrule_reason(view, &self.paper);
         }
-        let mut trail = view.trail(&self.unit_view.unit.id)?.into_iter();
+        let mut trail = view.trail(&self.unit.id)?.into_iter();
         let is_hold = |change: &UnitChange| change.events.contains(&UnitEvent::HeldByReview);
         let hold = trail.rfind(|leaf| leaf.units.iter().any(is_hold));
         let reason = hold.map(|hold| view.reason_of(hold.leaf.index));
@@ -198,10 +205,10 @@ pub(crate) fn overrule_reason<T: Tables>(
     Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
 }
 
-fn areas(roster: &Roster, rules: &SheetRules, units: &[UnitRecords]) -> Vec<CanvassArea> {
+fn areas(roster: &Roster, rules: &SheetRules, units: &[UnitRecords<'_>]) -> Vec<CanvassArea> {
     let mut areas = BTreeMap::new();
     for records in units {
-        let unit = &records.unit_view.unit;
+        let unit = records.unit;
         let area = areas.entry((unit.kind.as_str(), roster.area_of(unit)));
         let area = area.or_insert_with(|| CanvassArea {
             id: roster.area_of(unit).to_owned(),

@@ -6,9 +6,9 @@ use std::collections::BTreeMap;
 use caucus::{
     Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, SheetRules, UnitId, UnitInput,
 };
-use ledger::{Fault, Tables, UnitView, View};
+use ledger::{Fault, Tables, View};
 use proto::v1;
-use results::{OpenPrecincts, Summary, Visibility};
+use results::{OpenPrecincts, Summary, Visibility, current_sheet};
 
 use super::contest::ContestNames;
 use super::{DECIMALS, summary};
@@ -40,14 +40,14 @@ pub(crate) fn read<T: Tables>(
     else {
         return Ok(answer);
     };
-    let mut unit_views: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
+    let mut sheets = Vec::with_capacity(roster.unit_count());
     for unit in roster.real_units() {
-        unit_views.extend(view.unit(&unit.id)?);
+        sheets.push((unit, current_sheet(view, &unit.id, summary.rules())?));
     }
     let open_units = OpenPrecincts::read(view, &summary)?;
-    let units = unit_views.iter().map(|unit| UnitInput {
-        unit: &unit.unit,
-        worksheet: unit.worksheet.as_ref(),
+    let units = sheets.iter().map(|(unit, sheet)| UnitInput {
+        unit,
+        worksheet: sheet.as_ref(),
         open_reason: None,
     });
     let outlooks = open_units.outlooks(&summary, units)?;

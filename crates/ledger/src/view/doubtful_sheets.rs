@@ -18,7 +18,7 @@ use crate::{rows, second_entry};
 impl<T: Tables> View<'_, T> {
     /// Whether a unit's current figures in this view's contest are in doubt.
     pub fn is_in_doubt(&self, unit: &Unit) -> Result<bool, Fault> {
-        let status = rows::status(self.tables, &unit.id)?;
+        let status = self.shared_status(&unit.id)?;
         let Some(head) = status.head() else {
             return Ok(false);
         };

@@ -72,7 +72,7 @@ impl ComparedFinding {
 
 impl<T: Tables> View<'_, T> {
     pub(super) fn corrected_cells(&self, unit: &UnitId) -> Result<CorrectedCells, Fault> {
-        CorrectedCells::of_head(self.tables, rows::status(self.tables, unit)?.head.as_ref())
+        CorrectedCells::of_head(self.tables, self.shared_status(unit)?.head.as_ref())
     }
 
     /// The unit's figures before the corrections that count. `None` if there are none.
@@ -204,10 +204,11 @@ impl<T: Tables> View<'_, T> {
             let duplicates = sheet_hashes::duplicates(self.tables, &unit.id, hash)?;
             Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
-        let Some(head) = rows::status(self.tables, &unit.id)?.head else {
+        let status = self.shared_status(&unit.id)?;
+        let Some(head) = &status.head else {
             return Ok(findings);
         };
-        let hashes = SheetHashes::of_head(self.tables, rules, &head, worksheet)?;
+        let hashes = SheetHashes::of_head(self.tables, rules, head, worksheet)?;
         let sheet_duplicates = duplicates(hashes.whole_sheet)?;
         for (column, hash) in hashes.columns {
             let mut column_duplicates = duplicates(Some(hash))?;

@@ -75,12 +75,16 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = rows::rules(self.tables)? else {
             return Ok(paper);
         };
-        let status = rows::status(self.tables, &unit.id)?;
+        let status = self.shared_status(&unit.id)?;
+        let records = self.trusted_records(unit, &status)?;
+        if records.is_empty() {
+            return Ok(paper);
+        }
         let head = status.head.as_ref();
         let figures = head.map(|head| rows::head_figures(self.tables, head));
         let figures = figures.transpose()?;
         let mut comparisons = Vec::new();
-        for index in self.trusted_records(unit, &status)? {
+        for index in records {
             let leaf = rows::parsed_leaf(self.tables, index)?;
             comparisons.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
         }
@@ -117,7 +121,8 @@ impl<T: Tables> View<'_, T> {
         Ok(paper)
     }
 
-    /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
+    /// The leaves of the current figures, the rivals and the second entries, ascending. It leaves out those of stolen
+    /// keys, and those that come from neither paper nor a photograph.
     fn trusted_records(&self, unit: &Unit, status: &StatusRow) -> Result<Vec<LeafIndex>, Fault> {
         let keys = |signers: &[Signer]| second_entry::keys_of(signers).cloned().collect();
         let mut keys_by_leaf = self.newest_sheet_entries(&unit.id)?;
@@ -131,7 +136,9 @@ impl<T: Tables> View<'_, T> {
         }
         let mut trusted = Vec::new();
         for (index, keys) in keys_by_leaf {
-            if second_entry::last_theft_revocation(self.tables, &keys)?.is_none() {
+            if is_from_sheet(&*rows::parsed_leaf(self.tables, index)?)
+                && second_entry::last_theft_revocation(self.tables, &keys)?.is_none()
+            {
                 trusted.push(index);
             }
         }
@@ -149,9 +156,10 @@ impl<T: Tables> View<'_, T> {
         }
         let mut newest = BTreeMap::new();
         for index in rows::unit_trail(self.tables, unit)? {
-            if let Leaf::Attest(attest) = &*rows::parsed_leaf(self.tables, index)?
+            let leaf = rows::parsed_leaf(self.tables, index)?;
+            if let Leaf::Attest(attest) = &*leaf
                 && attest.unit == *unit
-                && matches!(attest.channel, Channel::Paper | Channel::Photo)
+                && is_from_sheet(&leaf)
             {
                 let signers = second_entry::signers_of_leaf(self.tables, index)?;
                 newest.insert((attest.channel.as_str(), signers), index);
@@ -174,6 +182,13 @@ impl<T: Tables> View<'_, T> {
         let theft = self.theft_revocation_of_leaf(review)?;
         Ok(theft.is_none().then_some(review))
     }
+}
+
+/// Whether a leaf is a report or a second entry from paper or from a photograph.
+fn is_from_sheet(leaf: &Leaf) -> bool {
+    let is_sheet = |channel: Channel| matches!(channel, Channel::Paper | Channel::Photo);
+    matches!(leaf, Leaf::Submission(it) if it.channel.is_some_and(is_sheet))
+        || matches!(leaf, Leaf::Attest(it) if is_sheet(it.channel))
 }
 
 /// The channel of a record, and how it relates to the current figures. `None` for a leaf without a channel.

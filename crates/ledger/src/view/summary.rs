@@ -1,14 +1,15 @@
 //! The state of every unit in brief. It takes one read for each unit, so pages can ask for it every second.
 
 use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{GroupId, Roster, Standing, Unit};
+use caucus::{GroupId, Roster, Standing, Unit, UnitId};
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
 use super::{FindingState, View};
-use crate::rows::{self, Release};
+use crate::rows::{self, Release, StatusRow};
 use crate::tables::{Fault, Tables};
 
 /// A unit's standing, and whether its figures are shown.
@@ -42,7 +43,7 @@ impl<T: Tables> View<'_, T> {
         let summaries = roster.units().map(|unit| {
             let county = unit.section().and_then(|county| county_gates.get(county));
             let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
-            let status = rows::status(self.tables, &unit.id)?;
+            let status = self.shared_status(&unit.id)?;
             let settled = status.settlements.iter().map(|(code, _)| code);
             let settled = settled.filter(|code| !unit.is_excused_once_accepted(**code));
             let mut errors = status.review_codes.iter().chain(settled);
@@ -56,6 +57,12 @@ impl<T: Tables> View<'_, T> {
             })
         });
         summaries.collect()
+    }
+
+    /// A unit's status without a copy, for reads that visit every unit.
+    pub(super) fn shared_status(&self, unit: &UnitId) -> Result<Arc<StatusRow>, Fault> {
+        let status = rows::STATUSES.get_shared(self.tables, unit)?;
+        Ok(status.unwrap_or_default())
     }
 
     /// Whether the contradictions of an [impossible](UnitSummary::is_impossible) unit concern this view's contest.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, UnitId, UnitInput, Worksheet,
-    counted, listed, with_commas,
+    Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, Standing, UnitId, UnitInput,
+    Worksheet, counted, listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -66,7 +66,7 @@ pub struct CanvassContest {
 
 /// The precincts of one area.
 struct AreaUnits<'u> {
-    by_id: BTreeMap<&'u UnitId, &'u UnitRecords>,
+    by_id: BTreeMap<&'u UnitId, &'u UnitRecords<'u>>,
     open_precincts: &'u OpenPrecincts,
 }
 
@@ -80,7 +80,7 @@ pub(super) struct AreaOutlooks {
 pub(super) fn contest_outlooks<T: Tables>(
     view: &View<'_, T>,
     summaries: &[Summary],
-    units: &[UnitRecords],
+    units: &[UnitRecords<'_>],
 ) -> Result<(Lead, Vec<CanvassContest>), Fault> {
     let mut contests = Vec::new();
     let mut open_count = 0;
@@ -88,8 +88,8 @@ pub(super) fn contest_outlooks<T: Tables>(
         let Some(contest) = summary.rules().contest() else {
             continue;
         };
-        let has_contest = |it: &&UnitRecords| summary.roster.unit(&it.unit_view.unit.id).is_some();
-        let contest_units: Vec<&UnitRecords> = units.iter().filter(has_contest).collect();
+        let has_contest = |it: &&UnitRecords<'_>| summary.roster.unit(&it.unit.id).is_some();
+        let contest_units: Vec<&UnitRecords<'_>> = units.iter().filter(has_contest).collect();
         let areas = area_outlooks(&view.of_contest(Some(contest.id)), summary, &contest_units)?;
         open_count += usize::from(areas.can_change);
         contests.push(CanvassContest {
@@ -107,17 +107,17 @@ pub(super) fn contest_outlooks<T: Tables>(
 pub(super) fn area_outlooks<T: Tables>(
     view: &View<'_, T>,
     summary: &Summary,
-    units: &[&UnitRecords],
+    units: &[&UnitRecords<'_>],
 ) -> Result<AreaOutlooks, Fault> {
     let rules = summary.rules();
     let open_precincts = OpenPrecincts::read(view, summary)?;
     let sheets = units.iter();
-    let sheets = sheets.map(|unit| unit.unit_view.worksheet.as_ref()?.part(rules));
+    let sheets = sheets.map(|unit| unit.sheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().zip(&sheets);
     // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
     let states = states.map(|(unit, sheet)| UnitInput {
-        unit: &unit.unit_view.unit,
+        unit: unit.unit,
         worksheet: sheet.as_ref(),
         open_reason: (!unit.paper.state.is_checked()).then_some(OpenReason::PaperUnchecked),
     });
@@ -127,7 +127,7 @@ pub(super) fn area_outlooks<T: Tables>(
         can_change: false,
     };
     for outlook in &open_precincts.outlooks(summary, states)? {
-        let by_id = units.iter().map(|it| (&it.unit_view.unit.id, *it));
+        let by_id = units.iter().map(|it| (&it.unit.id, *it));
         let mut area_units = AreaUnits {
             by_id: by_id.collect(),
             open_precincts: &open_precincts,
@@ -143,9 +143,9 @@ pub(super) fn area_outlooks<T: Tables>(
                 areas.can_change = outlook.can_change;
             }
             OutlookArea::District(id) => {
-                area_units.by_id.retain(|_, it| {
-                    summary.roster.district_of(rules, &it.unit_view.unit) == Some(id)
-                });
+                area_units
+                    .by_id
+                    .retain(|_, it| summary.roster.district_of(rules, it.unit) == Some(id));
                 let ranking = summary.district_ranking(id);
                 let headline = ranking.as_ref().map(Ranking::headline_text);
                 areas.districts.push(DistrictOutlook {
@@ -178,7 +178,7 @@ impl Lead {
         units: &AreaUnits<'_>,
     ) -> Self {
         let records = units.by_id.values();
-        let mut reported = records.filter(|it| it.unit_view.head.is_some());
+        let mut reported = records.filter(|it| it.standing != Standing::NotReported);
         if reported.clone().next().is_none() {
             return Self::without_leader("No precinct has reported.");
         }

@@ -45,7 +45,7 @@ impl Colours {
             return Ok(());
         };
         let size = view.tree_size()?;
-        while self.size < size && rules.parts().any(|it| self.has_free_colour(it)) {
+        while self.size < size && rules.parts().any(|it| self.can_assign(it)) {
             for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
                 if let (None, Some(head)) = (change.before.head, change.after.head)
                     && !change.unit.is_canary()
@@ -65,9 +65,13 @@ impl Colours {
         palettes.find_map(|palette| palette.assigned.iter().position(|it| it == group))
     }
 
-    fn has_free_colour(&self, contest_rules: &ContestRules) -> bool {
-        let palette = self.palettes.get(&contest_rules.contest().map(|it| it.id));
-        palette.map_or(0, |it| it.assigned.len()) < MAX_COLOURS.min(contest_rules.groups().len())
+    /// Whether a later report can still give a colour in this contest. Write-ins and abstentions never get one.
+    fn can_assign(&self, rules: &ContestRules) -> bool {
+        let palette = self.palettes.get(&rules.contest().map(|it| it.id));
+        let assigned = palette.map_or_default(|it| it.assigned.as_slice());
+        let mut candidates = rules.groups().iter().filter(|it| rules.can_lead(&it.id));
+        assigned.len() < MAX_COLOURS
+            && candidates.any(|it| !assigned.contains(&rules.whole_group(&it.id)))
     }
 
     fn add_sheet(&mut self, rules: &ElectionRules, sheet: &Worksheet) {

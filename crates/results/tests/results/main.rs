@@ -16,6 +16,7 @@ mod disputes;
 mod feed;
 mod formats;
 mod golden;
+mod growth;
 mod map;
 mod nist;
 mod page;
