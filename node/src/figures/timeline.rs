@@ -244,14 +244,14 @@ const LEAVES_PER_READ: u64 = 20_000;
 
 /// Keeps the [`Timeline`] up to date. Each request continues reading the log where the last one ended.
 #[derive(Debug, Default)]
-pub(crate) struct TimelineReader(Mutex<Timeline>);
+pub(crate) struct TimelineReader(Mutex<Arc<Timeline>>);
 
 impl TimelineReader {
     /// The timeline up to the newest published checkpoint.
-    pub(crate) async fn read(&self, core: &Arc<Core>) -> Result<Timeline, ReadError> {
+    pub(crate) async fn read(&self, core: &Arc<Core>) -> Result<Arc<Timeline>, ReadError> {
         let mut timeline = self.0.lock().await;
         loop {
-            let mut next = timeline.clone();
+            let mut next = Arc::clone(&timeline);
             let lookup = core.read_low_priority(move |core, view| {
                 let flow = read_more(core, view, &mut next)?;
                 Ok((next, flow))
@@ -259,7 +259,7 @@ impl TimelineReader {
             let (next, flow) = lookup.await?;
             *timeline = next;
             if flow.is_break() {
-                return Ok(timeline.clone());
+                return Ok(Arc::clone(&timeline));
             }
         }
     }
@@ -270,7 +270,7 @@ impl TimelineReader {
 fn read_more<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
-    timeline: &mut Timeline,
+    timeline: &mut Arc<Timeline>,
 ) -> Result<ControlFlow<()>, Fault> {
     let start = timeline.size.get();
     let applied = view.tree_size()?;
@@ -281,7 +281,8 @@ fn read_more<T: Tables>(
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));
         };
-        timeline.advance(view, signed.checkpoint().size, cosign_time(&signed))?;
+        // A timeline has an entry for every unit, so it is copied only if it changes.
+        Arc::make_mut(timeline).advance(view, signed.checkpoint().size, cosign_time(&signed))?;
     }
     Ok(ControlFlow::Continue(()))
 }
