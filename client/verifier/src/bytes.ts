@@ -56,13 +56,14 @@ export function equal(a: Uint8Array, b: Uint8Array): boolean {
 
 export const hex = (bytes: Uint8Array): string => bytesToHex(bytes);
 
-export const base64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+export const base64 = (bytes: Uint8Array): string => btoa(bytes.reduce((text, byte) => text + String.fromCharCode(byte), ""));
 
 /** Decodes base64 (RFC 4648 section 4) with padding and zero pad bits; null for any other text. */
 export function fromBase64(text: string): Uint8Array | null {
-  const bytes = attempt(() => Uint8Array.from(atob(text), (one) => one.charCodeAt(0)));
+  const binary = attempt(() => atob(text));
   // `atob` also accepts white space, missing padding and other pad bits.
-  return bytes !== null && base64(bytes) === text ? bytes : null;
+  if (binary === null || btoa(binary) !== text) return null;
+  return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
 }
 
 /** Decodes a hash in signed texts: 44 characters of base64. */

@@ -4,16 +4,22 @@ import type { Unit } from "../files.js";
 import { awardErrors, tiedGroups } from "./award.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import { field, type LogRecord } from "./records.js";
+import { cellsByRow } from "./sheets.js";
 import { columnsOf } from "./sums.js";
 
 /** Adds up some columns of a sheet. */
 export type Sum = (columns: string[]) => bigint;
 
+const sidesByCheck = new Map<string, string[][]>();
+
 /** The columns on each side of a `must` line. */
-const sidesOf = (check: string): string[][] => check.split(/ <?= /).map((side) => side.split(" + "));
+const sidesOf = (check: string): string[][] =>
+  sidesByCheck.getOrInsertComputed(check, () => check.split(/ <?= /).map((side) => side.split(" + ")));
 
 function sumOver(cells: readonly Cell[], rows: (string | null)[]): Sum {
-  const own = cells.filter(({ group }) => rows.includes(group));
+  const byRow = cellsByRow(cells);
+  const own: Cell[] = [];
+  for (const row of new Set(rows)) own.push(...(byRow.get(row) ?? []));
   return (columns) => own.reduce((sum, { column, count }) => (columns.includes(column) ? sum + count : sum), 0n);
 }
 

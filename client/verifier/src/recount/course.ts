@@ -50,7 +50,8 @@ const ABOUT_RECORDS = [
 
 /** The head whose sheet is compared with other precincts. Corrections make a new sheet only if they change most figures. */
 export function comparedSheet(head: Head): Head {
-  const { before = head } = head;
+  const { before } = head;
+  if (before === undefined) return head;
   const filled = before.source.figures?.cells.filter(({ count }) => count > 0n) ?? [];
   return 2 * differingIn(head.source, before.source).length <= filled.length ? before : head;
 }

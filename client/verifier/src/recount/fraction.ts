@@ -11,6 +11,7 @@ export const ZERO: Fraction = { above: 0n, below: 1n };
 /** Returns zero if the denominator `below` is zero. */
 export function fraction(above: bigint, below: bigint): Fraction {
   if (below === 0n) return ZERO;
+  if (below === 1n) return { above, below };
   let [divisor, rest] = [below, above % below];
   while (rest !== 0n) [divisor, rest] = [rest, divisor % rest];
   return { above: above / divisor, below: below / divisor };

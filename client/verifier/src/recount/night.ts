@@ -28,6 +28,7 @@ export class Night {
   private readonly ruleLines: string[];
   /** Every report needs some of these, and twenty contests have hundreds of lines. */
   private readonly valuesByKeyword = new Map<string, string[]>();
+  private readonly termsByContest = new Map<string | null, Map<string, string[]>>();
   readonly rules: Rules;
   readonly roster: Roster;
   readonly parts: Part[];
@@ -63,11 +64,9 @@ export class Night {
 
   /** The rest of each line of the rule file with this keyword. The parser has checked its grammar. */
   ruleValues(keyword: string): string[] {
-    const values =
-      this.valuesByKeyword.get(keyword) ??
-      this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : []));
-    this.valuesByKeyword.set(keyword, values);
-    return values;
+    return this.valuesByKeyword.getOrInsertComputed(keyword, () =>
+      this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : [])),
+    );
   }
 
   /** The rest of a line that says how a contest is won. Null if it has no such line. */
@@ -77,10 +76,13 @@ export class Night {
 
   /** The rest of each line with this keyword above a contest's groups. */
   terms({ id }: Part, keyword: string): string[] {
-    const later = this.ruleLines.slice(this.ruleLines.findIndex((line) => line.startsWith(`contest ${id} `)) + 1);
-    const firstGroup = later.findIndex((line) => line.startsWith("group "));
-    const own = later.slice(0, firstGroup);
-    return own.flatMap((line) => (line.split(" ")[0] === keyword ? line.slice(keyword.length + 1) : []));
+    const known = this.termsByContest.getOrInsertComputed(id, () => new Map());
+    return known.getOrInsertComputed(keyword, () => {
+      const later = this.ruleLines.slice(this.ruleLines.findIndex((line) => line.startsWith(`contest ${id} `)) + 1);
+      const firstGroup = later.findIndex((line) => line.startsWith("group "));
+      const own = later.slice(0, firstGroup);
+      return own.flatMap((line) => (line.split(" ")[0] === keyword ? line.slice(keyword.length + 1) : []));
+    });
   }
 
   /** The `must` lines of a contest. A sum that lacks one of its numbers may be too small. */
@@ -91,13 +93,18 @@ export class Night {
 
   /** The contests in each pair of brackets of a unit's sheet. Only some voters have them, and none has two of one pair. */
   splitsOf({ sheet }: Unit): Part[][] {
-    const line = this.ruleValues("sheet").find((one) => one.startsWith(`${sheet} `)) ?? "";
+    const line = this.ruleValues("sheet").find((one) => one.startsWith(`${sheet} `));
+    if (line === undefined) return [];
     const brackets = [...line.matchAll(/\((.*?)\)/g)].map(([, ids = ""]) => ids.split(" "));
     return brackets.map((ids) => this.parts.filter(({ id }) => ids.includes(id ?? "")));
   }
 
-  partsOf({ sheet }: Unit): Part[] {
-    return this.parts.filter(({ id }) => sheet === null || this.rules.sheets.get(sheet)?.includes(id ?? ""));
+  partsOf(unit: Unit): Part[] {
+    return this.parts.filter((part) => this.isOnSheet(part, unit));
+  }
+
+  private isOnSheet({ id }: Part, { sheet }: Unit): boolean {
+    return sheet === null || this.rules.sheets.get(sheet)?.includes(id ?? "") === true;
   }
 
   /** The records about a unit, and the leaves about its keys and its publication, the oldest first. */
@@ -123,7 +130,7 @@ export class Night {
 
   /** The units that have this contest on their sheet. */
   unitsOf(part: Part): Unit[] {
-    return [...this.roster.units.values()].filter((unit) => this.partsOf(unit).some(({ id }) => id === part.id));
+    return [...this.roster.units.values()].filter((unit) => this.isOnSheet(part, unit));
   }
 
   countyOf(unit: Unit): County | undefined {
@@ -138,8 +145,8 @@ export class Night {
 
   /** The newest act of the narrowest scope decides. Nothing is published before the first act. */
   isPublished({ id, county }: Unit): boolean {
-    const scopes = [`unit ${id}`, ...(county === null ? [] : [`county ${county}`]), "all"];
-    return scopes.map((scope) => this.gates.get(scope)).find((gate) => gate !== undefined) ?? false;
+    const ofCounty = county === null ? undefined : this.gates.get(`county ${county}`);
+    return this.gates.get(`unit ${id}`) ?? ofCounty ?? this.gates.get("all") ?? false;
   }
 
   apply(record: LogRecord): void {

@@ -1,6 +1,6 @@
 /** Derives who is elected and what has passed, from all figures that count. */
 import type { Unit } from "../files.js";
-import { errorsOf, isWriteIns } from "./arithmetic.js";
+import { isWriteIns } from "./arithmetic.js";
 import type { Claim } from "./claims.js";
 import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
 import { type Night, type Part, rowOf } from "./night.js";
@@ -159,7 +159,7 @@ export function soundAmong(precincts: Precincts, part: Part, units: UnitRows[]):
   return units.filter(({ unit, rows }) => {
     const [accepted, cells = []] = [precincts.accepted(unit), precincts.head(unit)?.source.figures?.cells];
     const hasTooMany = unit.size !== null && (rows.at(-1)?.numbers.get(ballots) ?? 0n) > unit.size;
-    const codes = errorsOf(night, unit, part, cells).filter((code) => CONTRADICTIONS.test(code));
+    const codes = precincts.errorsIn(unit, part, cells).filter((code) => CONTRADICTIONS.test(code));
     return !(hasTooMany && accepted.length === 0) && codes.every((code) => accepted.includes(code));
   });
 }
@@ -177,7 +177,7 @@ export function decidedDelegates(night: Night, part: Part, units: UnitRows[], so
  * The candidates are those of `night`. With a `claim`, it is taken as right, and so are all other sheets.
  */
 export function winnersOf(precincts: Precincts, part: Part, night = precincts.night, claim?: Claim): Winners {
-  const sheets = new Map(precincts.sheets());
+  const sheets = precincts.sheets();
   if (claim) sheets.set(claim.unit.id, claim.sheet);
   const ratioOf = delegateWorthByUnit(precincts.night, sheets);
   const units = precincts.night.unitsOf(part).flatMap((unit) => {

@@ -22,6 +22,10 @@ export class Precincts {
   private readonly suspended = new Map<string, number>();
   /** For the counts of a sheet, the precincts whose heads have them. */
   private readonly alike = new Map<string, Set<Unit>>();
+  /** The errors in the arithmetic of the sheet that was last judged in each precinct. */
+  private readonly judged = new Map<Unit, { cells: readonly Cell[]; errors: Map<Part, string[]> }>();
+  /** A standing depends on all contests, and each contest asks for it. No leaf is followed after the constructor. */
+  private readonly standings = new Map<Unit, string>();
   /** The names, the roster and the publishers' decisions. */
   readonly night: Night;
 
@@ -34,6 +38,8 @@ export class Precincts {
       const released = trials.releasedBy(record, (trial) => this.isStolen(trial));
       for (const one of [...released, record]) {
         this.night.apply(one);
+        // The arithmetic depends on the candidates, and on the size of the precinct.
+        if (one.type === "roster" || one.edits.length > 0) this.judged.clear();
         this.follow(one);
       }
       for (const unit of new Set(released.map((trial) => trial.unit ?? ""))) this.night.addToHistory(unit, record);
@@ -45,7 +51,8 @@ export class Precincts {
   }
 
   standing(unit: Unit): string {
-    return this.courses.get(unit.id)?.standing(this.around(unit)) ?? "silent";
+    const course = this.courses.get(unit.id);
+    return this.standings.getOrInsertComputed(unit, () => course?.standing(this.around(unit)) ?? "silent");
   }
 
   /** Whether a key of this record is known to be stolen. */
@@ -58,12 +65,22 @@ export class Precincts {
     return this.courses.get(unit.id)?.acceptedOfSheet(this.around(unit)) ?? [];
   }
 
+  /** The codes of the errors in one contest of a precinct's sheet. */
+  errorsIn(unit: Unit, part: Part, cells: readonly Cell[]): readonly string[] {
+    const last = this.judged.get(unit);
+    const errors = last?.cells === cells ? last.errors : new Map<Part, string[]>();
+    if (errors !== last?.errors) this.judged.set(unit, { cells, errors });
+    return errors.getOrInsertComputed(part, () => errorsOf(this.night, unit, part, cells));
+  }
+
   /** The figures that count, by the ids of their precincts. */
   sheets(): Map<string, LogRecord> {
-    const units = [...this.night.roster.units.values()];
-    return new Map(
-      units.flatMap((unit) => [this.head(unit)].flatMap((head) => (head ? [[unit.id, head.source]] : []))),
-    );
+    const sheets = new Map<string, LogRecord>();
+    for (const unit of this.night.roster.units.values()) {
+      const head = this.head(unit);
+      if (head !== null) sheets.set(unit.id, head.source);
+    }
+    return sheets;
   }
 
   private follow(record: LogRecord): void {
@@ -139,7 +156,7 @@ export class Precincts {
     const { night } = this;
     const { record, source, before = head } = head;
     const cells = source.figures?.cells ?? [];
-    const codes = night.partsOf(unit).flatMap((part) => errorsOf(night, unit, part, cells));
+    const codes = night.partsOf(unit).flatMap((part) => this.errorsIn(unit, part, cells));
     const isOfCanary = night.countyOf(unit)?.state === 0n && (unit.id === "canary" || !hasVotes(source));
     // A correction lists all rows, also those for which nobody has given a figure.
     const stated = [...(before.source.figures?.cells ?? []), ...cells.filter(({ count }) => count > 0n)];
@@ -160,7 +177,7 @@ export class Precincts {
     const isChanged = ({ id }: Part): boolean =>
       id === null || rows.some((row) => row === "-" || row.split(".")[0] === id);
     const errors = (some: Part[]): string[] =>
-      some.flatMap((part) => errorsOf(night, unit, part, correction.figures?.cells ?? []));
+      some.flatMap((part) => this.errorsIn(unit, part, correction.figures?.cells ?? []));
     const ofChanged = errors(parts.filter(isChanged));
     return errors(parts).filter((code) => !ofChanged.includes(code));
   }
@@ -174,8 +191,9 @@ export class Precincts {
     const cells = (head && comparedSheet(head).source.figures?.cells) ?? [];
     const filled = cells.filter(({ column, count }) => count > 0n && columns.includes(column));
     const [first, second] = this.night.partsOf(unit);
+    const prefix = `${first?.id}.`;
     const isOfFirst = ({ column, group }: Cell): boolean =>
-      parts.length > 1 ? result.includes(column) && group.startsWith(`${first?.id}.`) : column === columns[0];
+      parts.length > 1 ? result.includes(column) && group.startsWith(prefix) : column === columns[0];
     const people = filled.filter(isOfFirst).reduce((sum, { count }) => sum + count, 0n);
     const isLarge = parts.length === 1 || filled.length >= 6 || people > 100n;
     const hasSeveralColumns = second !== undefined || columns.length > 1;

@@ -25,10 +25,11 @@ export interface Signer {
   since: number;
 }
 
-/** The value of a record's first line with this keyword. The parser has checked its grammar. */
+/** The value of a record's first line with this keyword. The parser has checked its grammar, and its last line feed. */
 export function field({ text }: Leaf, keyword: string): string | null {
-  const line = text.split("\n").find((one) => one.startsWith(`${keyword} `));
-  return line?.slice(keyword.length + 1) ?? null;
+  const before = `\n${keyword} `;
+  const at = text.indexOf(before);
+  return at < 0 ? null : text.slice(at + before.length, text.indexOf("\n", at + 1));
 }
 
 interface Grant {

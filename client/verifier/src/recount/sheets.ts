@@ -6,6 +6,12 @@ export const nameOf = ({ column, group }: Cell): string => `${column} ${group}`;
 
 const cellsOf = ({ figures }: LogRecord): readonly Cell[] => figures?.cells ?? [];
 
+const rowsBySheet = new WeakMap<readonly Cell[], Map<string | null, Cell[]>>();
+
+/** The cells of each row. They are grouped once, so that a contest does not search through the cells of all others. */
+export const cellsByRow = (cells: readonly Cell[]): ReadonlyMap<string | null, Cell[]> =>
+  rowsBySheet.getOrInsertComputed(cells, () => Map.groupBy(cells, ({ group }) => group));
+
 export const hasVotes = (record: LogRecord): boolean => cellsOf(record).some(({ count }) => count > 0n);
 
 export const isCallWithoutCode = (record: LogRecord): boolean =>

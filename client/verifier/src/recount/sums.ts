@@ -1,9 +1,11 @@
 /** Turns sheets into rows, and adds them up by area. */
+import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
 import type { Rules } from "../rules.js";
 import { type Fraction, fraction, plus, times, ZERO } from "./fraction.js";
 import { byId, type Night, type Part, rowOf, wholeName } from "./night.js";
 import type { LogRecord } from "./records.js";
+import { cellsByRow } from "./sheets.js";
 
 /** The record with the figures that count, by the id of its unit. */
 export type Sheets = ReadonlyMap<string, LogRecord>;
@@ -50,19 +52,24 @@ export function delegateWorthByUnit(night: Night, sheets: Sheets): (unit: Unit) 
 
 /** One row for each candidate, and then the room's. A sheet that is older than an added candidate has 0 for her. */
 export function rowsOf(rules: Rules, part: Part, sheet: LogRecord | null, ratio: Fraction): Row[] {
-  const cells = sheet?.figures?.cells ?? [];
+  const byRow = cellsByRow(sheet?.figures?.cells ?? []);
   const columns = columnsOf(rules);
-  const counts = new Map(cells.map(({ column, group, count }) => [`${column} ${group}`, count]));
   const rows = part.groups.map(({ id }): Row => {
-    const cell = (column: string): bigint => counts.get(`${column} ${rowOf(part, id)}`) ?? 0n;
+    const cells = byRow.get(rowOf(part, id));
+    const cell = (column: string): bigint => countIn(cells, column) ?? 0n;
     const result = columns.result.reduce((sum, column) => sum + cell(column), 0n);
     const numbers = new Map(columns.groups.map((column) => [column, cell(column)]));
     return { group: id, numbers, worth: times(ratio, result) };
   });
-  const room = (column: string): bigint => counts.get(`${column} -`) ?? counts.get(`${column} ${part.id}`) ?? 0n;
+  const room = (column: string): bigint =>
+    countIn(byRow.get("-"), column) ?? countIn(byRow.get(String(part.id)), column) ?? 0n;
   const own = columns.room.filter((id) => id !== part.omitted);
   return [...rows, { group: null, numbers: new Map(own.map((id) => [id, room(id)])), worth: ZERO }];
 }
+
+/** The last cell counts, because those that a dispute claims follow those of the sheet. */
+const countIn = (row: Cell[] | undefined, column: string): bigint | undefined =>
+  row?.findLast((cell) => cell.column === column)?.count;
 
 /** Adds up the rows of units. Only a count adds up the numbers of the room. */
 export function sumOf(rules: Rules, part: Part, units: Row[][]): Row[] {
@@ -80,12 +87,13 @@ export function sumOf(rules: Rules, part: Part, units: Row[][]): Row[] {
 /** The areas of a contest with their units: the state, then districts, counties and pools, each ascending. */
 export function areasOf(night: Night, part: Part): Area[] {
   const units = night.unitsOf(part);
+  const unitsIn = { county: Map.groupBy(units, ({ county }) => county), pool: Map.groupBy(units, ({ pool }) => pool) };
   const area = (level: "county" | "pool", { id, name, district }: { id: string; name: string; district: string }) => ({
     level,
     id,
     name,
     district: district === "-" ? null : district,
-    units: units.filter((unit) => unit[level] === id),
+    units: unitsIn[level].get(id) ?? [],
   });
   const counties = [...night.roster.counties.values()].sort(byId).map((county) => area("county", county));
   const pools = [...night.rules.pools.values()].map((pool) => area("pool", pool));
