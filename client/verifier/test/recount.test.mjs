@@ -7,6 +7,7 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
 import { entriesPath, openArchive } from "../dist/recount/archive.js";
+import { Course } from "../dist/recount/course.js";
 import { recount } from "../dist/recount/index.js";
 import { Precincts } from "../dist/recount/precincts.js";
 import { Records } from "../dist/recount/records.js";
@@ -113,6 +114,16 @@ test("recount confirms contests after an added candidate, a renamed contest and 
   check(run("contests", contests("certified")), 0, "Jo Park: 60", "Ana Ruiz: 90", "School levy", "✓ The sums equal");
   const [, levy] = contests("certified");
   check(run("contests", [levy]), 0, "Yes: 50", "✓ The sums equal", /no file of them was given:\n +governor/);
+});
+
+test("recount judges a precinct no more often for two contests than for one", ({ mock }) => {
+  const standing = mock.method(Course.prototype, "standing").mock;
+  const judgements = (files) => {
+    standing.resetCalls();
+    check(run("contests", files), 0);
+    return standing.callCount();
+  };
+  assert.equal(judgements(contests("certified")), judgements(contests("certified").slice(0, 1)));
 });
 
 test("recount leaves the test line out of the total, and names a total that includes it", () => {
@@ -308,6 +319,35 @@ test("recount cannot verify an archive that lacks a file, or has entries after i
   }
   const overwritten = { list, read: (path) => read(path.replace(".p/40", ".p/32")) };
   assert.throws(recountWith(overwritten), { exit: 11, why: /later entries/ });
+});
+
+/** @type {(version: number) => Uint8Array} A later manifest of the caucus. No bundle has the one that it follows. */
+function laterManifest(version) {
+  const first = folder("caucus").read("bundle/manifest-1.note");
+  const { genesisText } = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus"))).election;
+  const text = fromUtf8(first)
+    .replace("genesis -", `genesis ${genesisText}`)
+    .replace("version 1\nprevious -", `version ${version}\nprevious ${"A".repeat(43)}=`);
+  return utf8(text);
+}
+
+test("recount tells a gap among the manifests from a manifest that does not follow", () => {
+  const { read, list } = folder("caucus");
+  const recountWith = (version) => () => {
+    const name = `manifest-${version}.note`;
+    run("caucus", [caucus("certified")], {
+      read: (path) => (path === `bundle/${name}` ? laterManifest(version) : read(path)),
+      list: (path) => [...list(path), name],
+    });
+  };
+  assert.throws(recountWith(3), { exit: 11, why: /is missing or cut short: manifest version 3 does not follow/ });
+  assert.throws(recountWith(2), { exit: 10, why: /^its bundle: manifest version 2 does not follow/ });
+});
+
+test("Records refuses a log with a later manifest that the bundle lacks", () => {
+  const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
+  const entries = archive.entries.with(1, laterManifest(2));
+  assert.throws(() => new Records({ ...archive, entries }), { why: /its bundle lacks the manifest of leaf 1$/ });
 });
 
 /** @type {(bytes: Uint8Array) => Uint8Array} */
