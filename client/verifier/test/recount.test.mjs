@@ -347,7 +347,8 @@ test("recount tells a gap among the manifests from a manifest that does not foll
 test("Records refuses a log with a later manifest that the bundle lacks", () => {
   const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
   const entries = archive.entries.with(1, laterManifest(2));
-  assert.throws(() => new Records({ ...archive, entries }), { why: /its bundle lacks the manifest of leaf 1$/ });
+  const incomplete = { exit: 11, why: /its bundle lacks the manifest of leaf 1$/ };
+  assert.throws(() => new Records({ ...archive, entries }), incomplete);
 });
 
 /** @type {(bytes: Uint8Array) => Uint8Array} */

@@ -5,7 +5,7 @@ import { isOf, type Leaf, parseEntry, unknownKind } from "../leaf.js";
 import { claims, Malformed, parseKey, type SignedNote, type VerifierKey, verifies } from "../note.js";
 import { allows } from "../verify.js";
 import type { Archive } from "./archive.js";
-import { EXIT, invalidArchive, Problem } from "./problem.js";
+import { EXIT, incompleteArchive, invalidArchive, Problem } from "./problem.js";
 
 export interface LogRecord extends Leaf {
   index: number;
@@ -104,7 +104,7 @@ export class Records {
   private addManifest({ index, text }: LogRecord): void {
     const hash = base64(sha256(utf8(text)));
     const version = this.archive.election.versions.find((one) => one.hash === hash);
-    if (version === undefined) throw invalidArchive(`its bundle lacks the manifest of leaf ${index}`);
+    if (version === undefined) throw incompleteArchive(`its bundle lacks the manifest of leaf ${index}`);
     this.manifests.push({ index, version });
   }
 
