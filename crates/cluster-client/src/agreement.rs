@@ -259,15 +259,20 @@ impl Comparable for Vec<ExportFile> {
 
 /// Each node states in a file when it has made it.
 fn without_times(file: &[u8]) -> Vec<u8> {
-    let is_separator = |byte: &u8| b"\",\r\n".contains(byte);
+    let is_separator = |byte: &u8| matches!(byte, b'"' | b',' | b'\r' | b'\n');
     let is_time = |field: &[u8]| {
-        let field = field.split(is_separator).next().unwrap_or_default();
         // Most fields are figures, and parsing each as a time would take seconds.
-        field.get(10) == Some(&b'T')
-            && str::from_utf8(field).is_ok_and(|it| it.parse::<jiff::Timestamp>().is_ok())
+        if field.get(10) != Some(&b'T') {
+            return false;
+        }
+        let text = field.split(is_separator).next().unwrap_or_default();
+        str::from_utf8(text).is_ok_and(|it| it.parse::<jiff::Timestamp>().is_ok())
     };
-    let fields = file.split_inclusive(is_separator).filter(|it| !is_time(it));
-    fields.collect::<Vec<_>>().concat()
+    let mut kept = Vec::with_capacity(file.len());
+    for field in file.split_inclusive(is_separator).filter(|it| !is_time(it)) {
+        kept.extend_from_slice(field);
+    }
+    kept
 }
 
 #[cfg(test)]

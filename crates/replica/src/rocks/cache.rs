@@ -15,8 +15,9 @@ use ledger::{Changes, KeyGroup, KeyIndex, Table, Value, Visit};
 use parking_lot::RwLock;
 use store::StateDb;
 
-/// Most bytes of all cached tables together. The tables of 1,765 units take a tenth of it.
-const MAX_BYTES: usize = 32 << 20;
+/// Most bytes of all cached tables together. A unit with its keys and one report takes 4.5 KiB, so those of about
+/// 28,000 units fit.
+const MAX_BYTES: usize = 128 << 20;
 /// The memory of a row in addition to its key and its bytes. For most rows that includes the decoded value.
 const ROW_BYTES: usize = 192;
 /// A scan of more rows uses the database, which visits them one by one and blocks no other reader.
