@@ -2,64 +2,36 @@
 //! enrolled volunteers. It uses the programs only as people do, so it can also measure those of another release.
 
 mod figures;
+mod night;
 mod reports;
 mod routes;
+mod steps;
 mod timed;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use anyhow::{Context, bail};
-use tests::process::ChildProcess;
+use anyhow::{Context, ensure};
+use image::{GrayImage, Luma};
 use tests::programs;
 
 pub use figures::Waits;
 
 use super::{BenchOptions, say};
-use figures::{Run, Wait};
+use figures::Run;
+use night::Night;
+use steps::Plan;
 use timed::Workplace;
 
 /// As many as Iowa has.
 const COUNTIES: u32 = 99;
 
-const TWO_PUBLISHERS: &str =
-    "--key r/keys/publisher/publisher-1.key --key r/keys/publisher/publisher-2.key --yes";
-
-/// The commands before the first report, each with its name in the table.
-const PREPARATION: [(&str, &str); 2] = [
-    ("key cards", "key cards r/chairs --out cards.pdf"),
-    ("election sheets", "election sheets --out sheets.pdf"),
-];
-
-/// The commands after the last report. `UNIT` is a precinct, and `SIGNERS` are two publishers.
-const NIGHT: [(&str, &str); 10] = [
-    ("publish", "publish --all --reason counted SIGNERS"),
-    ("status", "status"),
-    ("results", "results"),
-    ("trace", "trace UNIT"),
-    ("outlook", "outlook"),
-    ("canvass", "canvass"),
-    ("doctor", "doctor"),
-    ("export press", "export --format press --out press.csv"),
-    ("export json", "export --format json --out results.json"),
-    ("export nist", "export --format nist --out nist.json"),
-];
-
-const CERTIFICATION: [(&str, &str); 6] = [
-    ("close", "close --reason counted SIGNERS"),
-    ("certify", "certify SIGNERS"),
-    ("statement", "statement --out statement.pdf"),
-    ("backup save", "backup save --out night.tar"),
-    ("log verify", "log verify"),
-    ("log archive", "log archive archive"),
-];
-
 /// The programs of one release.
 #[derive(Debug)]
 struct Programs {
-    tally: PathBuf,
-    node: PathBuf,
+    /// It has `tally` and `tally-node`.
+    folder: PathBuf,
     recount: PathBuf,
 }
 
@@ -67,25 +39,30 @@ impl Programs {
     fn own() -> anyhow::Result<Self> {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         Ok(Self {
-            tally: programs::path("tally")?,
-            node: programs::path("tally-node")?,
+            folder: programs::path("tally")?.with_file_name(""),
             recount: root.join("client/verifier/bin/recount.mjs"),
         })
     }
 
     fn in_folder(folder: &Path) -> anyhow::Result<Self> {
-        let found = folder.canonicalize();
-        let folder = found.with_context(|| format!("find `{}`", folder.display()))?;
+        let name = folder.display();
+        // A shell would find another `tally`.
+        ensure!(folder.join("tally").is_file(), "`{name}` has no `tally`");
+        let folder = folder.canonicalize()?;
         Ok(Self {
-            tally: folder.join("tally"),
-            node: folder.join("tally-node"),
             recount: folder.join("verifier/bin/recount.mjs"),
+            folder,
         })
+    }
+
+    fn node(&self) -> PathBuf {
+        self.folder.join("tally-node")
     }
 }
 
-/// Plays one night for each number of contests and of precincts. Those of the compared programs follow at once.
+/// Plays the steps for each number of contests and of precincts. Those of the compared programs follow at once.
 pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result<Waits> {
+    let plan = Plan::parse(steps::TABLE)?;
     let mut releases = vec![(false, Programs::own()?)];
     if let Some(other) = &options.compare {
         releases.push((true, Programs::in_folder(other)?));
@@ -95,21 +72,22 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
     for &contests in &options.contests {
         for &precincts in &options.precincts {
             for (is_compared, programs) in &releases {
-                let tally = programs.tally.display();
+                let release = programs.folder.display();
                 say(&format!(
-                    "{precincts} precincts, {contests} contests, `{tally}`"
+                    "{precincts} precincts, {contests} contests, `{release}`"
                 ));
                 let night_folder = tempfile::tempdir_in(folder)?;
                 let mut workplace = Workplace::new(night_folder.path(), limit)?;
-                let played = play(&mut workplace, programs, precincts, contests).await;
-                if let Err(error) = played {
-                    workplace.add("the rest", Wait::Failed(format!("{error:#}")));
+                for (name, value) in &plan.variables {
+                    workplace.set(name, value);
                 }
+                furnish(&mut workplace, programs, precincts, contests)?;
+                let night = Night::new(&plan, programs, workplace);
                 runs.push(Run {
                     contests,
                     precincts,
                     is_compared: *is_compared,
-                    waits: workplace.into_waits(),
+                    waits: night.play(&options.steps).await?,
                 });
             }
         }
@@ -117,54 +95,22 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
     Ok(Waits(runs))
 }
 
-async fn play(
+/// Writes the files and sets the variables that the steps expect.
+fn furnish(
     workplace: &mut Workplace,
     programs: &Programs,
     precincts: u32,
     contests: u8,
 ) -> anyhow::Result<()> {
     let list = write_lists(workplace.folder(), precincts, contests)?;
-    let import = format!("election import {list} --out imported");
-    workplace
-        .time("election import", &programs.tally, &import)
-        .await?;
-    let rehearse = format!("rehearse {list} --out r");
-    workplace
-        .time_until("rehearse", &programs.tally, &rehearse, "Ctrl-C stops")
-        .await?;
-    workplace.load_variables("r/tally.env")?;
-    for (name, arguments) in PREPARATION {
-        workplace.time(name, &programs.tally, arguments).await?;
-    }
-
-    let pages = first_node_pages(workplace.folder())?;
-    let nodes = start_nodes(workplace, programs, &pages).await?;
-    let (unit, time) = reports::send_all(&workplace.folder().join("r"), &pages).await?;
-    workplace.add("all reports", Wait::of_nodes(time, &nodes));
-    let complete = |arguments: &str| {
-        arguments
-            .replace("UNIT", &unit)
-            .replace("SIGNERS", TWO_PUBLISHERS)
-    };
-    for (name, arguments) in NIGHT {
-        workplace
-            .time(name, &programs.tally, &complete(arguments))
-            .await?;
-    }
-    routes::time_all(workplace, &pages, &unit, &nodes).await?;
-    for (name, arguments) in CERTIFICATION {
-        workplace
-            .time(name, &programs.tally, &complete(arguments))
-            .await?;
-    }
-    drop(nodes);
-    if programs.recount.is_file() {
-        let fingerprint = workplace.variable("TALLY_FINGERPRINT")?;
-        let arguments = format!("archive --fingerprint {fingerprint}");
-        workplace
-            .time("the recount", &programs.recount, &arguments)
-            .await?;
-    }
+    write_photographs(workplace.folder())?;
+    let path = std::env::var("PATH").context("read PATH")?;
+    workplace.set("PATH", &format!("{}:{path}", programs.folder.display()));
+    workplace.set("RECOUNT", &programs.recount.to_string_lossy());
+    workplace.set("PRECINCTS", &precincts.to_string());
+    workplace.set("LIST", list);
+    let contest = if contests == 1 { "" } else { "office1." };
+    workplace.set("CANDIDATE", &format!("{contest}02-park"));
     Ok(())
 }
 
@@ -196,51 +142,10 @@ fn write_lists(folder: &Path, precincts: u32, contests: u8) -> anyhow::Result<&'
     Ok("precincts.csv --title Poll --yes --night vote --contests contests.csv")
 }
 
-/// The address of the first node's own pages. That in `tally.env` works only while `tally rehearse` runs.
-fn first_node_pages(folder: &Path) -> anyhow::Result<String> {
-    let config = fs::read_to_string(folder.join("r/nodes/n1/node.toml"))?;
-    let mut lines = config.lines().skip_while(|line| *line != "[pages]");
-    let address = lines.find_map(|line| line.strip_prefix("listen = "));
-    let address = address.context("the first node serves no pages")?;
-    Ok(format!("http://{}", address.trim_matches('"')))
-}
-
-/// Starts the rehearsal's nodes without the command, which may still be drawing cards. Waits until they serve a sheet.
-async fn start_nodes(
-    workplace: &mut Workplace,
-    programs: &Programs,
-    pages: &str,
-) -> anyhow::Result<Vec<ChildProcess>> {
-    let started = Instant::now();
-    let start = |id| {
-        let folder = workplace.folder().join("r/nodes").join(id);
-        ChildProcess::start(
-            &[],
-            &programs.node,
-            &folder.join("node.toml"),
-            &folder.join("bench.log"),
-        )
-    };
-    let nodes: Vec<_> = ["n1", "n2", "n3"]
-        .map(start)
-        .into_iter()
-        .collect::<Result<_, _>>()?;
-    let sheet = format!("{pages}/v1/units/canary/sheet");
-    let client = reports::http_client()?;
-    while !client
-        .get(&sheet)
-        .send()
-        .await
-        .is_ok_and(|answer| answer.status().is_success())
-    {
-        if started.elapsed() > workplace.limit() {
-            bail!("the nodes have not started within the limit");
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-    workplace.add(
-        "the nodes' restart",
-        Wait::of_nodes(started.elapsed(), &nodes),
-    );
-    Ok(nodes)
+/// Writes a blank photograph, and a copy with a covered corner.
+fn write_photographs(folder: &Path) -> anyhow::Result<()> {
+    let mut sheet = GrayImage::from_pixel(600, 400, Luma([240]));
+    sheet.save(folder.join("photo.png"))?;
+    image::imageops::replace(&mut sheet, &GrayImage::new(200, 40), 0, 0);
+    Ok(sheet.save(folder.join("covered.png"))?)
 }

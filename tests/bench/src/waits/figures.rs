@@ -9,6 +9,12 @@ use tests::process::ChildProcess;
 
 use super::timed::peak_kib;
 
+/// The most that time and memory may grow at ten times the precincts.
+const MAX_GROWTH: f64 = 12.0;
+
+/// The ratios of shorter waits are noise.
+const MIN_COMPARED_TIME: Duration = Duration::from_millis(50);
+
 /// The measurement of one command or route.
 #[derive(Debug, Clone)]
 pub(super) enum Wait {
@@ -46,28 +52,41 @@ impl Wait {
         Self::Done { time, kib }
     }
 
+    pub(super) const fn is_failure(&self) -> bool {
+        matches!(self, Self::Failed(_) | Self::Stopped { .. })
+    }
+
+    /// The ratios to a smaller election's wait, if one of them is above the limit.
+    fn excess_over(&self, base: &Self) -> Option<String> {
+        let (time, kib) = self.figures()?;
+        let (base_time, base_kib) = base.figures()?;
+        let time_ratio = time.div_duration_f64(base_time);
+        let memory_ratio = kib / base_kib;
+        let is_excess = time >= MIN_COMPARED_TIME && time_ratio.max(memory_ratio) > MAX_GROWTH;
+        is_excess.then(|| format!("{time_ratio:.2}, {memory_ratio:.2} ({self})"))
+    }
+
+    /// The time, and the memory in KiB.
+    fn figures(&self) -> Option<(Duration, f64)> {
+        match self {
+            Self::Done { time, kib } | Self::Stopped { time, kib } => {
+                Some((*time, u32::try_from(*kib).unwrap_or(u32::MAX).into()))
+            }
+            Self::Failed(_) | Self::NotTimed(_) => None,
+        }
+    }
+
     /// The ratios of time and memory to those of `base`.
     fn ratio_to(&self, base: &Self) -> Option<String> {
-        let (sign, time, kib, base_time, base_kib) = match (self, base) {
-            (
-                Self::Done { time, kib },
-                Self::Done {
-                    time: base_time,
-                    kib: base_kib,
-                },
-            ) => ("", time, kib, base_time, base_kib),
-            (
-                Self::Done { time, kib },
-                Self::Stopped {
-                    time: base_time,
-                    kib: base_kib,
-                },
-            ) => ("< ", time, kib, base_time, base_kib),
+        let sign = match (self, base) {
+            (Self::Done { .. }, Self::Done { .. }) => "",
+            (Self::Done { .. }, Self::Stopped { .. }) => "< ",
             _ => return None,
         };
-        let float = |kib: &u64| f64::from(u32::try_from(*kib).unwrap_or(u32::MAX));
-        let time = time.div_duration_f64(*base_time);
-        let memory = float(kib) / float(base_kib);
+        let (time, kib) = self.figures()?;
+        let (base_time, base_kib) = base.figures()?;
+        let time = time.div_duration_f64(base_time);
+        let memory = kib / base_kib;
         Some(format!("{sign}{time:.2}, {sign}{memory:.2}"))
     }
 
@@ -114,7 +133,7 @@ impl Waits {
     pub fn has_failure(&self) -> bool {
         let own_runs = self.0.iter().filter(|run| !run.is_compared);
         let mut waits = own_runs.flat_map(|run| &run.waits);
-        waits.any(|(_, wait)| matches!(wait, Wait::Failed(_) | Wait::Stopped { .. }))
+        waits.any(|(_, wait)| wait.is_failure())
     }
 
     /// One line with every figure.
@@ -137,14 +156,34 @@ impl Waits {
 
 impl fmt::Display for Waits {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut excesses = Vec::new();
         for runs in self.0.chunk_by(|one, other| one.contests == other.contests) {
             writeln!(formatter, "{}\n", table_of(runs))?;
+            excesses.extend(excesses_of(runs));
+        }
+        if excesses.is_empty() {
+            excesses.push("none".to_owned());
         }
         write!(
             formatter,
-            "Ratios are of time, then of memory. A route's memory is the peak of the largest node so far."
+            "Ratios are of time, then of memory. A route's memory is the peak of the largest node so far.\n\n\
+            Ratios above {MAX_GROWTH} between the sizes, of waits of {MIN_COMPARED_TIME:?} or more:\n  {}",
+            excesses.join("\n  ")
         )
     }
+}
+
+/// One line for each step of this release that grows too much from the first size to the last.
+fn excesses_of(runs: &[Run]) -> Vec<String> {
+    let own: Vec<&Run> = runs.iter().filter(|run| !run.is_compared).collect();
+    let [small, .., large] = own[..] else {
+        return Vec::new();
+    };
+    let lines = large.waits.iter().filter_map(|(name, wait)| {
+        let ratios = wait.excess_over(small.wait(name)?)?;
+        Some(format!("{name}, contests: {}: {ratios}", large.contests))
+    });
+    lines.collect()
 }
 
 /// A column of the table: the figures of a run, or their ratios to those of a second run.
@@ -201,4 +240,21 @@ fn columns_of(runs: &[Run]) -> Vec<Column<'_>> {
         columns.push(("own : compared".to_owned(), run, Some(other)));
     }
     columns
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn excess_over_finds_time_and_memory_and_ignores_short_waits() {
+        let wait = |milliseconds, kib| Wait::Done {
+            time: Duration::from_millis(milliseconds),
+            kib,
+        };
+        assert!(wait(130, 100).excess_over(&wait(10, 100)).is_some());
+        assert!(wait(50, 1_300).excess_over(&wait(10, 100)).is_some());
+        assert!(wait(110, 1_100).excess_over(&wait(10, 100)).is_none());
+        assert!(wait(49, 100).excess_over(&wait(1, 100)).is_none());
+    }
 }

@@ -26,18 +26,28 @@ pub(super) fn http_client() -> reqwest::Result<reqwest::Client> {
     reqwest::Client::builder().no_proxy().build()
 }
 
-/// Returns one precinct's id, and the time from the first report to the last receipt.
-pub(super) async fn send_all(rehearsal: &Path, pages: &str) -> anyhow::Result<(String, Duration)> {
+pub(super) fn open_election(rehearsal: &Path) -> anyhow::Result<Election> {
     let bundle = bundle::read_folder(&rehearsal.join("bundle"))?;
     let manifest = bundle.manifests.first().context("no manifest")?;
-    let election = Election::open(&bundle, Fingerprint::of(manifest.note.text_hash()))?;
+    let fingerprint = Fingerprint::of(manifest.note.text_hash());
+    Ok(Election::open(&bundle, fingerprint)?)
+}
+
+pub(super) fn read_key(file: &Path) -> anyhow::Result<SignerKey> {
+    let text = fs::read_to_string(file)?;
+    Ok(SignerKey::from_secret_text(text.trim())?)
+}
+
+/// Saves the receipts in `receipts`. Returns the time from the first report to the last receipt.
+pub(super) async fn send_all(folder: &Path, pages: &str) -> anyhow::Result<Duration> {
+    let rehearsal = folder.join("r");
+    let election = open_election(&rehearsal)?;
     let version = election.latest();
     let now = SystemClock::start().unix();
     let mut random = SeededRandom::new(1);
     let mut notes = Vec::new();
     for (unit, number) in version.roster().real_units().zip(0..) {
-        let key = fs::read_to_string(rehearsal.join(format!("chairs/{}.key", unit.id)))?;
-        let key = SignerKey::from_secret_text(key.trim())?;
+        let key = read_key(&rehearsal.join(format!("chairs/{}.key", unit.id)))?;
         let report = chair::Report::first(unit.id.clone(), sheet(version.rules(), number));
         let header = chair::header(&election, &mut random, now);
         notes.push(chair::sign_report(header, report, &key)?);
@@ -46,16 +56,14 @@ pub(super) async fn send_all(rehearsal: &Path, pages: &str) -> anyhow::Result<(S
     let address = format!("{pages}/v1/submissions");
     let started = Instant::now();
     let sending = stream::iter(&notes).map(|note| send(&client, &address, note.bytes()));
-    sending
-        .buffer_unordered(CHAIRS_AT_ONCE)
-        .try_collect::<()>()
-        .await?;
-    let unit = version
-        .roster()
-        .real_units()
-        .next()
-        .context("no precinct")?;
-    Ok((unit.id.to_string(), started.elapsed()))
+    let sending = sending.buffer_unordered(CHAIRS_AT_ONCE);
+    let receipts: Vec<String> = sending.try_collect().await?;
+    let time = started.elapsed();
+    fs::create_dir(folder.join("receipts"))?;
+    for (receipt, number) in receipts.iter().zip(1_u32..) {
+        fs::write(folder.join(format!("receipts/{number}.receipt")), receipt)?;
+    }
+    Ok(time)
 }
 
 /// The first 17,947 sheets all differ, so that none comes under review as a copy.
@@ -74,13 +82,14 @@ fn sheet(rules: &ElectionRules, number: u64) -> Worksheet {
     Worksheet::new(cells, Vec::new())
 }
 
-async fn send(client: &reqwest::Client, address: &str, note: &[u8]) -> anyhow::Result<()> {
+/// Returns the receipt.
+async fn send(client: &reqwest::Client, address: &str, note: &[u8]) -> anyhow::Result<String> {
     for _attempt in 0..MAX_ATTEMPTS {
         let answer = client.post(address).body(note.to_vec()).send().await?;
         let status = answer.status();
         let text = answer.text().await?;
         if status == StatusCode::OK {
-            return Ok(());
+            return Ok(text);
         }
         let may_pass = !status.is_client_error() || status == StatusCode::TOO_MANY_REQUESTS;
         ensure!(may_pass, "a report was refused with {status}: {text}");

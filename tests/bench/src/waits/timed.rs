@@ -1,4 +1,4 @@
-//! Runs commands in one night's folder, and keeps the time and the peak memory of each.
+//! Runs lines of a shell in one night's folder, and measures the time and the peak memory of each.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -6,13 +6,15 @@ use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::time::{Duration, Instant};
 
-use anyhow::Context;
-use rustix::process::{Pid, Signal, kill_process_group};
+use anyhow::{Context, bail};
+use rustix::process::{Pid, Signal, kill_process_group, test_kill_process_group};
 use tests::process::ChildProcess;
 use tokio::process::Command;
 
 use super::figures::Wait;
-use crate::say;
+
+/// It has the output of the last line.
+const LOG: &str = "line.log";
 
 /// A command that needs more is stopped, before the machine ends another process.
 const MAX_KIB: u64 = 4 << 20;
@@ -20,12 +22,14 @@ const MAX_KIB: u64 = 4 << 20;
 /// The peak is read so often. What a command allocates in its last interval is missed.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(4);
 
+/// A killed process still counts as running until its new parent has noticed, which some containers never do.
+const END_TIMEOUT: Duration = Duration::from_secs(5);
+
 #[derive(Debug)]
 pub(super) struct Workplace {
     folder: PathBuf,
     limit: Duration,
     variables: BTreeMap<String, String>,
-    waits: Vec<(String, Wait)>,
 }
 
 impl Workplace {
@@ -34,7 +38,6 @@ impl Workplace {
             folder: folder.canonicalize()?,
             limit,
             variables: BTreeMap::new(),
-            waits: Vec::new(),
         })
     }
 
@@ -46,14 +49,21 @@ impl Workplace {
         self.limit
     }
 
+    pub(super) fn read(&self, file: &str) -> anyhow::Result<String> {
+        let text = fs::read_to_string(self.folder.join(file));
+        text.with_context(|| format!("read `{file}`"))
+    }
+
+    pub(super) fn set(&mut self, name: &str, value: &str) {
+        self.variables.insert(name.to_owned(), value.to_owned());
+    }
+
     /// Gives later commands the variables that this file exports.
     pub(super) fn load_variables(&mut self, file: &str) -> anyhow::Result<()> {
-        let text = fs::read_to_string(self.folder.join(file));
-        let text = text.with_context(|| format!("read `{file}`"))?;
+        let text = self.read(file)?;
         for line in text.lines().filter_map(|line| line.strip_prefix("export ")) {
             if let Some((name, value)) = line.split_once('=') {
-                let value = value.trim_matches('\'').to_owned();
-                self.variables.insert(name.to_owned(), value);
+                self.set(name, value.trim_matches('\''));
             }
         }
         Ok(())
@@ -64,50 +74,38 @@ impl Workplace {
         value.with_context(|| format!("the rehearsal has no {name}"))
     }
 
-    pub(super) fn add(&mut self, name: &str, wait: Wait) {
-        say(&format!("  {name}: {wait}"));
-        self.waits.push((name.to_owned(), wait));
-    }
-
-    pub(super) fn into_waits(self) -> Vec<(String, Wait)> {
-        self.waits
-    }
-
-    /// Times a command until it ends. Spaces separate its arguments.
+    /// Times a command until it ends. If it prints `awaited_text` first, it is killed with the processes that it has
+    /// started.
     pub(super) async fn time(
-        &mut self,
-        name: &str,
-        program: &Path,
-        arguments: &str,
-    ) -> anyhow::Result<()> {
-        let wait = self.measure(program, arguments, None).await?;
-        self.add(name, wait);
-        Ok(())
-    }
-
-    /// Times a command until it prints `text`, and then kills it with the processes that it has started.
-    pub(super) async fn time_until(
-        &mut self,
-        name: &str,
-        program: &Path,
-        arguments: &str,
-        text: &str,
-    ) -> anyhow::Result<()> {
-        let wait = self.measure(program, arguments, Some(text)).await?;
-        self.add(name, wait);
-        Ok(())
-    }
-
-    async fn measure(
         &self,
-        program: &Path,
-        arguments: &str,
+        line: &str,
         awaited_text: Option<&str>,
     ) -> anyhow::Result<Wait> {
-        let log = self.folder.join(format!("{}.log", self.waits.len()));
+        // The command takes over the shell's process, whose memory is read.
+        self.measure(&format!("exec {line}"), awaited_text).await
+    }
+
+    /// Runs a line that must succeed.
+    pub(super) async fn prepare(&self, line: &str) -> anyhow::Result<()> {
+        let wait = self.measure(line, None).await?;
+        if wait.is_failure() {
+            bail!("`{line}`: {wait}");
+        }
+        Ok(())
+    }
+
+    /// Replaces the variables and the commands in a text.
+    pub(super) async fn expand(&self, text: &str) -> anyhow::Result<String> {
+        self.prepare(&format!("printf %s \"{text}\"")).await?;
+        self.read(LOG)
+    }
+
+    async fn measure(&self, line: &str, awaited_text: Option<&str>) -> anyhow::Result<Wait> {
+        let log = self.folder.join(LOG);
+        fs::write(&log, "")?;
         let printed = || fs::read_to_string(&log).unwrap_or_default();
         let started = Instant::now();
-        let process = ChildProcess::spawn(self.command(program, arguments), &log)?;
+        let process = ChildProcess::spawn(self.command(line), &log)?;
         let id = process.id().context("the command has no process")?;
         let mut group = ProcessGroup(i32::try_from(id).ok().and_then(Pid::from_raw));
         let mut exit = pin!(process.wait_for_exit());
@@ -120,29 +118,25 @@ impl Workplace {
                 // Its id is free for other processes now.
                 group.0 = None;
                 // `doctor` finds that the readers' address is closed, which only `tally rehearse` serves.
-                if status.success() || arguments == "doctor" && status.code() == Some(5) {
+                if status.success() || line == "exec tally doctor" && status.code() == Some(5) {
                     return Ok(Wait::Done { time, kib });
                 }
                 return Ok(Wait::Failed(format!("{status}\n{}", printed())));
             }
             if awaited_text.is_some_and(|text| printed().contains(text)) {
+                group.end(exit).await?;
                 return Ok(Wait::Done { time, kib });
             }
             if time > self.limit || kib > MAX_KIB {
+                group.end(exit).await?;
                 return Ok(Wait::Stopped { time, kib });
             }
         }
     }
 
-    fn command(&self, program: &Path, arguments: &str) -> Command {
-        let is_script = program.extension().is_some_and(|it| it == "mjs");
-        let mut command = Command::new(if is_script {
-            Path::new("node")
-        } else {
-            program
-        });
-        command.args(is_script.then_some(program));
-        command.args(arguments.split(' '));
+    fn command(&self, line: &str) -> Command {
+        let mut command = Command::new("sh");
+        command.args(["-c", line]);
         // The caller's variables may name a real election.
         for (name, _) in std::env::vars_os() {
             if name.to_string_lossy().starts_with("TALLY_") {
@@ -157,6 +151,20 @@ impl Workplace {
 
 /// A running command and its children. Dropping it kills them.
 struct ProcessGroup(Option<Pid>);
+
+impl ProcessGroup {
+    /// Kills the processes, and waits until their ports and files are free.
+    async fn end<T>(self, exit: impl Future<Output = T>) -> anyhow::Result<()> {
+        let group = self.0.context("the command has no process")?;
+        drop(self);
+        exit.await;
+        let deadline = Instant::now() + END_TIMEOUT;
+        while test_kill_process_group(group).is_ok() && Instant::now() < deadline {
+            tokio::time::sleep(SAMPLE_INTERVAL).await;
+        }
+        Ok(())
+    }
+}
 
 impl Drop for ProcessGroup {
     fn drop(&mut self) {
