@@ -25,3 +25,5 @@ mod recovery;
 mod safeguards;
 #[cfg(test)]
 mod two_histories;
+#[cfg(test)]
+mod waits;

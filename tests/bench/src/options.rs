@@ -24,6 +24,7 @@ examples:
   ./ops/bench --scale --leaves 100000 --csv growth.csv --svg growth.svg
   ./ops/bench --waits              every command and route of a night, at 1,765 and 17,650 precincts
   ./ops/bench --waits --precincts 40,400 --contests 1 --compare old-programs
+  ./ops/bench --waits --steps 'log verify,certify' --compare old-programs
   ./ops/bench --readers 1000       what it costs to show everybody the results
   ./ops/bench --boards 1000        the same in browsers
   ./ops/bench --cache 10000 --seconds 60    the results page behind nginx
@@ -98,6 +99,9 @@ pub struct BenchOptions {
     /// With --waits: also measure `tally`, `tally-node` and `verifier/bin/recount.mjs` of this folder
     #[arg(long, value_name = "DIR", requires = "waits")]
     pub compare: Option<PathBuf>,
+    /// With --waits: time only these steps of tests/bench/src/waits/steps.txt, and run only what they need
+    #[arg(long, value_name = "NAME", requires = "waits", value_delimiter = ',')]
+    pub steps: Vec<String>,
     /// With --waits: stop a command after this time
     #[arg(long, value_name = "S", requires = "waits", default_value_t = 600)]
     pub limit_seconds: u16,
