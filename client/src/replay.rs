@@ -26,7 +26,10 @@ pub enum Error {
     #[error("the election has too few keys of role `{0}`")]
     TooFewKeys(Role),
     /// No unit is left for an act of the generated release.
-    #[error("the releases have too few units for the generated one; it needs forty precincts")]
+    #[error(
+        "the releases are too small for the generated one; it needs satellite sites, and forty precincts with more \
+         than 20 people each, two of them in one county"
+    )]
     UnsuitableNight,
     #[error("write a note")]
     Note(#[from] NoteError),

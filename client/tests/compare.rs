@@ -36,8 +36,8 @@ fn read(
 }
 
 fn counts(published: &PublishedSheets, text: &str) -> ClaimedFigures {
-    let (counts, unread) = read(&published.rules, &published.roster, text, None).unwrap();
-    assert_eq!((&counts.left_out[..], &unread[..]), (&[][..], &[][..]));
+    let (counts, unread_rows) = read(&published.rules, &published.roster, text, None).unwrap();
+    assert_eq!((&counts.left_out[..], &unread_rows[..]), (&[][..], &[][..]));
     counts
 }
 

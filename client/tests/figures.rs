@@ -45,18 +45,18 @@ fn a_log_is_verified_in_bounded_memory() {
     };
     let log_dir = tempfile::tempdir().unwrap();
     let fixture = made::fixture(UNITS);
-    let begun = Instant::now();
+    let started = Instant::now();
     made::write_log(&fixture, leaves, log_dir.path());
-    let build_time = begun.elapsed();
+    let build_time = started.elapsed();
     let fingerprint = fixture.fingerprint();
     drop(fixture);
 
     forget_peak();
-    let begun = Instant::now();
+    let started = Instant::now();
     let folder = Folder::at(log_dir.path());
     let (bundle, election) = folder_bundle::open(&folder, Some(fingerprint)).unwrap();
     let verified = verify(&folder, &bundle, &election).unwrap();
-    let took = begun.elapsed();
+    let elapsed = started.elapsed();
     let peak = peak_kib();
 
     assert_eq!(verified.size.get(), leaves);
@@ -65,8 +65,8 @@ fn a_log_is_verified_in_bounded_memory() {
     println!(
         "{leaves} leaves, {} signatures: {:.2} s, {} \u{b5}s a leaf, at most {} MiB (made in {:.1} s)",
         leaves + 1,
-        took.as_secs_f64(),
-        took.as_micros() / u128::from(leaves),
+        elapsed.as_secs_f64(),
+        elapsed.as_micros() / u128::from(leaves),
         peak.map_or_else(|| "?".to_owned(), |kib| (kib / 1_024).to_string()),
         build_time.as_secs_f64(),
     );

@@ -84,7 +84,7 @@ fn import_says_whether_there_is_a_map_and_where_telephone_numbers_go() {
 
 #[test]
 fn import_reads_or_refuses_each_list() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for case in include_str!("lists.txt").split("\n\n").skip(1) {
         let (heading, rest) = case.trim_end().split_once('\n').unwrap();
         let (list, expected) = rest.rsplit_once('\n').unwrap();
@@ -96,10 +96,10 @@ fn import_reads_or_refuses_each_list() {
         match (read, expected.split_once(' ').unwrap()) {
             (Ok(units), ("=", expected)) if units == expected => {}
             (Err(output), ("!", words)) if output.contains(words) => {}
-            (Ok(other) | Err(other), _) => wrong.push(format!("{heading}\n{other}")),
+            (Ok(other) | Err(other), _) => failures.push(format!("{heading}\n{other}")),
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
 #[test]
@@ -160,13 +160,13 @@ fn import_keeps_the_ids_of_an_earlier_list_or_warns() {
         .import(list("A,1,North A,2,Suoth B,3,Lake"), "first", VOTE)
         .unwrap();
     assert!(!output.contains("warning"), "{output}");
-    let grown = "C,1,Mill A,1,North A,2,South B,3,Lake";
-    let output = folder.import(list(grown), "unkept", VOTE).unwrap();
+    let longer_list = "C,1,Mill A,1,North A,2,South B,3,Lake";
+    let output = folder.import(list(longer_list), "unkept", VOTE).unwrap();
     assert!(output.contains("--keep-ids"), "{output}");
     for (out, rows, expected, warning) in [
         (
             "grown",
-            grown,
+            longer_list,
             "a/1/North, a/2/South, b/3/Lake, c/c-1/Mill",
             "new in the list: Mill",
         ),
@@ -364,10 +364,10 @@ fn check_dialogue(confirmation: &str, delegates: &str) -> String {
         "{confirmation}\rYoung\rAsh\r\rOur poll\r\r{delegates}"
     )
     .unwrap();
-    let shown = std::io::read_to_string(screen).unwrap();
-    assert!(terminal.wait().unwrap().success(), "{shown}");
+    let screen_text = std::io::read_to_string(screen).unwrap();
+    assert!(terminal.wait().unwrap().success(), "{screen_text}");
     let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";
-    assert!(shown.contains(sheet), "{shown}");
+    assert!(screen_text.contains(sheet), "{screen_text}");
     assert!(folder.text("caucus/roster.txt").contains("canary"));
     folder.text("caucus/rules.txt")
 }
@@ -393,7 +393,7 @@ fn headquarters_chairs_refuses_a_list_without_people() {
 
 #[test]
 fn import_reads_each_ballot_or_raises_its_doubt() {
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for case in include_str!("ballots.txt").split("\n\n").skip(1) {
         let folder = Folder::new();
         let (title, options) = case.lines().next().unwrap().split_once(": ").unwrap();
@@ -423,10 +423,10 @@ fn import_reads_each_ballot_or_raises_its_doubt() {
             && (lines_with("? ").next().is_some() || warnings.is_empty())
             && answer.is_err() == lines_with("! ").any(|it| messages.contains(it));
         if !is_right {
-            wrong.push(format!("{title}\n{messages}{rules}"));
+            failures.push(format!("{title}\n{messages}{rules}"));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
 const TWO_DISTRICTS: &str =

@@ -18,7 +18,7 @@ fn main() -> io::Result<()> {
     let mut names = Vec::new();
     if (is_from_git || is_release) && !root.join("client/web/dist").exists() {
         match build(&root.join("client"), &out_dir.join("client")) {
-            Ok(built) => names = built,
+            Ok(built_names) => names = built_names,
             Err(error) => {
                 let is_fatal = is_from_git && cfg!(feature = "required");
                 let level = if is_fatal { "error" } else { "warning" };

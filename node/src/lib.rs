@@ -308,8 +308,8 @@ impl Core {
                 ReadPriority::High => core.high_priority_reads.acquire().await.ok(),
                 ReadPriority::Low => core.low_priority_reads.acquire().await.ok(),
             };
-            let reading = core.run_blocking(|core| core.read_on_this_thread(work));
-            let read = reading.await;
+            let read_task = core.run_blocking(|core| core.read_on_this_thread(work));
+            let read = read_task.await;
             Ok(read.map_err(|_interrupted| ReadError::Interrupted)??)
         })
     }
@@ -380,11 +380,14 @@ impl Core {
 
     /// For how long the disk has finished no write although the log or a signature waits for one.
     pub(crate) fn disk_stall(&self) -> Duration {
-        let accepted = self.replica.last_log_index();
-        let accepted = accepted.map_or(0, |index| index.saturating_add(1));
-        let flushed = self.disk.log.flushed_end();
+        let accepted_end = self.replica.last_log_index();
+        let accepted_end = accepted_end.map_or(0, |index| index.saturating_add(1));
+        let flushed_end = self.disk.log.flushed_end();
         let now = self.uptime();
-        let since = self.observations().unflushed.update(accepted, flushed, now);
+        let since = self
+            .observations()
+            .unflushed
+            .update(accepted_end, flushed_end, now);
         let log_stall = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
         log_stall.max(self.disk.cosigner.flush_wait())
     }
@@ -441,8 +444,8 @@ impl Core {
 
     /// The current time on the peers heard lately, estimated from their last messages.
     pub(crate) fn peer_clocks(&self) -> Vec<UnixSeconds> {
-        let observed = self.observations();
-        let times = observed.clocks.times(self.uptime());
+        let observations = self.observations();
+        let times = observations.clocks.times(self.uptime());
         times.map(|time| UnixSeconds::new(time.as_secs())).collect()
     }
 

@@ -102,7 +102,7 @@ const EXEC_COUNT_VAR: &str = "TALLY_NODE_PROGRAMS_BEFORE";
 const MAX_EXECS: u32 = 2;
 
 /// Replaces this process with the kept program of an allowed build. Returns if there is none.
-fn run_allowed_build(installed: &str, allowed: &[String]) {
+fn run_allowed_build(installed_build: &str, allowed: &[String]) {
     let exec_count = std::env::var(EXEC_COUNT_VAR).ok();
     let exec_count: u32 = exec_count.and_then(|count| count.parse().ok()).unwrap_or(0);
     let saved = SavedBuilds::for_this_program().and_then(|saved| saved.program_of(allowed));
@@ -110,7 +110,7 @@ fn run_allowed_build(installed: &str, allowed: &[String]) {
         return;
     };
     let message = format!(
-        "the cluster is frozen at {}, so this node runs `{}` instead of the installed build {installed}",
+        "the cluster is frozen at {}, so this node runs `{}` instead of the installed build {installed_build}",
         allowed.join(" and "),
         program.display()
     );
@@ -183,7 +183,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
     service_manager::notify_status("opening the data directory");
     let node = RunningNode::start(config).await?;
     service_manager::notify_ready();
-    let mut notifying = Box::pin(service_manager::keep_notifying(&node));
+    let mut notify_loop = Box::pin(service_manager::keep_notifying(&node));
     let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,
@@ -192,12 +192,12 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
                 reload_level();
                 node.reload();
             }
-            () = &mut notifying => {}
+            () = &mut notify_loop => {}
             // No orderly stop: a failed node must not pass on its state.
             error = node.wait_for_failure() => break Some(error),
         }
     };
-    drop(notifying);
+    drop(notify_loop);
     service_manager::notify_stopping();
     if let Some(error) = failure {
         node.abandon().await;

@@ -146,14 +146,14 @@ impl RunningNode {
 
         let credentials = Arc::new(credentials);
         let [api, peers, operations] = listeners.addresses()?;
-        let mut running = Self::serve(core, listeners, credentials, token, consensus)?;
-        running.trace = trace;
+        let mut node = Self::serve(core, listeners, credentials, token, consensus)?;
+        node.trace = trace;
         for witness in witnesses {
-            let core = Arc::clone(&running.core);
-            running.tasks.spawn("witness", witness.run(core));
+            let core = Arc::clone(&node.core);
+            node.tasks.spawn("witness", witness.run(core));
         }
-        tracing::info!(node = running.core.whoami.id, %api, %peers, %operations, "started");
-        Ok(running)
+        tracing::info!(node = node.core.whoami.id, %api, %peers, %operations, "started");
+        Ok(node)
     }
 
     fn serve(
@@ -237,9 +237,9 @@ impl RunningNode {
         if let Err(error) = core.replica.transfer_leadership().await {
             tracing::info!(%error, "leadership was not handed over");
         }
-        let (api, serving) = ports.api;
+        let (api, server_future) = ports.api;
         api.graceful_shutdown(Some(DRAIN_TIMEOUT));
-        let _ended = serving.await;
+        let _ended = server_future.await;
         self.tasks.finish().await;
         ports.stop_peers.cancel();
         ports.secondary.graceful_shutdown(Some(CLOSE_TIMEOUT));
@@ -286,12 +286,12 @@ impl Ports {
         }
         let ports = secondary_ports.iter();
         let connections = ports.map(|(_, port, _)| port.connections()).collect();
-        let sweeping = sweep(api.connections(), connections, Arc::clone(&core.metrics));
-        tasks.spawn("connections", sweeping);
+        let sweep_loop = sweep(api.connections(), connections, Arc::clone(&core.metrics));
+        tasks.spawn("connections", sweep_loop);
 
         let api_handle = Handle::new();
         let secondary_handle = Handle::new();
-        let stopping = CancellationToken::new();
+        let stop_token = CancellationToken::new();
         let api_routes = routes.api.fallback(http::unknown_path);
         let api = log_failure("api", api.serve(api_routes, api_handle.clone()));
         let peers = peer_service::serve(
@@ -300,30 +300,30 @@ impl Ports {
             Arc::clone(core),
             peer_guard(core),
             tokio::runtime::Handle::current(),
-            stopping.clone(),
+            stop_token.clone(),
         );
         let mut other_tasks = vec![("peers", consensus.handle.spawn(log_failure("peers", peers)))];
         for (name, port, routes) in secondary_ports {
-            let serving = log_failure(name, port.serve(routes, secondary_handle.clone()));
-            other_tasks.push((name, tokio::spawn(serving)));
+            let server_future = log_failure(name, port.serve(routes, secondary_handle.clone()));
+            other_tasks.push((name, tokio::spawn(server_future)));
         }
         Self {
             api: (api_handle, tokio::spawn(api)),
             secondary: secondary_handle,
-            stop_peers: stopping,
+            stop_peers: stop_token,
             other_tasks,
         }
     }
 }
 
 async fn flush(core: &Arc<Core>) {
-    let flushing = core.run_blocking(|core| {
+    let flush_task = core.run_blocking(|core| {
         core.replica.state().sync()?;
         core.disk.checkpoints.flush()?;
         core.disk.log.close()?;
         Ok::<_, io::Error>(())
     });
-    if let Ok(Err(error)) = flushing.await {
+    if let Ok(Err(error)) = flush_task.await {
         tracing::error!(%error, "the databases were not closed cleanly");
     }
 }
@@ -379,12 +379,12 @@ async fn start_core(
     let metrics = Arc::clone(&observer.metrics);
     let settings = replica_config(config, &whoami, observer)?;
     open::check_with_members(&whoami, &disk, &transport, clock.seconds()).await?;
-    let restoring = open::restore_state(config, &whoami, &settings, &disk, &transport);
-    Box::pin(restoring).await?;
+    let restore_future = open::restore_state(config, &whoami, &settings, &disk, &transport);
+    Box::pin(restore_future).await?;
     let log = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
     let state = Arc::clone(&disk.state);
-    let starting = open::start_replica(&consensus.handle, settings, log, state, &transport);
-    let replica = Box::pin(starting).await?;
+    let start_future = open::start_replica(&consensus.handle, settings, log, state, &transport);
+    let replica = Box::pin(start_future).await?;
     let peers = PeerCalls::new(transport, replica.watch());
     let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);
     Ok(Arc::new(core))
@@ -464,9 +464,9 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
 
 async fn log_failure<E: std::fmt::Display>(
     listener: &'static str,
-    serving: impl Future<Output = Result<(), E>>,
+    server_future: impl Future<Output = Result<(), E>>,
 ) {
-    if let Err(error) = serving.await {
+    if let Err(error) = server_future.await {
         tracing::error!(listener, %error, "a listener failed");
     }
 }

@@ -81,7 +81,7 @@ pub(crate) fn submit<'a>(
 ) -> BoxFuture<'a, Result<SubmitAnswer, RecordError>> {
     Box::pin(async move {
         let metrics = &core.metrics;
-        let arrived = Instant::now();
+        let arrived_at = Instant::now();
         let _caller = core.awaited_receipts.register_caller();
         let command = Command::note(core.command_time(), note);
         let outcome = record(core, caller, command).await.inspect_err(|error| {
@@ -100,17 +100,17 @@ pub(crate) fn submit<'a>(
         }
         let receipt = match outcome.leaf() {
             Some(leaf) => {
-                let waiting = receipt::wait_for(core, leaf.index, max_wait);
+                let receipt_wait = receipt::wait_for(core, leaf.index, max_wait);
                 let span = trace_span!(target: TARGET, "receipt", leaf = leaf.index.get());
-                waiting.instrument(span).await
+                receipt_wait.instrument(span).await
             }
             None => None,
         };
         if receipt.is_some() {
             metrics.receipts_issued.increment();
-            let waited = arrived.elapsed();
-            metrics.receipt_latency.observe(waited);
-            core.recent_answers.add_receipt(core.uptime(), waited);
+            let wait_time = arrived_at.elapsed();
+            metrics.receipt_latency.observe(wait_time);
+            core.recent_answers.add_receipt(core.uptime(), wait_time);
         }
         Ok(SubmitAnswer { outcome, receipt })
     })

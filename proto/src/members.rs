@@ -33,8 +33,8 @@ pub fn entries_behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
     if member.ordinal == leader.ordinal {
         return Some(0);
     }
-    let matched = member.matched_index?;
-    Some(leader.last_log_index.saturating_sub(matched))
+    let matched_index = member.matched_index?;
+    Some(leader.last_log_index.saturating_sub(matched_index))
 }
 
 pub fn is_responding(leader: &NodeStatus, member: &Member) -> bool {
@@ -50,8 +50,9 @@ pub fn is_caught_up(leader: &NodeStatus, member: &Member) -> bool {
 
 pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
     let members = leader.members.iter();
-    let answering = members.filter(|it| voters.contains(&it.ordinal) && is_responding(leader, it));
-    answering.count().saturating_mul(2) > voters.len()
+    let responding_voters =
+        members.filter(|it| voters.contains(&it.ordinal) && is_responding(leader, it));
+    responding_voters.count().saturating_mul(2) > voters.len()
 }
 
 /// The next change of voters towards `nodes`, the nodes that the manifest in force names. `None` if nothing is left to
@@ -79,11 +80,11 @@ mod tests {
 
     use super::*;
 
-    fn member(ordinal: u64, voter: bool, matched: u64, age: u64) -> Member {
+    fn member(ordinal: u64, voter: bool, matched_index: u64, age: u64) -> Member {
         Member {
             ordinal,
             voter,
-            matched_index: Some(matched),
+            matched_index: Some(matched_index),
             answered_ms_ago: Some(age),
             ..Member::default()
         }
@@ -101,8 +102,8 @@ mod tests {
 
     #[test]
     fn near_is_who_answers_and_holds_nearly_all() {
-        let has_caught_up = |matched, age| {
-            let member = member(2, true, matched, age);
+        let has_caught_up = |matched_index, age| {
+            let member = member(2, true, matched_index, age);
             is_caught_up(&leader_status(Vec::new()), &member)
         };
         assert!(has_caught_up(750, 1_000));
@@ -112,12 +113,12 @@ mod tests {
 
     #[test]
     fn a_spare_gets_the_vote_of_a_dead_node_when_it_has_caught_up() {
-        let with_spare = |matched| {
+        let with_spare = |matched_index| {
             leader_status(vec![
                 member(1, true, 1_000, 0),
                 member(2, true, 1_000, 0),
                 member(3, true, 10, 60_000),
-                member(4, false, matched, 0),
+                member(4, false, matched_index, 0),
             ])
         };
         let nodes = [1, 2, 4].into();

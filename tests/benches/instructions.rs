@@ -327,8 +327,8 @@ fn count_instructions(step: Step, rounds: u64) -> u64 {
         .expect("valgrind is installed by ops/dev/install.sh bench");
     let errors = String::from_utf8_lossy(&run.stderr);
     assert!(run.status.success(), "{errors}");
-    let collected = errors.split("Collected : ").nth(1);
-    let number = collected.and_then(|rest| rest.split_whitespace().next());
+    let after_label = errors.split("Collected : ").nth(1);
+    let number = after_label.and_then(|rest| rest.split_whitespace().next());
     number.and_then(|number| number.parse().ok()).unwrap()
 }
 
@@ -366,8 +366,9 @@ fn main() -> ExitCode {
     let mut code = ExitCode::SUCCESS;
     for (step, count) in counts {
         let expected = record.get(step.name()).copied().unwrap_or(0);
-        let within = count.abs_diff(expected).saturating_mul(100) <= expected * TOLERANCE;
-        let verdict = if within {
+        let is_within_tolerance =
+            count.abs_diff(expected).saturating_mul(100) <= expected * TOLERANCE;
+        let verdict = if is_within_tolerance {
             "as on record"
         } else {
             "differs: fix it, or record it with --write"
@@ -376,7 +377,7 @@ fn main() -> ExitCode {
             "{:26} {count:>9} instructions, {expected:>9} on record: {verdict}",
             step.name()
         );
-        if !within {
+        if !is_within_tolerance {
             code = ExitCode::FAILURE;
         }
     }

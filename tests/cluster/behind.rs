@@ -5,7 +5,7 @@ use std::time::Duration;
 use reqwest::{Client, RequestBuilder, StatusCode};
 use tests::stage::Stage;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 /// The only calls with figures that a node answers whatever its age.
 const RECEIPT_ROUTES: [&str; 2] = ["/v1/receipts/{handle}", "/tally.v1.Receipts/GetReceipt"];
@@ -86,8 +86,8 @@ impl<'s> Reader<'s> {
             let answer = self.get(path).send().await.ok()?;
             (answer.status() == status).then_some(())
         };
-        let waited = self.stage.cluster.wait(path, PATIENCE, has_status);
-        waited.await.unwrap();
+        let wait = self.stage.cluster.wait(path, WAIT_LIMIT, has_status);
+        wait.await.unwrap();
     }
 
     /// Makes every call that can show figures. A test of the node keeps that list equal to its routes and methods.
@@ -135,8 +135,8 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     }
     for stream in streams {
         assert_eq!(stream.status(), StatusCode::OK);
-        let ended = tokio::time::timeout(PATIENCE, stream.bytes()).await;
-        assert!(!ended.unwrap().unwrap().is_empty());
+        let end_result = tokio::time::timeout(WAIT_LIMIT, stream.bytes()).await;
+        assert!(!end_result.unwrap().unwrap().is_empty());
     }
     reader.expect_refusals().await;
     let age_ms = reader.age_ms().await;

@@ -53,10 +53,10 @@ fn methods() -> BTreeSet<String> {
             methods: all,
         } in services
         {
-            let named = all
+            let full_names = all
                 .iter()
                 .map(|method| format!("{package}.{service}/{}", method.name));
-            methods.extend(named);
+            methods.extend(full_names);
         }
     }
     methods
@@ -68,8 +68,8 @@ fn the_manual_lists_every_method_with_who_may_call_it() {
     let manual = include_str!("../../docs/api.md");
     let (_, table) = manual.split_once("\n## gRPC\n").unwrap();
     let (table, _) = table.split_once("\n## ").unwrap();
-    let named = table.split('`').filter(|name| name.starts_with("tally."));
-    let listed: BTreeSet<String> = named.map(str::to_owned).collect();
+    let documented_names = table.split('`').filter(|name| name.starts_with("tally."));
+    let listed: BTreeSet<String> = documented_names.map(str::to_owned).collect();
     assert_eq!(listed, methods());
 }
 
@@ -219,8 +219,8 @@ async fn the_public_bundle_is_no_credential() {
         };
         let recovery = election.recover(futures::stream::iter([start]));
         recovery.await.unwrap_err();
-        let retiring = election.retire(v1::RetireRequest { bundle });
-        retiring.await.unwrap_err();
+        let retire_future = election.retire(v1::RetireRequest { bundle });
+        retire_future.await.unwrap_err();
     }
     assert_eq!(protected_states(&stage, 2).await, before);
     stage.send_report(1).await.unwrap();

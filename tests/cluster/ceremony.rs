@@ -54,13 +54,13 @@ struct Workstation {
     machines: Vec<[SocketAddr; 3]>,
     /// The variables exported so far.
     exported: String,
-    running: Vec<ChildProcess>,
+    processes: Vec<ChildProcess>,
 }
 
 impl Workstation {
     fn new() -> Self {
-        let free = ports::reserve(12).unwrap();
-        let machines = free.chunks(3).map(|ports| ports.try_into().unwrap());
+        let free_ports = ports::reserve(12).unwrap();
+        let machines = free_ports.chunks(3).map(|ports| ports.try_into().unwrap());
         let workstation = Self {
             folder: tempfile::Builder::new()
                 .prefix("tally-test-")
@@ -68,7 +68,7 @@ impl Workstation {
                 .unwrap(),
             machines: machines.collect(),
             exported: String::new(),
-            running: Vec::new(),
+            processes: Vec::new(),
         };
         keyfile::write_new(
             &workstation.path("tally-passphrase"),
@@ -131,14 +131,18 @@ impl Workstation {
         let binary = programs::path("tally-node").unwrap();
         let log = folder.join("node.log");
         let node = ChildProcess::start(&[], &binary, &config, &log).unwrap();
-        self.running.push(node);
-        let up = async {
+        self.processes.push(node);
+        let port_wait = async {
             while tokio::net::TcpStream::connect(ports[0]).await.is_err() {
                 tokio::time::sleep(Duration::from_millis(50)).await;
             }
         };
-        let up = tokio::time::timeout(Duration::from_secs(20), up).await;
-        assert!(up.is_ok(), "{}", std::fs::read_to_string(log).unwrap());
+        let port_wait = tokio::time::timeout(Duration::from_secs(20), port_wait).await;
+        assert!(
+            port_wait.is_ok(),
+            "{}",
+            std::fs::read_to_string(log).unwrap()
+        );
     }
 
     /// The backup must verify with the first version of the bundle alone, with every signed successor, and with the
@@ -205,12 +209,12 @@ async fn an_election_goes_as_its_manual_says_and_its_backup_outlives_it() {
             }
         } else if command.starts_with("tally cluster replace") {
             workstation.report("P-0001", [4, 3]).await;
-            workstation.running.remove(2).kill().await.unwrap();
+            workstation.processes.remove(2).kill().await.unwrap();
             workstation.start(4).await;
         } else if command.starts_with("tally backup save") {
             workstation.report("P-0002", [3, 2]).await;
         } else if command.starts_with("tally backup verify") {
-            for node in workstation.running.drain(..) {
+            for node in workstation.processes.drain(..) {
                 node.kill().await.unwrap();
             }
         }

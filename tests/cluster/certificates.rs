@@ -12,7 +12,7 @@ use tests::stage::Stage;
 use tlog::UnixSeconds;
 
 /// Enough time for several checks of the files, on a busy machine.
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 fn now() -> UnixSeconds {
     SystemClock::start().unix()
@@ -64,7 +64,7 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
     let has_new_certificate = async || is_signed_by(&stage, &new_ca).await.then_some(());
     stage
         .cluster
-        .wait("the new one", PATIENCE, has_new_certificate)
+        .wait("the new one", WAIT_LIMIT, has_new_certificate)
         .await
         .unwrap();
     assert!(!is_signed_by(&stage, &old_ca).await);
@@ -79,13 +79,13 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
     };
     let observation = stage
         .cluster
-        .wait("the fault", PATIENCE, async || metric_equals(1).await);
+        .wait("the fault", WAIT_LIMIT, async || metric_equals(1).await);
     observation.await.unwrap();
     assert!(is_signed_by(&stage, &new_ca).await);
     write_pair(&folder, "api", &pair);
     let repaired = stage
         .cluster
-        .wait("the reload", PATIENCE, async || metric_equals(0).await);
+        .wait("the reload", WAIT_LIMIT, async || metric_equals(0).await);
     repaired.await.unwrap();
     stage.send_report(1).await.unwrap();
 }
@@ -116,10 +116,10 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
             };
             logs.all(has_message).then_some(())
         };
-        let waited = stage
+        let wait = stage
             .cluster
-            .wait("the nodes to take it up", PATIENCE, have_all_reloaded);
-        waited.await.unwrap();
+            .wait("the nodes to take it up", WAIT_LIMIT, have_all_reloaded);
+        wait.await.unwrap();
     };
 
     for folder in &folders {
@@ -154,7 +154,7 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     };
     stage
         .cluster
-        .wait("the refusal", PATIENCE, refused)
+        .wait("the refusal", WAIT_LIMIT, refused)
         .await
         .unwrap();
     stage.send_report(2).await.unwrap();
@@ -167,8 +167,8 @@ async fn expired_certificate_in_a_chain_is_named() {
     let election = &stage.cluster.keyed_election.plan.election;
     let expired = CertificateAuthority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
     let file = stage.cluster.folder(2).unwrap().join("api.crt");
-    let own = std::fs::read_to_string(&file).unwrap();
-    std::fs::write(file, format!("{own}{}", expired.pair().certificate)).unwrap();
+    let own_pem = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(file, format!("{own_pem}{}", expired.pair().certificate)).unwrap();
     // A running node would keep its last certificate.
     restart(&mut stage, 2).await;
     let expiry_check = async || {
@@ -179,13 +179,13 @@ async fn expired_certificate_in_a_chain_is_named() {
     };
     let expiry_check = stage
         .cluster
-        .wait("the check", PATIENCE, expiry_check)
+        .wait("the check", WAIT_LIMIT, expiry_check)
         .await;
     assert_eq!(expiry_check.unwrap(), (5, "n2".into()));
 }
 
 async fn restart(stage: &mut Stage, ordinal: u64) {
-    let ended = stage.cluster.stop(ordinal).await.unwrap();
-    assert!(ended.success());
+    let exit_status = stage.cluster.stop(ordinal).await.unwrap();
+    assert!(exit_status.success());
     stage.cluster.start_node(ordinal).unwrap();
 }

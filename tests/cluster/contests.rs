@@ -30,7 +30,7 @@ async fn routes_and_commands_answer_for_the_named_contest() {
 
 fn field_of_each(list: &Value, field: &str) -> Value {
     let all = list.as_array().unwrap().iter();
-    all.map(|one| one[field].clone()).collect()
+    all.map(|item| item[field].clone()).collect()
 }
 
 async fn check_results(node: &HttpClient) {
@@ -73,10 +73,10 @@ async fn check_results(node: &HttpClient) {
 }
 
 async fn check_units(node: &HttpClient) {
-    let listed = node.get("/v1/units?contest=house12").await.json();
-    assert_eq!(listed.as_array().unwrap().len(), 7);
-    let whole = node.get("/v1/units/alder-001").await.json();
-    let rows = &whole["result"]["groups"];
+    let units = node.get("/v1/units?contest=house12").await.json();
+    assert_eq!(units.as_array().unwrap().len(), 7);
+    let whole_unit = node.get("/v1/units/alder-001").await.json();
+    let rows = &whole_unit["result"]["groups"];
     let ids = "governor.ash,governor.elm,governor,house13.pine,house13.yew,house13,levy.no,levy.yes,levy,";
     assert_eq!(
         field_of_each(rows, "group"),
@@ -87,8 +87,8 @@ async fn check_units(node: &HttpClient) {
     let rows = &levy["result"]["groups"];
     assert_eq!(field_of_each(rows, "result"), json!([158, 405, null]));
     assert_eq!(rows[2]["numbers"], json!({ "ballots": 570, "rejected": 7 }));
-    let lacking = node.get("/v1/units/alder-001?contest=house12").await;
-    lacking.assert_refused(StatusCode::NOT_FOUND, "`house12` has no unit");
+    let response_without_contest = node.get("/v1/units/alder-001?contest=house12").await;
+    response_without_contest.assert_refused(StatusCode::NOT_FOUND, "`house12` has no unit");
 }
 
 async fn check_files(node: &HttpClient) {
@@ -113,10 +113,10 @@ async fn check_timeline(stage: &Stage, node: &HttpClient) {
             let timeline = node.get(&format!("/v1/timeline?contest={contest}")).await;
             Some(timeline.json()).filter(|timeline| timeline["tree_size"] == size)
         };
-        let waiting = stage
+        let wait = stage
             .cluster
             .wait("the timeline", Duration::from_secs(30), is_complete);
-        let timeline = waiting.await.unwrap();
+        let timeline = wait.await.unwrap();
         assert_eq!(timeline["contest"], contest);
         let newest = timeline["moments"].as_array().unwrap().last().unwrap();
         assert_eq!(newest["units_reported"], units);
@@ -132,19 +132,25 @@ fn output_of(stage: &Stage, line: &str, code: i32) -> String {
 
 fn check_commands(stage: &Stage) {
     let other_contest_line = "house13  House district 13";
-    for (line, shown) in [
+    for (line, expected) in [
         ("results", "Governor: 12 of 12 precincts"),
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor,100.00,"),
     ] {
         let first = output_of(stage, line, 0);
         assert!(
-            first.contains(shown) && first.contains(other_contest_line),
+            first.contains(expected) && first.contains(other_contest_line),
             "{first}"
         );
-        let named = output_of(stage, &format!("{line} --contest house12"), 0);
-        assert!(named.contains("House district 12"), "{named}");
-        assert!(!named.contains(other_contest_line), "{named}");
+        let contest_output = output_of(stage, &format!("{line} --contest house12"), 0);
+        assert!(
+            contest_output.contains("House district 12"),
+            "{contest_output}"
+        );
+        assert!(
+            !contest_output.contains(other_contest_line),
+            "{contest_output}"
+        );
         let unknown = output_of(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }
@@ -153,16 +159,19 @@ fn check_commands(stage: &Stage) {
         all.contains("(governor): Ash leads ") && all.contains("(levy): "),
         "{all}"
     );
-    let named = output_of(stage, "outlook --contest house12", 0);
+    let contest_output = output_of(stage, "outlook --contest house12", 0);
     assert!(
-        named.contains("Oak leads ") && !named.contains("Ash"),
-        "{named}"
+        contest_output.contains("Oak leads ") && !contest_output.contains("Ash"),
+        "{contest_output}"
     );
     assert!(output_of(stage, "outlook --contest mayor", 2).contains("governor, house12"));
-    let whole = output_of(stage, "trace alder-001", 0).to_lowercase();
-    assert!(whole.contains("governor: blank or rejected 9"), "{whole}");
-    assert!(whole.contains(" yes: votes 405"), "{whole}");
-    assert!(!whole.contains("levy.yes"), "{whole}");
+    let whole_trace = output_of(stage, "trace alder-001", 0).to_lowercase();
+    assert!(
+        whole_trace.contains("governor: blank or rejected 9"),
+        "{whole_trace}"
+    );
+    assert!(whole_trace.contains(" yes: votes 405"), "{whole_trace}");
+    assert!(!whole_trace.contains("levy.yes"), "{whole_trace}");
     let levy = output_of(stage, "trace alder-001 --contest levy", 0).to_lowercase();
     assert!(
         levy.contains("  yes: votes 405") && !levy.contains("291,"),
@@ -176,10 +185,10 @@ fn check_export_of_all(stage: &Stage) {
     let written: Value = serde_json::from_str(&output_of(stage, line, 0)).unwrap();
     let contests = json!(["governor", "house12", "house13", "levy"]);
     assert_eq!(field_of_each(&written["files"], "contest"), contests);
-    for listed in written["files"].as_array().unwrap() {
-        let path = stage.folder().join(listed["file"].as_str().unwrap());
+    for entry in written["files"].as_array().unwrap() {
+        let path = stage.folder().join(entry["file"].as_str().unwrap());
         let file: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
-        assert_eq!(file["contest"], listed["contest"]);
+        assert_eq!(file["contest"], entry["contest"]);
         assert_eq!(file["log"]["size"], written["files"][0]["tree_size"]);
     }
     assert!(output_of(stage, line, 2).contains("exists"));

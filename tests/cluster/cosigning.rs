@@ -35,9 +35,9 @@ async fn resume(stage: &Stage, node: &str) -> (i32, Value) {
 
 /// What the command shows about one node.
 async fn cosigning_status(stage: &Stage, ordinal: u64) -> (i32, Value) {
-    let (code, shown) = cluster_command(stage, &["cosigning"]).await;
+    let (code, answer) = cluster_command(stage, &["cosigning"]).await;
     let index = usize::try_from(ordinal).unwrap() - 1;
-    (code, shown["nodes"][index].clone())
+    (code, answer["nodes"][index].clone())
 }
 
 /// Restarts a node that has stopped cosigning for this reason.
@@ -173,11 +173,11 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     stage.cluster.stop(3).await.unwrap();
     apply_an_hour_later(&stage.cluster.folder(3).unwrap().join("data"));
     stage.cluster.start_node(3).unwrap();
-    let stopped = stage.cluster.wait("the node to stop", TIMEOUT, async || {
+    let wait = stage.cluster.wait("the node to stop", TIMEOUT, async || {
         let (_, node) = cosigning_status(&stage, 3).await;
         (node["cosigns"] == false).then_some(node)
     });
-    let node = stopped.await.unwrap();
+    let node = wait.await.unwrap();
     assert_eq!(node["kind"], "other-state", "{node}");
     let mismatches = stage.cluster.wait("another to see it", TIMEOUT, async || {
         let mismatches = metric(&stage, 1, "tally_state_mismatch_total").await;

@@ -132,7 +132,11 @@ impl DamageRig {
             .wait_for_same_tree(self.size)
             .await
             .unwrap();
-        let applied = before.iter().map(|one| one.applied_index).max().unwrap();
+        let applied = before
+            .iter()
+            .map(|status| status.applied_index)
+            .max()
+            .unwrap();
         self.record(12..24).await;
         // The node drops entries only after a snapshot, which it writes in the background.
         let purged = async || {
@@ -261,9 +265,9 @@ impl DamageRig {
                 let [Some(one), Some(other), ..] = statuses.as_slice() else {
                     return None;
                 };
-                let same = one.tree_size >= size
+                let is_same = one.tree_size >= size
                     && (&one.root, &one.leaf_digest) == (&other.root, &other.leaf_digest);
-                same.then_some(None)
+                is_same.then_some(None)
             },
         );
         let exit_message = exit_message.await.unwrap();
@@ -522,7 +526,7 @@ async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member()
     rig.wait_for_message("a snapshot was fetched", 1).await;
     // The entry that raised the rule level is no longer in the log; the snapshot has the level.
     let level = RuleLevel::NEWEST.get();
-    assert!(statuses.iter().all(|one| one.rule_level == level));
+    assert!(statuses.iter().all(|status| status.rule_level == level));
     rig.print_figures("damage to a state whose log has dropped its beginning");
 }
 

@@ -62,12 +62,12 @@ impl TallyCall {
 }
 
 /// The addresses of all nodes of the stage, or of one of them.
-fn addresses(stage: &Stage, only: Option<u64>) -> String {
+fn addresses(stage: &Stage, only_ordinal: Option<u64>) -> String {
     let nodes = &stage.cluster.keyed_election.plan.nodes;
-    let wanted = nodes
+    let selected_nodes = nodes
         .iter()
-        .filter(|node| only.is_none_or(|only| only == node.ordinal));
-    wanted
+        .filter(|node| only_ordinal.is_none_or(|only_ordinal| only_ordinal == node.ordinal));
+    selected_nodes
         .map(|node| node.api.to_string())
         .collect::<Vec<_>>()
         .join(",")
@@ -210,19 +210,19 @@ fn elapsed_ms(since: Instant) -> u64 {
 
 /// Saves a backup while these units report. Returns the backup's number of leaves and the time that it took.
 async fn save_while(stage: &Stage, file: &Path, reports: Range<usize>) -> (u64, u64) {
-    let saving = Instant::now();
+    let save_started = Instant::now();
     let save = TallyCall::of("backup save")
         .with("--out", file)
         .with_nodes(&stage.cluster, &addresses(stage, None))
         .with_fingerprint(&stage.cluster)
         .run_ok();
-    let reporting = async {
+    let report_future = async {
         for n in reports {
             stage.send_report(n).await.unwrap();
         }
     };
-    let (saved, ()) = tokio::join!(save, reporting);
-    (saved.number("leaves"), elapsed_ms(saving))
+    let (saved, ()) = tokio::join!(save, report_future);
+    (saved.number("leaves"), elapsed_ms(save_started))
 }
 
 /// Keeps a signed report in the outbox without sending it.
@@ -238,7 +238,10 @@ fn lose_receipt(outbox: &Path, unit: &str) {
     let entries = std::fs::read_dir(outbox).unwrap();
     let lost: Vec<PathBuf> = entries
         .map(|entry| entry.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|ending| ending == "receipt"))
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|extension| extension == "receipt")
+        })
         .filter(|path| {
             let name = path.file_name().unwrap().to_str().unwrap();
             name.starts_with(&format!("{unit}."))
@@ -291,7 +294,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     let verify = TallyCall::of("backup verify").file(&file);
     let verified = verify.with_fingerprint(&stage.cluster).run_ok().await;
     assert_eq!(verified.number("leaves"), backup_leaves);
-    let restoring = Instant::now();
+    let restore_started = Instant::now();
     let copy = stage.folder().join("copy");
     let outbox = stage.client.outbox.disk().path().to_owned();
     let restored = TallyCall::of("backup restore")
@@ -314,9 +317,9 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
 
     let recovered = recover_from(&stage, &copy).await;
     let refilled = recovered.refill(&stage).await;
-    let restore_ms = elapsed_ms(restoring);
-    let sent = refilled.number("sent");
-    assert_eq!(sent, leaf_count - backup_leaves + 1);
+    let restore_ms = elapsed_ms(restore_started);
+    let sent_count = refilled.number("sent");
+    assert_eq!(sent_count, leaf_count - backup_leaves + 1);
     let notes = notes(&stage, REPORTS + 1);
     let leaves = recovered.expect_each_once(&notes).await;
     assert_eq!(leaves, REPORTS + 3, "two manifests and every report");
@@ -327,7 +330,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
         json!({
             "scenario": "all disks lost, with a backup", "reports": REPORTS,
             "backup_leaves": backup_leaves, "backup_bytes": std::fs::metadata(&file).unwrap().len(),
-            "save_ms": save_ms, "lost_and_named": leaf_count - backup_leaves, "sent_again": sent,
+            "save_ms": save_ms, "lost_and_named": leaf_count - backup_leaves, "sent_again": sent_count,
             "restore_and_refill_ms": restore_ms,
         })
     );
@@ -354,7 +357,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
     let unit = gap_unit.unwrap();
     lose_receipt(&outbox, &unit);
 
-    let begun = Instant::now();
+    let started = Instant::now();
     let copy = stage.folder().join("copy");
     let rebuilt = TallyCall::of("recover rebuild")
         .with("--receipts", &outbox)
@@ -366,7 +369,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
     assert_eq!(rebuilt.number("leaves"), GAP);
     assert_eq!(rebuilt.list("gaps"), [json!(GAP)]);
     assert_eq!(verified_leaves(&stage, &copy).await, GAP);
-    let listed = TallyCall::of("recover list")
+    let listing = TallyCall::of("recover list")
         .with("--from", &copy)
         .with("--receipts", &outbox)
         .with("--bundle", &stage.cluster.paths.bundle)
@@ -375,12 +378,12 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         .await;
     let after_gap = u64::try_from(REPORTS).unwrap() - GAP;
     assert_eq!(
-        listed.list("missing").len(),
+        listing.list("missing").len(),
         usize::try_from(after_gap).unwrap()
     );
-    assert_eq!(listed.number("unaccounted"), 1);
+    assert_eq!(listing.number("unaccounted"), 1);
     assert_eq!(
-        listed.list("waiting").len(),
+        listing.list("waiting").len(),
         1,
         "the chair still has the note"
     );
@@ -396,7 +399,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         "figures {}",
         json!({
             "scenario": "all disks lost, no backup", "reports": REPORTS, "put_together": GAP,
-            "lost_and_named": after_gap, "sent_again": after_gap + 1, "all_ms": elapsed_ms(begun),
+            "lost_and_named": after_gap, "sent_again": after_gap + 1, "all_ms": elapsed_ms(started),
         })
     );
 }
@@ -424,7 +427,7 @@ async fn two_of_three_disks_are_lost() {
         })
         .await
         .unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     let file = stage.folder().join("survivor.tar");
     let saved = TallyCall::of("backup save")
         .with("--out", &file)
@@ -459,7 +462,7 @@ async fn two_of_three_disks_are_lost() {
         "figures {}",
         json!({
             "scenario": "two of three disks lost", "reports": REPORTS,
-            "recovered_leaves": leaf_count, "lost": 0, "all_ms": elapsed_ms(begun),
+            "recovered_leaves": leaf_count, "lost": 0, "all_ms": elapsed_ms(started),
         })
     );
 }

@@ -71,13 +71,13 @@ async fn nothing_is_lost(stage: &Stage, nodes: &[usize], reports: usize) {
 
 /// Sends the reports of these units while a node exits with code 74. Returns the node's error message.
 async fn expect_exit_during(stage: &Stage, ordinal: u64, reports: Range<usize>) -> String {
-    let reporting = async {
+    let report_future = async {
         for n in reports {
             stage.send_report(n).await.unwrap();
         }
     };
-    let (ended, ()) = tokio::join!(stage.cluster.wait_for_exit(ordinal), reporting);
-    let (status, printed) = ended.unwrap();
+    let (exit, ()) = tokio::join!(stage.cluster.wait_for_exit(ordinal), report_future);
+    let (status, printed) = exit.unwrap();
     let mut output = printed
         .lines()
         .filter(|line| line.starts_with("tally-node: "));
@@ -100,14 +100,16 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
         let cluster = &faulty.stage.cluster;
         let leader = cluster.leader().await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
-        let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
+        let victim = ordinals
+            .find(|ordinal| (*ordinal == leader) == leads)
+            .unwrap();
         let switch = faulty.switch_file(victim);
         let failed_at = Instant::now();
         fs::write(&switch, "").unwrap();
         let reports = reported..reported + 4;
         reported = reports.end;
         let output = expect_exit_during(&faulty.stage, victim, reports).await;
-        let took = failed_at.elapsed();
+        let elapsed = failed_at.elapsed();
         assert!(output.contains("the disk failed"), "{output}");
 
         // Data that is written again into another file may be synced. The write-ahead log of a database may not, once
@@ -138,7 +140,7 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
         TestMeasurements::of(scenario)
             .count("failed_calls", log.lines().count())
             .count("reports_meanwhile", 4)
-            .time("ended_and_reported", took)
+            .time("ended_and_reported", elapsed)
             .print();
     }
     nothing_is_lost(&faulty.stage, &[0, 1, 2], reported).await;
@@ -172,11 +174,11 @@ impl SeparateDiskCluster {
 
     /// Sends the reports of these units while node 1 exits with code 74. Returns the time that it took.
     async fn time_exit_during(&self, reports: Range<usize>) -> Duration {
-        let begun = Instant::now();
-        let ended = expect_exit_during(&self.stage, 1, reports);
-        let output = ended.await;
+        let started = Instant::now();
+        let exit = expect_exit_during(&self.stage, 1, reports);
+        let output = exit.await;
         assert!(output.contains("the disk failed"), "{output}");
-        begun.elapsed()
+        started.elapsed()
     }
 }
 
@@ -202,23 +204,23 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     stage.send_report(1).await.unwrap();
 
     // If the node frees space in the meantime, that is filled again, until the node has exited.
-    let ended = AtomicBool::new(false);
-    let begun = Instant::now();
-    let ending = async {
+    let has_exited = AtomicBool::new(false);
+    let started = Instant::now();
+    let exit_future = async {
         let output = expect_exit_during(stage, 1, 0..0).await;
-        ended.store(true, Ordering::Relaxed);
-        (output, begun.elapsed())
+        has_exited.store(true, Ordering::Relaxed);
+        (output, started.elapsed())
     };
-    let reporting = async {
+    let report_future = async {
         let mut next = 2;
-        while next < 8 || (!ended.load(Ordering::Relaxed) && next < UNITS) {
+        while next < 8 || (!has_exited.load(Ordering::Relaxed) && next < UNITS) {
             rig.volume.fill(0).unwrap();
             stage.send_report(next).await.unwrap();
             next += 1;
         }
         next
     };
-    let ((output, took), reports) = tokio::join!(ending, reporting);
+    let ((output, elapsed), reports) = tokio::join!(exit_future, report_future);
     assert!(output.contains("the disk failed"), "{output}");
     let size = u64::try_from(reports).unwrap() + 1;
     wait_for_same_tree(&stage.cluster, &[1, 2], size).await;
@@ -229,7 +231,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     nothing_is_lost(stage, &[0, 1, 2], reports).await;
     TestMeasurements::of("disk: no room")
         .count("reports_meanwhile", reports - 2)
-        .time("ended", took)
+        .time("ended", elapsed)
         .print();
     stage.cluster.stop(1).await.unwrap();
 }
@@ -242,28 +244,28 @@ async fn a_leader_without_room_hands_over() {
     let stage = &rig.stage;
     let cluster = &stage.cluster;
     let controls = admin_controls(stage, &cluster.connections, 0);
-    let led = cluster.wait("node 1 to lead", TIMEOUT, async || {
+    let leader_wait = cluster.wait("node 1 to lead", TIMEOUT, async || {
         if cluster.leader().await != Some(1) {
             // The order is refused if another node has just been elected.
             let _ = controls.transfer_lead("n1").await;
         }
         (cluster.leader().await == Some(1)).then_some(())
     });
-    led.await.unwrap();
+    leader_wait.await.unwrap();
 
     rig.volume.fill(MIN_FREE_BYTES - (4 << 20)).unwrap();
-    let begun = Instant::now();
-    let led = cluster.wait("another node to lead", TIMEOUT, async || {
+    let started = Instant::now();
+    let leader_wait = cluster.wait("another node to lead", TIMEOUT, async || {
         cluster.leader().await.filter(|leader| *leader != 1)
     });
-    led.await.unwrap();
-    let took = begun.elapsed();
+    leader_wait.await.unwrap();
+    let elapsed = started.elapsed();
     for n in 0..4 {
         stage.send_report(n).await.unwrap();
     }
     wait_for_same_tree(cluster, &[0, 1, 2], 5).await;
     TestMeasurements::of("disk: a leader without room")
-        .time("handed_over", took)
+        .time("handed_over", elapsed)
         .print();
 }
 
@@ -278,7 +280,7 @@ async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
         stage.send_report(n).await.unwrap();
     }
     rig.volume.fail_writes().unwrap();
-    let took = rig.time_exit_during(3..8).await;
+    let elapsed = rig.time_exit_during(3..8).await;
     wait_for_same_tree(&stage.cluster, &[1, 2], 9).await;
     nothing_is_lost(stage, &[1, 2], 8).await;
     rig.volume.repair().unwrap();
@@ -287,7 +289,7 @@ async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
     nothing_is_lost(stage, &[0, 1, 2], 8).await;
     TestMeasurements::of("disk: read only")
         .count("reports_meanwhile", 5)
-        .time("ended_and_reported", took)
+        .time("ended_and_reported", elapsed)
         .print();
     stage.cluster.stop(1).await.unwrap();
 }

@@ -63,9 +63,9 @@ async fn a_killed_leader_loses_nothing() {
         let reports = futures::future::try_join_all(notes.iter().map(|note| client.send(note)));
         let (sent, killed) = tokio::join!(reports, cluster.kill(leader));
         killed.unwrap();
-        for one in sent.unwrap() {
+        for delivery in sent.unwrap() {
             // If its node was killed, a chair's client sends the report to another node, which may already have it.
-            let effect = one.receipted().unwrap().effect;
+            let effect = delivery.receipted().unwrap().effect;
             assert!(
                 matches!(effect, Effect::Recorded | Effect::AlreadyRecorded),
                 "{effect:?}"
@@ -148,8 +148,8 @@ async fn a_stopped_leader_hands_over() {
     let (sent, status) = tokio::join!(reports, cluster.stop(leader));
     let status = status.unwrap();
     assert!(status.success(), "{status}");
-    for one in sent.unwrap() {
-        one.receipted().unwrap();
+    for delivery in sent.unwrap() {
+        delivery.receipted().unwrap();
     }
     assert_ne!(stage.cluster.leader().await, Some(leader));
     stage.cluster.start_node(leader).unwrap();

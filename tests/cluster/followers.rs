@@ -28,7 +28,7 @@ async fn a_follower_sees_each_report_with_its_unit() {
     };
     let mut snapshots = stage.cluster.connections.ask_any(&request).await.unwrap();
     for reported in 0..4 {
-        let shown = async {
+        let snapshot_wait = async {
             loop {
                 let snapshot = snapshots.message().await.unwrap().unwrap();
                 if snapshot.units_reported == reported {
@@ -36,10 +36,13 @@ async fn a_follower_sees_each_report_with_its_unit() {
                 }
             }
         };
-        let followed = timeout(DELIVERY_TIMEOUT, shown).await.unwrap();
+        let follower_snapshot = timeout(DELIVERY_TIMEOUT, snapshot_wait).await.unwrap();
         let reply = stage.cluster.linearizable_results(1).await.unwrap();
-        assert!(reply.linearizable && !followed.linearizable);
-        assert_eq!(comparable_fields(followed), comparable_fields(reply));
+        assert!(reply.linearizable && !follower_snapshot.linearizable);
+        assert_eq!(
+            comparable_fields(follower_snapshot),
+            comparable_fields(reply)
+        );
         stage
             .send_report(usize::try_from(reported).unwrap())
             .await

@@ -16,15 +16,15 @@ use tests::stage::Stage;
 const OTHER_BUILD: [&str; 2] = ["env", "TALLY_MUTANT=other-build"];
 
 /// A node must start or react within this time.
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 /// The error message of a node that exits because of its build.
 async fn expect_refused_start(stage: &Stage, ordinal: u64) -> String {
-    let ended = tokio::time::timeout(
+    let exit = tokio::time::timeout(
         Duration::from_secs(30),
         stage.cluster.wait_for_exit(ordinal),
     );
-    let (status, printed) = ended.await.expect("the node ends").unwrap();
+    let (status, printed) = exit.await.expect("the node ends").unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");
     printed.lines().last().unwrap_or_default().to_owned()
 }
@@ -84,7 +84,7 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
     let third = async || cluster.statuses().await.pop().flatten();
     cluster.stop(3).await.unwrap();
     cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
-    let ready = cluster.wait("node 3 to be ready", PATIENCE, async || {
+    let ready = cluster.wait("node 3 to be ready", WAIT_LIMIT, async || {
         third().await.filter(|status| status.ready)
     });
     ready.await.unwrap();
@@ -100,12 +100,15 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
     assert_eq!(controls.silent_voters().await.unwrap(), ["n3"]);
     controls.freeze().await.unwrap();
     signal(Signal::CONT);
-    let warned = cluster.wait("node 3 to hear of the freeze", PATIENCE, async || {
+    let warning_wait = cluster.wait("node 3 to hear of the freeze", WAIT_LIMIT, async || {
         let status = third().await?;
-        let about_build = status.warnings.iter().any(|one| one.starts_with("build: "));
+        let about_build = status
+            .warnings
+            .iter()
+            .any(|warning| warning.starts_with("build: "));
         (about_build && status.ready).then_some(())
     });
-    warned.await.unwrap();
+    warning_wait.await.unwrap();
     stage.send_report(0).await.unwrap();
 
     // It keeps serving as long as it runs. At its next start it is refused.
@@ -130,13 +133,13 @@ fn install_upgraded_package(root: &Path, frozen: &str) -> PathBuf {
     };
     let installed = root.join("bin/tally-node");
     let builds = root.join("lib/tally/builds");
-    let kept = builds.join(frozen);
+    let saved_build = builds.join(frozen);
     copy_program(&installed);
-    copy_program(&kept.join("program"));
+    copy_program(&saved_build.join("program"));
     symlink("other-build", builds.join("installed")).unwrap();
     // The same program is used for both builds.
-    let frozen_command = format!("exec env -u TALLY_MUTANT {}/program", kept.display());
-    script(kept.join("tally-node"), frozen_command);
+    let frozen_command = format!("exec env -u TALLY_MUTANT {}/program", saved_build.display());
+    script(saved_build.join("tally-node"), frozen_command);
     let installed_command = format!("TALLY_MUTANT=other-build exec {}", installed.display());
     script(root.join("start"), installed_command)
 }

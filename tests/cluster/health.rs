@@ -35,7 +35,7 @@ async fn expect_problem(
     words: &[&str],
 ) -> ProgramOutput {
     let mut last = None;
-    let waiting = stage.cluster.wait("the problem", TIMEOUT, async || {
+    let wait = stage.cluster.wait("the problem", TIMEOUT, async || {
         let answer = run_tally(stage, command, nodes).await;
         let has_all = |problem: &Value| {
             let problem = problem.as_str().unwrap_or_default();
@@ -45,15 +45,14 @@ async fn expect_problem(
         last = Some(answer.clone());
         found.then_some(answer)
     });
-    waiting
-        .await
+    wait.await
         .unwrap_or_else(|_| panic!("no problem has {words:?}: {last:?}"))
 }
 
 /// Waits until `path` of a node's operations port contains this line.
 async fn expect_line(stage: &Stage, ordinal: u64, path: &str, line: &str) {
-    let shown = wait_for_page(stage, ordinal, path, |page| page.contains(line)).await;
-    assert_eq!(shown, Ok(()), "no `{line}`");
+    let result = wait_for_page(stage, ordinal, path, |page| page.contains(line)).await;
+    assert_eq!(result, Ok(()), "no `{line}`");
 }
 
 /// Waits until `path` of a node's operations port is as expected. The error is the last answer.
@@ -65,19 +64,19 @@ async fn wait_for_page(
 ) -> Result<(), String> {
     let operations = stage.cluster.operations_address(ordinal).unwrap();
     let mut last = String::new();
-    let shown = stage.cluster.wait("the page", TIMEOUT, async || {
+    let wait = stage.cluster.wait("the page", TIMEOUT, async || {
         last = get(operations, path).await.ok()?.1;
         is_expected(&last).then_some(())
     });
-    shown.await.map_err(|_| last)
+    wait.await.map_err(|_| last)
 }
 
 async fn wait_until_healthy(stage: &Stage) {
-    let waiting = stage.cluster.wait("a well cluster", TIMEOUT, async || {
+    let wait = stage.cluster.wait("a well cluster", TIMEOUT, async || {
         let answer = run_tally(stage, &["status"], &addresses(stage)).await;
         (answer.code == 0).then_some(())
     });
-    waiting.await.unwrap();
+    wait.await.unwrap();
 }
 
 /// Two of three nodes are killed. The remaining one, whether it was the leader or a follower, names no leader.
@@ -136,7 +135,7 @@ async fn open_with_wrong_clock(shift: &str) -> Stage {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs faketime"]
 async fn a_wrong_clock_is_named() {
-    for (shift, side, line) in [
+    for (shift, direction, line) in [
         ("+1h", "ahead of", "[-]cosigning failed: "),
         ("-1h", "behind", "[+]cosigning ok"),
     ] {
@@ -145,7 +144,7 @@ async fn a_wrong_clock_is_named() {
             &stage,
             &["status"],
             &addresses(&stage),
-            &["n2 fails its check \"clock\": ", side],
+            &["n2 fails its check \"clock\": ", direction],
         )
         .await;
         expect_line(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
@@ -189,34 +188,40 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     stage.send_report(0).await.unwrap();
     wait_until_healthy(&stage).await;
     let leader = stage.cluster.leader().await.unwrap();
-    let moved = leader % 3 + 1;
-    stage.cluster.stop(moved).await.unwrap();
+    let moved_node = leader % 3 + 1;
+    stage.cluster.stop(moved_node).await.unwrap();
 
-    let index = usize::try_from(moved).unwrap() - 1;
+    let index = usize::try_from(moved_node).unwrap() - 1;
     let plan = &stage.cluster.keyed_election.plan.nodes[index];
     let config = &stage.cluster.paths.node_configs[index];
-    let free = tests::ports::reserve(2).unwrap();
+    let free_ports = tests::ports::reserve(2).unwrap();
     let text = std::fs::read_to_string(config).unwrap();
     let text = text
-        .replace(&plan.api.to_string(), &free[0].to_string())
-        .replace(&plan.peer_address.to_string(), &free[1].to_string());
+        .replace(&plan.api.to_string(), &free_ports[0].to_string())
+        .replace(&plan.peer_address.to_string(), &free_ports[1].to_string());
     std::fs::write(config, text).unwrap();
-    stage.cluster.start_node(moved).unwrap();
+    stage.cluster.start_node(moved_node).unwrap();
 
     let mut nodes = addresses(&stage);
-    nodes[index] = free[0].to_string();
-    let problem_start = format!("n{moved} fails its check \"address\": ");
+    nodes[index] = free_ports[0].to_string();
+    let problem_start = format!("n{moved_node} fails its check \"address\": ");
     let old = plan.peer_address.to_string();
-    let new = free[1].to_string();
+    let new = free_ports[1].to_string();
     let words = [problem_start.as_str(), &old, &new];
     expect_problem(&stage, &["status"], &nodes, &words).await;
     expect_problem(&stage, &["cluster", "status"], &nodes, &words).await;
-    expect_line(&stage, moved, "/readyz?verbose", "[-]address failed: ").await;
+    expect_line(&stage, moved_node, "/readyz?verbose", "[-]address failed: ").await;
 
     // After the next report it is behind, and reports that.
     stage.send_report(1).await.unwrap();
-    let behind = format!("n{moved} fails its check \"caught_up\": ");
-    expect_problem(&stage, &["status"], &nodes, &[&behind, "behind the leader"]).await;
+    let lag_message = format!("n{moved_node} fails its check \"caught_up\": ");
+    expect_problem(
+        &stage,
+        &["status"],
+        &nodes,
+        &[&lag_message, "behind the leader"],
+    )
+    .await;
 }
 
 /// Two of three nodes do not cosign, and no node has published a checkpoint since its start. The metrics must still

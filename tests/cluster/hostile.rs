@@ -32,8 +32,8 @@ const GROWTH_MIB: u64 = 256;
 /// Connects from a loopback address that no chair uses.
 async fn connect_from(last_octet: u8, to: SocketAddr) -> std::io::Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
-    let here = IpAddr::V4(Ipv4Addr::new(127, 0, 2, last_octet));
-    socket.bind(SocketAddr::new(here, 0))?;
+    let local_address = IpAddr::V4(Ipv4Addr::new(127, 0, 2, last_octet));
+    socket.bind(SocketAddr::new(local_address, 0))?;
     socket.connect(to).await
 }
 
@@ -64,9 +64,11 @@ async fn connect_tls(
 /// Raises this program's limit of open files as far as the system allows. Returns how many connections fit, besides the
 /// files of the test itself.
 fn raise_file_limit(connections: usize) -> usize {
-    let wanted = u64::try_from(connections + 512).unwrap();
+    let required_files = u64::try_from(connections + 512).unwrap();
     let mut limit = getrlimit(Resource::Nofile);
-    let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
+    let allowed = limit
+        .maximum
+        .map_or(required_files, |maximum| maximum.min(required_files));
     if limit.current.is_some_and(|current| current < allowed) {
         limit.current = Some(allowed);
         setrlimit(Resource::Nofile, limit).unwrap();
@@ -121,8 +123,8 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     let mut tcp_streams = Vec::new();
     let mut tls_streams = Vec::new();
     let mut crowded_times = Vec::new();
-    let idle = raise_file_limit(figures::usual_or_nightly(IDLE.0, IDLE.1));
-    for n in 0..idle {
+    let idle_count = raise_file_limit(figures::usual_or_nightly(IDLE.0, IDLE.1));
+    for n in 0..idle_count {
         let last_octet = u8::try_from(1 + n % 200).unwrap();
         if n % HANDSHAKE_EVERY == 0 {
             // A connection that is closed immediately does not matter.
@@ -137,7 +139,7 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     for _ in 0..20 {
         crowded_times.push(chair.report(&stage).await);
     }
-    let during = metric(&stage, 1, memory_metric).await.unwrap() >> 20;
+    let memory_during = metric(&stage, 1, memory_metric).await.unwrap() >> 20;
     let open = metric(&stage, 1, "tally_api_connections").await.unwrap();
     let longest_ms = |times: &[Duration]| times.iter().max().unwrap().as_millis();
     println!(
@@ -148,19 +150,19 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
             "shaken": tls_streams.len(),
             "open_at_the_end": open,
             "memory_before_mib": before,
-            "memory_during_mib": during,
+            "memory_during_mib": memory_during,
             "receipt_before_max_ms": u64::try_from(longest_ms(&quiet_times)).unwrap(),
             "receipt_during_max_ms": u64::try_from(longest_ms(&crowded_times)).unwrap(),
         })
     );
     assert!(
-        tcp_streams.len() + tls_streams.len() > idle * 9 / 10,
+        tcp_streams.len() + tls_streams.len() > idle_count * 9 / 10,
         "the node takes new ones in"
     );
     assert!(open <= 4_096, "{open} connections are open");
     assert!(
-        during <= before + GROWTH_MIB,
-        "{before} became {during} MiB"
+        memory_during <= before + GROWTH_MIB,
+        "{before} became {memory_during} MiB"
     );
     drop((tcp_streams, tls_streams));
     chair.report(&stage).await;
@@ -246,15 +248,15 @@ async fn a_stalled_header_or_body_is_closed() {
 
 /// Asserts that the node closes each stalled connection, and that chairs get receipts before and after that.
 async fn assert_closed(stage: &Stage, stalled: Vec<(&str, Box<dyn Stalled>)>) {
-    let began = Instant::now();
+    let started = Instant::now();
     stage.send_report(0).await.unwrap();
     for (what, mut stream) in stalled {
         // The longest of these deadlines is twenty seconds, but the machine may be busy.
-        let ended = tokio::time::timeout(Duration::from_mins(1), stream.ended()).await;
+        let end_result = tokio::time::timeout(Duration::from_mins(1), stream.ended()).await;
         assert!(
-            ended.is_ok(),
+            end_result.is_ok(),
             "{what} is still open after {:?}",
-            began.elapsed()
+            started.elapsed()
         );
     }
     stage.send_report(1).await.unwrap();

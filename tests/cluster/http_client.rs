@@ -56,8 +56,8 @@ impl HttpClient {
         }
         let answer = request.body(body.to_vec()).send().await.unwrap();
         // This applies to errors as well: a browser must not treat their text as a page.
-        let sniff = answer.headers().get("x-content-type-options");
-        assert_eq!(sniff.unwrap(), "nosniff", "{path}");
+        let content_type_options = answer.headers().get("x-content-type-options");
+        assert_eq!(content_type_options.unwrap(), "nosniff", "{path}");
         let headers = answer.headers().iter().map(|(name, value)| {
             let value = value.to_str().unwrap().to_owned();
             (name.as_str().to_owned(), value)

@@ -50,10 +50,10 @@ pub(super) fn copy_folder(from: &Path, to: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_nodes_directory_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let one = stage.cluster.folder(1).unwrap();
+    let first_folder = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
-    std::fs::remove_dir_all(one.join("data")).unwrap();
-    copy_folder(&two.join("data"), &one.join("data"));
+    std::fs::remove_dir_all(first_folder.join("data")).unwrap();
+    copy_folder(&two.join("data"), &first_folder.join("data"));
     let output = refuses_to_start(&stage, 78).await;
     assert!(
         output.contains("node 2") || output.contains("ordinal 2"),
@@ -65,7 +65,7 @@ async fn another_nodes_directory_is_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_key_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let one = stage.cluster.folder(1).unwrap();
+    let first_folder = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
     let log_key_name = stage.cluster.keyed_election.nodes[0]
         .log_key
@@ -78,11 +78,11 @@ async fn a_wrong_key_is_refused() {
         ("log.key", other_log.to_plain()),
         ("cosigner.key", other_node),
     ] {
-        let own = std::fs::read(one.join(key)).unwrap();
-        std::fs::write(one.join(key), other).unwrap();
+        let own_key = std::fs::read(first_folder.join(key)).unwrap();
+        std::fs::write(first_folder.join(key), other).unwrap();
         let output = refuses_to_start(&stage, 78).await;
         assert!(output.contains("key"), "{output}");
-        std::fs::write(one.join(key), own).unwrap();
+        std::fs::write(first_folder.join(key), own_key).unwrap();
     }
 }
 

@@ -47,7 +47,9 @@ async fn kill_again_and_again(
                     leader
                 } else {
                     let mut others = stage.cluster.ordinals().into_iter();
-                    others.find(|one| *one != leader).context("one node")?
+                    others
+                        .find(|ordinal| *ordinal != leader)
+                        .context("one node")?
                 };
                 let from = stage.client.clock.monotonic();
                 stage.cluster.kill(victim).await?;
@@ -75,13 +77,13 @@ async fn kill_in_many_clusters(
     while gaps.count() < rounds {
         let stage = stage(nodes).await;
         let batch_size = ROUNDS.min(rounds - gaps.count());
-        let done = kill_again_and_again(&stage, batch_size, kill_leader)
+        let result = kill_again_and_again(&stage, batch_size, kill_leader)
             .await
             .unwrap();
-        nothing_is_lost(&stage, done.2).await;
-        gaps.append(&done.0);
-        changes += done.1;
-        receipts += done.2;
+        nothing_is_lost(&stage, result.2).await;
+        gaps.append(&result.0);
+        changes += result.1;
+        receipts += result.2;
     }
     (gaps, changes, receipts)
 }
@@ -146,11 +148,11 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
             let acknowledged = progress.count();
             signal(Signal::CONT)?;
             // The first answer after the pause must either have every report with a receipt, or be an error.
-            if let Ok(shown) = stage.cluster.linearizable_results(leader).await {
+            if let Ok(results) = stage.cluster.linearizable_results(leader).await {
                 anyhow::ensure!(
-                    shown.linearizable && shown.tree_size > u64::try_from(acknowledged)?,
+                    results.linearizable && results.tree_size > u64::try_from(acknowledged)?,
                     "old results as new ones: {} leaves after {acknowledged} receipts",
-                    shown.tree_size
+                    results.tree_size
                 );
             }
             stage.cluster.wait_caught_up(leader).await?;
@@ -193,10 +195,10 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
             while killed < rounds || progress.count() == before {
                 anyhow::ensure!(killed < 5 * rounds, "nothing got through");
                 killed += 1;
-                let led = stage.cluster.wait("a leader", STALL_LIMIT, async || {
+                let leader_wait = stage.cluster.wait("a leader", STALL_LIMIT, async || {
                     stage.cluster.leader_and_term().await
                 });
-                let (leader, _) = led.await?;
+                let (leader, _) = leader_wait.await?;
                 stage.cluster.kill(leader).await?;
                 stage.cluster.start_node(leader)?;
                 tokio::time::sleep(Duration::from_millis(400)).await;
@@ -246,7 +248,7 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
             );
             let (leader, before) = stage.cluster.leader_and_term().await.context("no leader")?;
             let mut nodes = stage.cluster.ordinals().into_iter();
-            let starved = nodes.find(|one| (*one == leader) == leads);
+            let starved = nodes.find(|ordinal| (*ordinal == leader) == leads);
             let reported = progress.count();
             starve(
                 &stage,

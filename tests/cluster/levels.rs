@@ -31,13 +31,13 @@ async fn start_404_witness() -> (Arc<AtomicU32>, WitnessPlan, tokio::task::JoinH
     let requests = Arc::new(AtomicU32::new(0));
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let plan = witness_at(listener.local_addr().unwrap());
-    let counted = Arc::clone(&requests);
+    let counter = Arc::clone(&requests);
     let router = axum::Router::new().fallback(move || async move {
-        counted.fetch_add(1, Ordering::Relaxed);
+        counter.fetch_add(1, Ordering::Relaxed);
         StatusCode::NOT_FOUND
     });
-    let serving = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-    (requests, plan, serving)
+    let server = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
+    (requests, plan, server)
 }
 
 /// Waits until a node has the final receipt of a leaf.
@@ -46,11 +46,11 @@ async fn final_receipt(stage: &Stage, index: u64) -> receipt::Receipt {
     stage
         .cluster
         .wait("the final receipt", Duration::from_mins(1), async || {
-            let fetching = stage
+            let fetch_future = stage
                 .cluster
                 .connections
                 .receipt(leaf.clone(), v1::Level::Final);
-            let v1::get_receipt_response::Result::Receipt(bytes) = fetching.await.ok()? else {
+            let v1::get_receipt_response::Result::Receipt(bytes) = fetch_future.await.ok()? else {
                 return None;
             };
             let unverified = UnverifiedReceipt::parse(&bytes).unwrap();
@@ -119,7 +119,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         .await
         .unwrap();
     let cluster = &stage.cluster;
-    let patience = Duration::from_secs(40);
+    let wait_limit = Duration::from_secs(40);
     let leader = cluster.leader().await.unwrap();
     let node = HttpClient::of(&stage, leader);
     let has_all_lines = async || {
@@ -133,7 +133,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         .then_some(())
     };
     cluster
-        .wait("the lines of all nodes", patience, has_all_lines)
+        .wait("the lines of all nodes", wait_limit, has_all_lines)
         .await
         .unwrap();
     cluster.kill(leader % 3 + 1).await.unwrap();
@@ -142,7 +142,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
     // At another address, only this test reaches the witness.
     let listed_address =
         std::mem::replace(&mut witness.address, tests::ports::reserve(1).unwrap()[0]);
-    let mut elsewhere = witness.start(&stage);
+    let mut other_witness = witness.start(&stage);
     let is_signed = async || {
         let request =
             reqwest::Client::new().post(format!("http://{}/add-checkpoint", witness.address));
@@ -153,10 +153,10 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         answer.ok()?.error_for_status().ok()
     };
     cluster
-        .wait("the witness", patience, is_signed)
+        .wait("the witness", wait_limit, is_signed)
         .await
         .unwrap();
-    elsewhere.kill().await.unwrap();
+    other_witness.kill().await.unwrap();
 
     witness.address = listed_address;
     let _running = witness.start(&stage);
@@ -169,7 +169,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
             .then_some(())
     };
     cluster
-        .wait("the witness's line", patience, has_line)
+        .wait("the witness's line", wait_limit, has_line)
         .await
         .unwrap();
 }
@@ -180,7 +180,7 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     let stage = Stage::open_with_witnesses(12, vec![witness.plan.clone()])
         .await
         .unwrap();
-    let mut running = witness.start(&stage);
+    let mut witness_process = witness.start(&stage);
     let first = stage.send_report(0).await.unwrap().receipt;
     assert_eq!(first.level(), ReceiptLevel::Receipt);
     let found = final_receipt(&stage, first.index().get()).await;
@@ -194,9 +194,9 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     // restarted in between.
     let leader = stage.cluster.leader().await.unwrap();
     stage.cluster.kill(leader).await.unwrap();
-    running.kill().await.unwrap();
+    witness_process.kill().await.unwrap();
     let second = stage.send_report(1).await.unwrap().receipt;
-    let mut running = witness.start(&stage);
+    let mut witness_process = witness.start(&stage);
     // The strong quorum is all three nodes, so the final level has to wait for the node that is down.
     stage.cluster.start_node(leader).unwrap();
     let third = stage.send_report(2).await.unwrap().receipt;
@@ -207,38 +207,38 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 
     // A witness restored from an old copy could sign trees that contradict its earlier ones. The node sends it its own
     // newer signature, and the witness stops.
-    running.kill().await.unwrap();
+    witness_process.kill().await.unwrap();
     let state = witness.folder.path().join("state");
     let copied: Vec<_> = std::fs::read_dir(&state)
         .unwrap()
         .map(|file| file.unwrap().path())
         .map(|file| (file.clone(), std::fs::read(file).unwrap()))
         .collect();
-    let mut running = witness.start(&stage);
+    let mut witness_process = witness.start(&stage);
     let fourth = stage.send_report(3).await.unwrap().receipt;
     final_receipt(&stage, fourth.index().get()).await;
-    running.kill().await.unwrap();
+    witness_process.kill().await.unwrap();
     for (file, bytes) in copied {
         std::fs::write(file, bytes).unwrap();
     }
-    let mut running = witness.start(&stage);
+    let mut witness_process = witness.start(&stage);
     stage.send_report(4).await.unwrap();
     let stopped = async || {
         let (code, _) = super::ports::get(witness.address, "/livez").await.ok()?;
         (code == 503).then_some(())
     };
-    let patience = Duration::from_mins(1);
+    let wait_limit = Duration::from_mins(1);
     let cluster = &stage.cluster;
     cluster
-        .wait("the witness to stop", patience, stopped)
+        .wait("the witness to stop", wait_limit, stopped)
         .await
         .unwrap();
 
     // With its key but without its state, the witness refuses to start.
-    running.kill().await.unwrap();
+    witness_process.kill().await.unwrap();
     std::fs::remove_file(witness.folder.path().join("state/checkpoint")).unwrap();
-    let ended = witness.start(&stage).wait_with_output().await.unwrap();
-    assert_eq!(ended.status.code(), Some(1));
+    let output = witness.start(&stage).wait_with_output().await.unwrap();
+    assert_eq!(output.status.code(), Some(1));
 }
 
 /// While reports keep coming, the newest checkpoint never has a witness's signature, but an earlier one has. Every node
@@ -266,29 +266,29 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
             reported.fetch_add(1, Ordering::Relaxed);
         }
     };
-    let everywhere = async {
-        let mut lacking = stage.cluster.ordinals().len();
-        while lacking > 0 {
+    let all_nodes_wait = async {
+        let mut lacking_count = stage.cluster.ordinals().len();
+        while lacking_count > 0 {
             let answers = stage
                 .cluster
                 .connections
                 .ask_all(Duration::from_secs(2), &request)
                 .await;
-            let has = |answer: &v1::GetReceiptResponse| {
+            let has_receipt = |answer: &v1::GetReceiptResponse| {
                 matches!(
                     answer.result,
                     Some(v1::get_receipt_response::Result::Receipt(_))
                 )
             };
-            lacking = answers
+            lacking_count = answers
                 .iter()
-                .filter(|(_, answer)| !answer.as_ref().is_ok_and(has))
+                .filter(|(_, answer)| !answer.as_ref().is_ok_and(has_receipt))
                 .count();
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     };
     tokio::select! {
-        () = everywhere => {}
+        () = all_nodes_wait => {}
         () = reports => panic!("all {UNITS} have reported, and the first is not final everywhere"),
     }
     println!(
@@ -299,19 +299,19 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
-    let (requests, plan, serving) = start_404_witness().await;
+    let (requests, plan, server) = start_404_witness().await;
     let stage = Stage::open_with_witnesses(12, vec![plan]).await.unwrap();
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }
-    let reached = async || (requests.load(Ordering::Relaxed) > 0).then_some(());
-    let patience = Duration::from_secs(10);
+    let has_request = async || (requests.load(Ordering::Relaxed) > 0).then_some(());
+    let wait_limit = Duration::from_secs(10);
     let cluster = &stage.cluster;
     cluster
-        .wait("the witness to be asked", patience, reached)
+        .wait("the witness to be asked", wait_limit, has_request)
         .await
         .unwrap();
-    serving.abort();
+    server.abort();
     for n in 3..6 {
         let receipt = stage.send_report(n).await.unwrap().receipt;
         assert_eq!(receipt.level(), ReceiptLevel::Receipt);
@@ -327,7 +327,7 @@ async fn run_json(stage: &Stage, words: &[&str]) -> (i32, serde_json::Value) {
 
 /// Upgrades a receipt file until exactly these names are reported as missing.
 async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses: &[&str]) {
-    let patience = Duration::from_secs(20);
+    let wait_limit = Duration::from_secs(20);
     let has_names = async || {
         let (code, answer) = run_json(stage, &["receipt", "upgrade", file]).await;
         assert_eq!(code, 11, "{answer}");
@@ -338,7 +338,7 @@ async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses:
     };
     stage
         .cluster
-        .wait("those names", patience, has_names)
+        .wait("those names", wait_limit, has_names)
         .await
         .unwrap();
 }
@@ -369,24 +369,26 @@ async fn the_commands_name_who_has_not_signed() {
 
     let leader = stage.cluster.leader().await.unwrap();
     let ordinals = stage.cluster.ordinals();
-    let down = *ordinals.iter().find(|ordinal| **ordinal != leader).unwrap();
-    stage.cluster.kill(down).await.unwrap();
+    let stopped_node = *ordinals.iter().find(|ordinal| **ordinal != leader).unwrap();
+    stage.cluster.kill(stopped_node).await.unwrap();
     let second = stage.send_report(1).await.unwrap().receipt;
     let later = stage.folder().join("second.receipt").display().to_string();
     std::fs::write(&later, second.to_bytes()).unwrap();
-    let node = format!("n{down}");
+    let node = format!("n{stopped_node}");
     upgrade_waits_for(&stage, &later, &[&node], &["w1"]).await;
 
-    stage.cluster.start_node(down).unwrap();
-    let running = witness.start(&stage);
+    stage.cluster.start_node(stopped_node).unwrap();
+    let witness_process = witness.start(&stage);
     let all = ["receipt", "upgrade", &file, &later];
-    let reached = async || {
+    let final_answer = async || {
         let (code, answer) = run_json(&stage, &all).await;
         (code == 0).then_some(answer)
     };
-    let patience = Duration::from_secs(20);
-    let waited = stage.cluster.wait("the final level", patience, reached);
-    let answer = waited.await.unwrap();
+    let wait_limit = Duration::from_secs(20);
+    let wait = stage
+        .cluster
+        .wait("the final level", wait_limit, final_answer);
+    let answer = wait.await.unwrap();
     assert_eq!(answer["final"], serde_json::json!([file, later]));
     for (path, before) in [(&file, &receipt), (&later, &second)] {
         let bytes = std::fs::read(path).unwrap();
@@ -399,5 +401,5 @@ async fn the_commands_name_who_has_not_signed() {
     let (code, answer) = run_json(&stage, &fetch).await;
     assert_eq!(code, 0, "{answer}");
     assert_eq!(answer["level"], "final", "{answer}");
-    drop(running);
+    drop(witness_process);
 }

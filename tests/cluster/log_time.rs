@@ -16,7 +16,7 @@ use super::switched::FaultyNodes;
 
 const HOUR: i64 = 3_600;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 async fn open() -> FaultyNodes {
     FaultyNodes::set_up(Stage::prepare_stable_leader(8).unwrap(), "clock.c").await
@@ -34,7 +34,7 @@ fn set_clock(nodes: &FaultyNodes, ordinal: u64, seconds: i64) {
 async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
     let note = stage.note(n).unwrap();
     let index = usize::try_from(ordinal).unwrap() - 1;
-    let receipted = stage.cluster.wait("a receipt", PATIENCE, async || {
+    let receipted = stage.cluster.wait("a receipt", WAIT_LIMIT, async || {
         send_to_node(stage, index, note.bytes()).await.ok()?.receipt
     });
     receipted.await.unwrap();
@@ -43,11 +43,11 @@ async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
 /// Waits until a node's checks contain these words.
 async fn wait_for_check(stage: &Stage, ordinal: u64, words: &str) {
     let operations = stage.cluster.operations_address(ordinal).unwrap();
-    let shown = stage.cluster.wait(words, PATIENCE, async || {
+    let wait = stage.cluster.wait(words, WAIT_LIMIT, async || {
         let (_, checks) = get(operations, "/readyz?verbose").await.ok()?;
         checks.contains(words).then_some(())
     });
-    shown.await.unwrap();
+    wait.await.unwrap();
 }
 
 /// Waits until every other node sees the clock of node `peer` ahead by the expected seconds.
@@ -60,7 +60,7 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
         .filter(|it| *it != peer)
     {
         let operations = stage.cluster.operations_address(ordinal).unwrap();
-        let value = stage.cluster.wait(&series, PATIENCE, async || {
+        let value = stage.cluster.wait(&series, WAIT_LIMIT, async || {
             let (_, metrics) = get(operations, "/metrics").await.ok()?;
             let skew = metrics.lines().find_map(|it| it.strip_prefix(&series))?;
             is_expected(skew.parse().ok()?).then_some(())
@@ -75,8 +75,8 @@ async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
     stage.cluster.stop(ordinal).await.unwrap();
     let data = stage.cluster.folder(ordinal).unwrap().join("data");
     let state = RocksState::open(&store::DataDir::lock(&data).unwrap()).unwrap();
-    let logged = View::new(&state).last_time().unwrap().get() / 1_000;
-    let ahead_seconds = (logged + 1_800).checked_sub(SystemClock::start().unix().get());
+    let log_seconds = View::new(&state).last_time().unwrap().get() / 1_000;
+    let ahead_seconds = (log_seconds + 1_800).checked_sub(SystemClock::start().unix().get());
     ahead_seconds.expect("the log's time is behind") / 3_600
 }
 
@@ -92,8 +92,11 @@ async fn log_time_ignores_a_clock_that_jumps_ahead() {
         set_clock(&nodes, ordinal, HOUR);
         report_through(stage, ordinal, n).await;
         let desk = operator.act(DeskAction::Stay).await.unwrap();
-        let shown = desk.time.unwrap() / 1_000;
-        assert!(shown < SystemClock::start().unix().get() + 60, "n{ordinal}");
+        let desk_seconds = desk.time.unwrap() / 1_000;
+        assert!(
+            desk_seconds < SystemClock::start().unix().get() + 60,
+            "n{ordinal}"
+        );
         // Two wrong clocks are a majority, so the others must hear of the correction before the next jump.
         wait_until_heard(stage, ordinal, |skew| skew > 60.0).await;
         set_clock(&nodes, ordinal, 0);

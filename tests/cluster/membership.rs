@@ -42,8 +42,8 @@ async fn under_load<T>(
         chairs,
         ..Load::steady()
     };
-    let during = load.during(stage, async |progress| Ok(work(progress).await));
-    during.await.unwrap()
+    let load_future = load.during(stage, async |progress| Ok(work(progress).await));
+    load_future.await.unwrap()
 }
 
 /// Every receipt in the outbox must verify with the newest bundle. The test retries, because a node that has just
@@ -57,9 +57,12 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
         let fetched = cluster_client::bundle::fetch(connections, fingerprint).await;
         let (bundle, _) = fetched.ok()?;
         cluster_client::bundle::write_folder(&bundle, &folder).unwrap();
-        let kept = cluster_client::bundle::read_folder(&folder).unwrap();
-        let election = receipt::Election::open(&kept, fingerprint).unwrap();
-        let all_in_log = election.versions().iter().all(|one| one.leaf().is_some());
+        let saved_bundle = cluster_client::bundle::read_folder(&folder).unwrap();
+        let election = receipt::Election::open(&saved_bundle, fingerprint).unwrap();
+        let all_in_log = election
+            .versions()
+            .iter()
+            .all(|version| version.leaf().is_some());
         if !all_in_log {
             return None;
         }
@@ -67,10 +70,10 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
         failed.clone_from(&receipts.failed);
         (receipts.failed.is_empty() && !receipts.verified.is_empty()).then_some(())
     };
-    let patience = Duration::from_secs(20);
+    let wait_limit = Duration::from_secs(20);
     let verified = stage
         .cluster
-        .wait("all receipts to verify", patience, all_verify);
+        .wait("all receipts to verify", wait_limit, all_verify);
     let verified = verified.await;
     assert!(verified.is_ok(), "{failed:?}");
 }

@@ -21,7 +21,7 @@ use super::ports::get;
 /// After this many receipts, reporting counts as resumed.
 const RESUMED_RECEIPTS: usize = 20;
 /// After this time without receipts, the cluster counts as failed.
-const PATIENCE: Duration = Duration::from_secs(20);
+const WAIT_LIMIT: Duration = Duration::from_secs(20);
 
 /// A cluster with its network. The fields are dropped in this order, so the nodes end before the network does.
 struct Lab {
@@ -40,31 +40,35 @@ impl Lab {
 
     /// Runs `work` while chairs report, then removes all network faults and checks that no report is lost.
     async fn under_load<T>(&self, work: impl AsyncFnOnce(&LoadProgress) -> anyhow::Result<T>) -> T {
-        let (done, measurements) = Load::steady()
+        let (result, measurements) = Load::steady()
             .during(&self.stage, async |progress| {
                 ensure!(
-                    progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
+                    progress
+                        .wait_for_receipts(RESUMED_RECEIPTS, WAIT_LIMIT)
+                        .await,
                     "nothing is reported"
                 );
-                let done = work(progress).await?;
+                let result = work(progress).await?;
                 self.network.heal();
                 ensure!(
-                    progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
+                    progress
+                        .wait_for_receipts(RESUMED_RECEIPTS, WAIT_LIMIT)
+                        .await,
                     "it did not recover"
                 );
-                Ok(done)
+                Ok(result)
             })
             .await
             .unwrap();
         nothing_is_lost(&self.stage, measurements.receipt_times.len()).await;
-        done
+        result
     }
 
     /// Asks again if the leader's answer is late. An election meanwhile shows in the term.
     async fn leadership(&self) -> anyhow::Result<(u64, u64)> {
         let cluster = &self.stage.cluster;
         let leadership = async || cluster.leader_and_term().await;
-        cluster.wait("a leader", PATIENCE, leadership).await
+        cluster.wait("a leader", WAIT_LIMIT, leadership).await
     }
 
     fn now(&self) -> Duration {
@@ -103,8 +107,8 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
                 let from = lab.now();
                 lab.network.isolate(leader);
                 gaps.push(lab.gap(progress, from).await?);
-                let shown = lab.stage.cluster.linearizable_results(leader).await;
-                ensure!(shown.is_err(), "it confirms results without a majority");
+                let results = lab.stage.cluster.linearizable_results(leader).await;
+                ensure!(results.is_err(), "it confirms results without a majority");
                 let (new_leader, new_term) = lab.leadership().await?;
                 ensure!(
                     new_leader != leader && new_term > term,
@@ -132,29 +136,31 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
         .under_load(async |progress| {
             let before = lab.leadership().await?;
             let mut nodes = lab.stage.cluster.ordinals().into_iter();
-            let follower = nodes.find(|one| *one != before.0).context("one node")?;
-            let mut cut = Times::default();
-            let mut healed = Times::default();
+            let follower = nodes
+                .find(|ordinal| *ordinal != before.0)
+                .context("one node")?;
+            let mut cut_gaps = Times::default();
+            let mut healed_gaps = Times::default();
             for _round in 0..figures::usual_or_nightly(2, 50) {
                 let from = lab.now();
                 lab.network.isolate(follower);
                 tokio::time::sleep(Duration::from_millis(1_500)).await;
-                cut.push(progress.longest_gap(from, lab.now()));
+                cut_gaps.push(progress.longest_gap(from, lab.now()));
                 let from = lab.now();
                 lab.network.heal();
                 lab.stage.cluster.wait_caught_up(follower).await?;
-                healed.push(lab.gap(progress, from).await?);
+                healed_gaps.push(lab.gap(progress, from).await?);
             }
             let after = lab.leadership().await?;
             ensure!(before == after, "from {before:?} to {after:?}");
-            Ok((cut, healed))
+            Ok((cut_gaps, healed_gaps))
         })
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
-    let (cut, healed) = gaps;
+    let (cut_gaps, healed_gaps) = gaps;
     TestMeasurements::of("follower_isolated")
-        .times("write_gap_cut", &cut)
-        .times("write_gap_healed", &healed)
+        .times("write_gap_cut", &cut_gaps)
+        .times("write_gap_healed", &healed_gaps)
         .print();
 }
 
@@ -166,10 +172,10 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
         .under_load(async |progress| {
             let mut gaps = Times::default();
             for (from, to) in lab.directions() {
-                let began = lab.now();
+                let started = lab.now();
                 lab.network.set(from, to, Link::CUT);
                 tokio::time::sleep(Duration::from_secs(2)).await;
-                gaps.push(lab.gap(progress, began).await?);
+                gaps.push(lab.gap(progress, started).await?);
                 lab.network.heal();
                 lab.stage.cluster.wait_caught_up(to).await?;
             }
@@ -206,13 +212,13 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
                     "old results without their age"
                 );
             }
-            let healed = lab.now();
+            let healed_at = lab.now();
             lab.network.heal();
             ensure!(
-                progress.wait_for_receipts(1, PATIENCE).await,
+                progress.wait_for_receipts(1, WAIT_LIMIT).await,
                 "it did not recover"
             );
-            Ok(lab.now().saturating_sub(healed))
+            Ok(lab.now().saturating_sub(healed_at))
         })
         .await;
     TestMeasurements::of("quorum_lost")
@@ -238,12 +244,12 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
                     .cluster
                     .ordinals()
                     .into_iter()
-                    .filter(|one| *one != bridge)
+                    .filter(|ordinal| *ordinal != bridge)
                     .collect();
                 let (left, right) = rest.split_at(rest.len() / 2);
-                for one in left {
+                for ordinal in left {
                     for other in right {
-                        lab.network.set_both(*one, *other, Link::CUT);
+                        lab.network.set_both(*ordinal, *other, Link::CUT);
                     }
                 }
                 tokio::time::sleep(Duration::from_secs(2)).await;
@@ -268,19 +274,21 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
         for round in 0..figures::usual_or_nightly(2, 30) {
             let mut nodes = lab.stage.cluster.ordinals();
             nodes.rotate_left(round % 3);
-            for out in &nodes {
-                lab.network.isolate(*out);
+            for isolated_node in &nodes {
+                lab.network.isolate(*isolated_node);
                 tokio::time::sleep(Duration::from_millis(300)).await;
             }
             nodes.rotate_left(1 + round % 2);
-            for back in &nodes {
+            for rejoining_node in &nodes {
                 for other in &nodes {
-                    lab.network.set_both(*back, *other, Link::PERFECT);
+                    lab.network.set_both(*rejoining_node, *other, Link::PERFECT);
                 }
                 tokio::time::sleep(Duration::from_millis(300)).await;
             }
             ensure!(
-                progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
+                progress
+                    .wait_for_receipts(RESUMED_RECEIPTS, WAIT_LIMIT)
+                    .await,
                 "it did not recover"
             );
         }

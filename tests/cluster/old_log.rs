@@ -74,11 +74,11 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
         );
         let note = chair::sign_report(header, report.clone(), stage.chair_key(&id)?)?;
         let carry = async || {
-            let carrying =
+            let send_future =
                 cluster
                     .connections
                     .carry(leader, note.bytes(), Duration::from_millis(1));
-            carrying.await.ok()
+            send_future.await.ok()
         };
         cluster
             .wait("a report", Duration::from_mins(1), carry)
@@ -114,9 +114,9 @@ fn thread_times(stage: &Stage) -> BTreeMap<PathBuf, u64> {
 async fn cost_of(stage: &Stage, work: impl Future<Output = ()>) -> Duration {
     let before = thread_times(stage);
     work.await;
-    let spent = thread_times(stage).into_iter();
-    let spent = spent.map(|(thread, time)| time - before.get(&thread).unwrap_or(&0));
-    Duration::from_nanos(spent.sum())
+    let cpu_times = thread_times(stage).into_iter();
+    let cpu_times = cpu_times.map(|(thread, time)| time - before.get(&thread).unwrap_or(&0));
+    Duration::from_nanos(cpu_times.sum())
 }
 
 /// The cost of one run of the canary, and then that of each read. The new report makes the nodes' caches useless.

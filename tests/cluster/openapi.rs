@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 use crate::http_client::HttpClient;
 
 /// A results page should be at most two seconds behind, but the test machine may be busy.
-const SOON: Duration = Duration::from_secs(10);
+const MAX_PAGE_DELAY: Duration = Duration::from_secs(10);
 
 fn forbid_unknown_fields(schema: &mut Value) {
     if let Some(object) = schema.as_object_mut() {
@@ -32,14 +32,14 @@ async fn every_answer_in_json_is_as_it_is_described() {
     let leaf = stage.send_report(0).await.unwrap().receipt.leaf_hash();
     let (unit, _) = stage.unit(0).unwrap();
     let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
-    let described = client.get("/v1/openapi.json").await.json();
-    let mut schemas = described["components"]["schemas"].clone();
+    let description = client.get("/v1/openapi.json").await.json();
+    let mut schemas = description["components"]["schemas"].clone();
     forbid_unknown_fields(&mut schemas);
 
     let card = stage.chair_key(&unit).unwrap().verifier().public_bytes();
     let card = Hash::from_bytes(*card).to_hex();
     let mut checked = 0;
-    for (path, operations) in described["paths"].as_object().unwrap() {
+    for (path, operations) in description["paths"].as_object().unwrap() {
         let answer = &operations["get"]["responses"]["200"]["content"]["application/json"];
         let Some(schema) = answer
             .get("schema")
@@ -80,7 +80,10 @@ async fn every_answer_in_json_is_as_it_is_described() {
 /// Waits for the next event of this kind. Returns its id and its data.
 async fn next_event(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
     loop {
-        let chunk = timeout(SOON, stream.chunk()).await.unwrap().unwrap();
+        let chunk = timeout(MAX_PAGE_DELAY, stream.chunk())
+            .await
+            .unwrap()
+            .unwrap();
         let event = String::from_utf8(chunk.unwrap().to_vec()).unwrap();
         let field = |name: &str| {
             let line = event.lines().find_map(|line| line.strip_prefix(name));
@@ -109,9 +112,9 @@ async fn events_announce_each_change_and_that_the_node_lives() {
     assert!(alive["leader_heard_ms_ago"].is_u64(), "{alive}");
 
     // A client that reconnects with its last event id receives only newer events.
-    let mut again = client.follow(events, &[("last-event-id", "2")]).await;
+    let mut resumed_stream = client.follow(events, &[("last-event-id", "2")]).await;
     stage.send_report(1).await.unwrap();
-    let (size, newest) = next_event(&mut again, "results").await;
+    let (size, newest) = next_event(&mut resumed_stream, "results").await;
     assert_eq!((size, &newest["units_reported"]), (3, &json!(2)));
 }
 
@@ -169,9 +172,9 @@ async fn outlook_uses_only_released_figures() {
     assert_eq!(margin(&withheld), "0.0000", "{withheld}");
     assert_eq!(withheld["contests"][0]["decided"], false);
     assert_eq!(kinds(&withheld), ["silent", "unreleased", "unreleased"]);
-    let everything = client.get("/v1/outlook?unreleased=true").await.json();
-    assert_ne!(margin(&everything), "0.0000", "{everything}");
-    assert!(!kinds(&everything).contains(&"unreleased".to_owned()));
+    let full_outlook = client.get("/v1/outlook?unreleased=true").await.json();
+    assert_ne!(margin(&full_outlook), "0.0000", "{full_outlook}");
+    assert!(!kinds(&full_outlook).contains(&"unreleased".to_owned()));
 
     let publishers = stage.keys_of(Role::Publisher).unwrap();
     stage.client.publish_all(publishers).await.unwrap();
@@ -180,7 +183,7 @@ async fn outlook_uses_only_released_figures() {
     assert_eq!(results["units_released"], 2, "{results}");
     let leaves = results["tree_size"].as_u64().unwrap();
     let released = wait_for_answer(&client, "/v1/outlook", leaves).await;
-    assert_eq!(margin(&released), margin(&everything));
+    assert_eq!(margin(&released), margin(&full_outlook));
     assert_eq!(released["unreleased"], false);
 }
 
@@ -200,5 +203,5 @@ async fn wait_for_answer(client: &HttpClient, path: &str, leaves: u64) -> Value 
             sleep(Duration::from_millis(200)).await;
         }
     };
-    timeout(2 * SOON, request).await.unwrap()
+    timeout(2 * MAX_PAGE_DELAY, request).await.unwrap()
 }

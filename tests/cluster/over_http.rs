@@ -55,8 +55,8 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
         response.assert_refused(StatusCode::BAD_REQUEST, "a leaf hash");
     }
     let unknown_hash = leaf_hash(b"nobody sent this");
-    let spoken = ShortCode::of_leaf(&unknown_hash).to_string();
-    for handle in [unknown_hash.to_hex(), spoken] {
+    let code_text = ShortCode::of_leaf(&unknown_hash).to_string();
+    for handle in [unknown_hash.to_hex(), code_text] {
         let response = client.get(&format!("/v1/receipts/{handle}")).await;
         response.assert_refused(StatusCode::NOT_FOUND, "no such leaf");
     }
@@ -156,11 +156,11 @@ async fn recorded_is_not_receipted() {
         std::fs::write(folder.join("cosigning.stopped"), STOPPED).unwrap();
         stage.cluster.start_node(ordinal).unwrap();
     }
-    let patience = Duration::from_secs(20);
+    let wait_limit = Duration::from_secs(20);
     let leader = async || stage.cluster.leader().await;
     stage
         .cluster
-        .wait("a leader", patience, leader)
+        .wait("a leader", wait_limit, leader)
         .await
         .unwrap();
 
@@ -216,7 +216,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
         .unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let client = HttpClient::of(&stage, leader);
-    let polling = async {
+    let poll_future = async {
         for _ in 0..tests::figures::usual_or_nightly(500, 2_000) {
             let answers = [(); 4].map(|()| client.get("/v1/status"));
             for output in futures::future::join_all(answers).await {
@@ -229,7 +229,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
             stage.send_report(n).await.unwrap();
         }
     };
-    let both = async { tokio::join!(polling, reported) };
-    let answered = tokio::time::timeout(Duration::from_mins(1), both).await;
-    assert!(answered.is_ok(), "node {leader} no longer answers");
+    let joined_futures = async { tokio::join!(poll_future, reported) };
+    let result = tokio::time::timeout(Duration::from_mins(1), joined_futures).await;
+    assert!(result.is_ok(), "node {leader} no longer answers");
 }

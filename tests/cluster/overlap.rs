@@ -57,15 +57,18 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
     let seed = tests::seed::of_this_run().unwrap();
     let nodes = number_from_env("TALLY_FAULTS_NODES", 3);
     let first = number_from_env("TALLY_FAULTS_FIRST", 1);
-    let few = if is_long_run() { 20 } else { 4 };
-    let count = number_from_env("TALLY_FAULTS_DRAWS", figures::usual_or_nightly(few, 100));
+    let draw_count = if is_long_run() { 20 } else { 4 };
+    let count = number_from_env(
+        "TALLY_FAULTS_DRAWS",
+        figures::usual_or_nightly(draw_count, 100),
+    );
     assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
     let draws = (first..).take(count);
     let draws: Vec<Draw> = draws.map(|number| Draw::new(seed, number, nodes)).collect();
     let mut totals = DrawTotals::default();
-    let mut rest = draws.as_slice();
-    while !rest.is_empty() {
-        let (batch, later) = rest.split_at(fit_in_one_cluster(rest));
+    let mut remaining_draws = draws.as_slice();
+    while !remaining_draws.is_empty() {
+        let (batch, later) = remaining_draws.split_at(fit_in_one_cluster(remaining_draws));
         let checked = Box::pin(run_cluster(batch, &mut totals)).await;
         checked.unwrap_or_else(|error| {
             panic!(
@@ -75,7 +78,7 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
                 batch.len()
             )
         });
-        rest = later;
+        remaining_draws = later;
     }
     TestMeasurements::of("drawn_faults")
         .count("seed", usize::try_from(seed).unwrap())
@@ -122,8 +125,8 @@ async fn run_cluster(draws: &[Draw], totals: &mut DrawTotals) -> anyhow::Result<
     let settings = ["", "\n[raft]\nkeep_entries = 40\n"][usize::from(seed % 2 == 1)];
     let counts = Lab::run(nodes, spares, settings, async |lab| {
         for draw in draws {
-            let done = run_draw(lab, draw, totals).await;
-            done.with_context(|| draw.to_string())?;
+            let result = run_draw(lab, draw, totals).await;
+            result.with_context(|| draw.to_string())?;
         }
         Ok(())
     });
@@ -141,11 +144,11 @@ async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut DrawTotals) -> anyhow::Re
         sleep(pause).await;
         lab.begin_fault(second, &ordinals).await?;
     }
-    let begun = Instant::now();
+    let started = Instant::now();
     let keep_faults = async {
         sleep(FAULT_DURATION).await;
         if draw.leaves_majority() {
-            let gap = lab.traffic.longest_gap_since(begun).await;
+            let gap = lab.traffic.longest_gap_since(started).await;
             let gap = gap.context("under the faults")?;
             println!("  longest gap {gap:.1?}");
             totals.gaps.push(gap);

@@ -44,7 +44,7 @@ const SOURCES: u8 = 8;
 /// with `TALLY_NIGHTLY`. In a development build, the nodes and the generator saturate two cores.
 const FACTOR: (usize, usize) = (10, if cfg!(debug_assertions) { 10 } else { 2 });
 /// Additional time that the normal test run allows for a busy machine, in milliseconds.
-const HICCUP: (usize, usize) = (1_000, 0);
+const EXTRA_MS: (usize, usize) = (1_000, 0);
 /// The most that a node's memory may grow under junk, in MiB.
 const GROWTH_MIB: u64 = 64;
 
@@ -81,19 +81,19 @@ impl<'s> Chairs<'s> {
 
     /// Lets all chairs report for this time.
     pub(crate) async fn report(&mut self, duration: Duration) -> anyhow::Result<Phase> {
-        let began = Instant::now();
+        let started = Instant::now();
         let stage = self.stage;
         let mut working: FuturesUnordered<_> = self
             .heads
             .iter_mut()
             .enumerate()
-            .map(|(number, head)| chair(stage, number, head, began + duration))
+            .map(|(number, head)| chair(stage, number, head, started + duration))
             .collect();
         let mut phase = Phase::default();
         while let Some(times) = working.next().await {
             phase.times.extend(times?);
         }
-        phase.elapsed = began.elapsed();
+        phase.elapsed = started.elapsed();
         phase.times.sort_unstable();
         Ok(phase)
     }
@@ -135,7 +135,7 @@ async fn chair(
 #[derive(Debug, Default)]
 struct Answers {
     sent: AtomicUsize,
-    turned_away: AtomicUsize,
+    rejected: AtomicUsize,
     refused: AtomicUsize,
     read: AtomicUsize,
     recorded: AtomicUsize,
@@ -152,7 +152,7 @@ impl Answers {
             Err(status) if status.code() == tonic::Code::ResourceExhausted => {
                 // A caller that is turned away must be told when to retry.
                 if status.metadata().contains_key("grpc-retry-pushback-ms") {
-                    &self.turned_away
+                    &self.rejected
                 } else {
                     &self.other
                 }
@@ -210,10 +210,10 @@ fn channel(stage: &Stage, node: usize, from: u8) -> anyhow::Result<Channel> {
     let authority = std::fs::read(&stage.cluster.paths.ca_file)?;
     let api = stage.cluster.keyed_election.plan.nodes[node].api;
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
-    let here = IpAddr::V4(Ipv4Addr::new(127, 0, 1, from));
+    let local_address = IpAddr::V4(Ipv4Addr::new(127, 0, 1, from));
     Ok(Endpoint::from_shared(format!("https://{api}"))?
         .tls_config(tls)?
-        .local_address(Some(here))
+        .local_address(Some(local_address))
         .connect_lazy())
 }
 
@@ -308,11 +308,11 @@ async fn send_note(
 
 /// The largest resident memory of any node, in MiB.
 async fn memory_mib(stage: &Stage) -> anyhow::Result<u64> {
-    let mut most = 0;
+    let mut maximum = 0;
     for ordinal in stage.cluster.ordinals() {
-        most = most.max(metric(stage, ordinal, "process_resident_memory_bytes").await?);
+        maximum = maximum.max(metric(stage, ordinal, "process_resident_memory_bytes").await?);
     }
-    Ok(most >> 20)
+    Ok(maximum >> 20)
 }
 
 async fn terms(stage: &Stage) -> Vec<u64> {
@@ -322,10 +322,10 @@ async fn terms(stage: &Stage) -> Vec<u64> {
             .map(|status| status.map(|status| status.term))
             .collect()
     };
-    let waited = stage
+    let wait = stage
         .cluster
         .wait("every node's term", Duration::from_secs(20), all);
-    waited.await.unwrap()
+    wait.await.unwrap()
 }
 
 /// The measurements of both phases and of the burst after them.
@@ -373,21 +373,21 @@ async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -
     let stop = AtomicBool::new(false);
     let answers = Arc::new(Answers::default());
     let rate = quiet.rate().max(1) * 10;
-    let flooding = flood(channels, Arc::clone(junk), rate, &stop, &answers);
-    let working = async {
+    let flood_future = flood(channels, Arc::clone(junk), rate, &stop, &answers);
+    let report_future = async {
         let flooded = chairs.report(phase).await;
-        let during = memory_mib(stage).await;
+        let memory_during = memory_mib(stage).await;
         stop.store(true, Ordering::Relaxed);
-        (flooded.unwrap(), during.unwrap())
+        (flooded.unwrap(), memory_during.unwrap())
     };
-    let ((), (flooded, during)) = tokio::join!(flooding, working);
+    let ((), (flooded, memory_during)) = tokio::join!(flood_future, report_future);
     let terms_after = terms(stage).await;
     Measurements {
         quiet,
         flooded,
         flood: answers,
         burst: burst(stage, junk).await,
-        memory_mib: (before, during),
+        memory_mib: (before, memory_during),
         terms: (terms_before, terms_after),
     }
 }
@@ -435,11 +435,11 @@ impl Measurements {
             "junk_sent": sent,
             "junk_per_second": sent * 1_000 / ms(flooded.elapsed).max(1),
             "junk_not_sent": count_of(&flood.unsent),
-            "junk_turned_away": count_of(&flood.turned_away),
+            "junk_turned_away": count_of(&flood.rejected),
             "junk_refused": count_of(&flood.refused),
             "junk_read": count_of(&flood.read),
             "junk_other": count_of(&flood.other),
-            "burst_turned_away": count_of(&self.burst.turned_away),
+            "burst_turned_away": count_of(&self.burst.rejected),
             "memory_quiet_mib": self.memory_mib.0,
             "memory_flooded_mib": self.memory_mib.1,
             "terms": format!("{:?} {:?}", self.terms.0, self.terms.1),
@@ -456,7 +456,7 @@ impl Measurements {
         );
         // How much of the flood is refused depends on its rate, and so on the machine.
         assert!(
-            count_of(&self.burst.turned_away) > BURST / 2,
+            count_of(&self.burst.rejected) > BURST / 2,
             "no limit was reached: {:?}",
             self.burst
         );
@@ -466,14 +466,14 @@ impl Measurements {
         );
         assert_eq!(self.terms.0, self.terms.1);
         let factor = u32::try_from(figures::usual_or_nightly(FACTOR.0, FACTOR.1)).unwrap();
-        let hiccup = u64::try_from(figures::usual_or_nightly(HICCUP.0, HICCUP.1)).unwrap();
-        let (before, during) = self.memory_mib;
+        let extra_ms = u64::try_from(figures::usual_or_nightly(EXTRA_MS.0, EXTRA_MS.1)).unwrap();
+        let (before, memory_during) = self.memory_mib;
         assert!(
-            during <= before + GROWTH_MIB,
-            "{before} MiB became {during}"
+            memory_during <= before + GROWTH_MIB,
+            "{before} MiB became {memory_during}"
         );
         assert!(
-            flooded <= quiet * factor + Duration::from_millis(hiccup),
+            flooded <= quiet * factor + Duration::from_millis(extra_ms),
             "p99 {quiet:?} became {flooded:?}"
         );
     }

@@ -68,14 +68,14 @@ async fn operations_see_the_truth() {
                 .parse()
                 .unwrap()
         };
-        let same = |a: f64, b: f64| (a - b).abs() < 0.5;
+        let is_close = |a: f64, b: f64| (a - b).abs() < 0.5;
         assert!(
-            same(sample("tally_tree_size"), 4.0),
+            is_close(sample("tally_tree_size"), 4.0),
             "{}",
             sample("tally_tree_size")
         );
-        assert!(same(sample("tally_units{standing=\"silent\"}"), 3.0));
-        assert!(same(sample("tally_raft_has_leader"), 1.0));
+        assert!(is_close(sample("tally_units{standing=\"silent\"}"), 3.0));
+        assert!(is_close(sample("tally_raft_has_leader"), 1.0));
         lint(&metrics);
     }
 }

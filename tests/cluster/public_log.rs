@@ -218,17 +218,18 @@ async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash
             body.proof
                 .verify(TreeSize::new(from), size, &old, &new)
                 .unwrap();
-            let wrong = tlog::sha256(b"another root");
+            let wrong_root = tlog::sha256(b"another root");
             body.proof
-                .verify(TreeSize::new(from), size, &wrong, &new)
+                .verify(TreeSize::new(from), size, &wrong_root, &new)
                 .unwrap_err();
         }
     }
     let path = format!("/v1/consistency?from=1&to={size}");
-    let exact = client.get(&path).await;
-    let exact = AddCheckpoint::parse(&exact.expect_ok(TEXT, "no-cache")).unwrap();
-    assert_eq!(exact.checkpoint.checkpoint().size, size);
-    let beyond = size.get() + 1;
+    let exact_checkpoint = client.get(&path).await;
+    let exact_checkpoint =
+        AddCheckpoint::parse(&exact_checkpoint.expect_ok(TEXT, "no-cache")).unwrap();
+    assert_eq!(exact_checkpoint.checkpoint.checkpoint().size, size);
+    let size_beyond_log = size.get() + 1;
     for (query, status, words) in [
         ("", StatusCode::BAD_REQUEST, "`from` is missing".to_owned()),
         (
@@ -247,12 +248,12 @@ async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash
             "`to` is a number".to_owned(),
         ),
         (
-            &format!("?from={beyond}"),
+            &format!("?from={size_beyond_log}"),
             StatusCode::BAD_REQUEST,
             format!("beyond `to`, {size}"),
         ),
         (
-            &format!("?from=1&to={beyond}"),
+            &format!("?from=1&to={size_beyond_log}"),
             StatusCode::NOT_FOUND,
             "no checkpoint of that size".to_owned(),
         ),

@@ -55,7 +55,7 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     let stage = Stage::open(4).await.unwrap();
     let node = format!("https://{}", stage.cluster.keyed_election.plan.nodes[0].api);
     let large_url = format!("{node}/v1/openapi.json");
-    let began = Instant::now();
+    let started = Instant::now();
     let mut unread_answers: Vec<Response> = Vec::new();
     for from in 1..=IDLE_CLIENTS {
         let idle = client(&stage, Ipv4Addr::new(127, 0, 3, from), 1_024).unwrap();
@@ -93,21 +93,21 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     }
     stage.send_report(0).await.unwrap();
     let free = async || (status(&reader, &results).await == StatusCode::OK).then_some(());
-    let waited = stage
+    let wait = stage
         .cluster
         .wait("a place for readers", DISCONNECT_WITHIN, free);
-    waited.await.unwrap();
-    let free_after = began.elapsed().as_secs();
-    let mut lost = 0;
+    wait.await.unwrap();
+    let free_after = started.elapsed().as_secs();
+    let mut lost_count = 0;
     for answer in unread_answers {
-        lost += usize::from(answer.bytes().await.is_err());
+        lost_count += usize::from(answer.bytes().await.is_err());
     }
     println!(
         "figures {}",
-        serde_json::json!({ "scenario": "idle_readers", "held": MAX_PUBLIC_ANSWERS, "lost": lost, "free_after_seconds": free_after })
+        serde_json::json!({ "scenario": "idle_readers", "held": MAX_PUBLIC_ANSWERS, "lost": lost_count, "free_after_seconds": free_after })
     );
     // Answers that started later may complete, because they are read now.
-    assert!(lost >= CALLS, "{lost} answers were broken off");
+    assert!(lost_count >= CALLS, "{lost_count} answers were broken off");
 }
 
 /// Reads a stream until it ends, and counts the events.
@@ -125,9 +125,9 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
     let phase = Duration::from_secs(phase);
     // The first reports also open the connections.
     chairs.report(Duration::from_secs(1)).await.unwrap();
-    let quiet = chairs.report(phase).await.unwrap();
+    let quiet_phase = chairs.report(phase).await.unwrap();
     let events = Arc::new(AtomicUsize::new(0));
-    let mut following = Vec::new();
+    let mut followers = Vec::new();
     for node in &stage.cluster.keyed_election.plan.nodes {
         let address = format!("https://{}/v1/results/events", node.api);
         for from in 1..=figures::usual_or_nightly(STREAM_CLIENTS.0, STREAM_CLIENTS.1) {
@@ -136,12 +136,12 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
             let request = (0..CALLS).map(|_| reader.get(&address).send());
             for answer in try_join_all(request).await.context("a stream").unwrap() {
                 assert_eq!(answer.status(), StatusCode::OK);
-                following.push(tokio::spawn(follow(answer, Arc::clone(&events))));
+                followers.push(tokio::spawn(follow(answer, Arc::clone(&events))));
             }
         }
     }
-    let crowded = chairs.report(phase).await.unwrap();
-    let lost = following
+    let crowded_phase = chairs.report(phase).await.unwrap();
+    let lost_count = followers
         .iter()
         .filter(|stream| stream.is_finished())
         .count();
@@ -150,22 +150,22 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
         "figures {}",
         serde_json::json!({
             "scenario": "followers",
-            "streams": following.len(),
-            "streams_lost": lost,
+            "streams": followers.len(),
+            "streams_lost": lost_count,
             "events": event_count,
-            "reports_per_second_quiet": quiet.rate(),
-            "reports_per_second_crowded": crowded.rate(),
-            "receipt_quiet_p50_ms": quiet.percentile(50).as_millis().to_string(),
-            "receipt_quiet_p99_ms": quiet.percentile(99).as_millis().to_string(),
-            "receipt_crowded_p50_ms": crowded.percentile(50).as_millis().to_string(),
-            "receipt_crowded_p99_ms": crowded.percentile(99).as_millis().to_string(),
+            "reports_per_second_quiet": quiet_phase.rate(),
+            "reports_per_second_crowded": crowded_phase.rate(),
+            "receipt_quiet_p50_ms": quiet_phase.percentile(50).as_millis().to_string(),
+            "receipt_quiet_p99_ms": quiet_phase.percentile(99).as_millis().to_string(),
+            "receipt_crowded_p50_ms": crowded_phase.percentile(50).as_millis().to_string(),
+            "receipt_crowded_p99_ms": crowded_phase.percentile(99).as_millis().to_string(),
         })
     );
-    assert_eq!(lost, 0, "streams that were read have ended");
+    assert_eq!(lost_count, 0, "streams that were read have ended");
     assert!(
-        event_count >= 2 * following.len(),
+        event_count >= 2 * followers.len(),
         "{event_count} events for {} readers",
-        following.len()
+        followers.len()
     );
     // Every report was recorded, because `report` waits for each receipt.
     stage
@@ -173,7 +173,7 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
         .wait_for_same_tree(1 + chairs.sent())
         .await
         .unwrap();
-    for stream in following {
+    for stream in followers {
         stream.abort();
     }
 }

@@ -175,15 +175,19 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     let client = Client::new(connections.clone(), Arc::clone(&election));
     for receipt in &receipts {
         let note = tlog::SignedNote::parse(receipt.entry()).unwrap();
-        let cluster_client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
+        let cluster_client::retry::Delivery::Receipted(second_receipt) =
+            client.submit_signed(&note).await
         else {
             panic!("leaf {} does not go in again", receipt.index());
         };
-        assert_eq!(again.receipt.entry(), receipt.entry());
-        let origin = &again.receipt.checkpoint().checkpoint().origin;
+        assert_eq!(second_receipt.receipt.entry(), receipt.entry());
+        let origin = &second_receipt.receipt.checkpoint().checkpoint().origin;
         assert_eq!(*origin, new_nodes.manifest.origin);
-        assert_eq!(again.receipt.lost_in_recovery(), None);
-        assert!(again.receipt.checkpoint().checkpoint().size.get() > new_nodes.recovered_size());
+        assert_eq!(second_receipt.receipt.lost_in_recovery(), None);
+        assert!(
+            second_receipt.receipt.checkpoint().checkpoint().size.get()
+                > new_nodes.recovered_size()
+        );
     }
     let entries = auditor::log::fetch::fetch_log(&connections, 0)
         .await
@@ -205,9 +209,9 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let nodes = start(&new_nodes);
     let connections = new_nodes.connect().unwrap();
     // The copy is incomplete. The manifest version names more leaves, so the recovery is refused at the end.
-    let short = &copy[..4];
-    let broken = try_recover(&stage, &new_nodes, &connections, short).await;
-    broken.unwrap_err();
+    let short_copy = &copy[..4];
+    let result = try_recover(&stage, &new_nodes, &connections, short_copy).await;
+    result.unwrap_err();
 
     let election = Arc::new(
         Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),
@@ -228,12 +232,13 @@ async fn nothing_comes_between_the_recovered_leaves() {
     }
 
     recover(&stage, &new_nodes, &connections, &copy).await;
-    let cluster_client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
+    let cluster_client::retry::Delivery::Receipted(second_receipt) =
+        client.submit_signed(&note).await
     else {
         panic!("the log does not go on");
     };
     assert_eq!(
-        again.receipt.index(),
+        second_receipt.receipt.index(),
         LeafIndex::new(new_nodes.recovered_size() + 1)
     );
     drop(nodes);
@@ -254,7 +259,7 @@ async fn an_old_node_that_comes_back_is_retired() {
     for (address, answer) in
         cluster::retire_old_nodes(&stage.cluster.connections, &new_nodes.bundle).await
     {
-        answer.unwrap_or_else(|trouble| panic!("{address}: {trouble}"));
+        answer.unwrap_or_else(|error| panic!("{address}: {error}"));
     }
     let note = stage.note(COPIED + LATER + 1).unwrap();
     let connections = stage.cluster.connections.clone();

@@ -108,11 +108,11 @@ async fn inauthentic_notes_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
-    let good = stage.note(1).unwrap();
+    let valid_note = stage.note(1).unwrap();
     let key = stage.chair_key(&submission(&stage, 1, 0).unit).unwrap();
 
-    let text = good.text();
-    let original = good.bytes().to_vec();
+    let text = valid_note.text();
+    let original = valid_note.bytes().to_vec();
     let edited = |from: &str, to: &str| {
         String::from_utf8(original.clone())
             .unwrap()
@@ -120,8 +120,8 @@ async fn inauthentic_notes_are_refused_by_name() {
             .into_bytes()
     };
     assert_refused(&stage, &edited("\nattendees", "\n\nattendees"), "malformed").await;
-    assert_refused(&stage, &[good.bytes(), b"\n"].concat(), "malformed").await;
-    assert_refused(&stage, &[good.bytes(), b"more"].concat(), "malformed").await;
+    assert_refused(&stage, &[valid_note.bytes(), b"\n"].concat(), "malformed").await;
+    assert_refused(&stage, &[valid_note.bytes(), b"more"].concat(), "malformed").await;
     assert_refused(&stage, text.as_bytes(), "malformed").await;
     assert_refused(&stage, &vec![b'x'; 9000], "too_large").await;
 
@@ -152,10 +152,15 @@ async fn inauthentic_notes_are_refused_by_name() {
         "wrong_role",
     )
     .await;
-    let mut alone = submission(&stage, 1, 6);
-    alone.channel = Some(Channel::Phone);
-    let one = &operators(&stage)[..1];
-    assert_refused(&stage, &signed(alone, one), "too_few_signers").await;
+    let mut single_signer_submission = submission(&stage, 1, 6);
+    single_signer_submission.channel = Some(Channel::Phone);
+    let one_operator = &operators(&stage)[..1];
+    assert_refused(
+        &stage,
+        &signed(single_signer_submission, one_operator),
+        "too_few_signers",
+    )
+    .await;
 
     assert_eq!(recorded_state(&stage).await, before);
 }
@@ -167,10 +172,10 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
     let stage = Stage::open(8).await.unwrap();
     stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
-    let good = stage.note(1).unwrap();
+    let valid_note = stage.note(1).unwrap();
     let mut reasons = std::collections::BTreeSet::new();
-    for offset in 0..good.bytes().len() {
-        let mut bytes = good.bytes().to_vec();
+    for offset in 0..valid_note.bytes().len() {
+        let mut bytes = valid_note.bytes().to_vec();
         bytes[offset] ^= 1 << (offset % 8);
         // A source of invalid signatures is slowed down, and told when to retry.
         let answer = loop {
@@ -309,7 +314,7 @@ async fn rivals_and_corrections_are_recorded() {
         results
             .units
             .iter()
-            .find(|one| one.unit == rival.unit.as_str())
+            .find(|it| it.unit == rival.unit.as_str())
             .cloned()
             .unwrap()
     };

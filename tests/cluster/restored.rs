@@ -12,7 +12,7 @@ use tests::stage::Stage;
 use crate::http_client::HttpClient;
 use crate::membership::admin_controls;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 async fn leader_and_followers(stage: &Stage) -> [u64; 3] {
     stage.cluster.wait_for_same_tree(1).await.unwrap();
@@ -62,7 +62,7 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
         (passed.count() == 3).then_some(())
     };
     cluster
-        .wait("test entries", PATIENCE, is_tested)
+        .wait("test entries", WAIT_LIMIT, is_tested)
         .await
         .unwrap();
     // The leader notes the acknowledgements once a second.
@@ -98,7 +98,7 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
         (is_tie || advice.any(|it| it.contains("snapshot"))).then_some(())
     };
     cluster
-        .wait("the advice", PATIENCE, has_noticed)
+        .wait("the advice", WAIT_LIMIT, has_noticed)
         .await
         .unwrap();
     tokio::time::sleep(Duration::from_secs(3)).await;
@@ -117,7 +117,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
     let id = format!("n{leader}");
     for file in std::fs::read_dir(cluster.folder(leader).unwrap().join("data/log")).unwrap() {
         let file = file.unwrap().path();
-        if file.extension().is_some_and(|ending| ending == "log") {
+        if file.extension().is_some_and(|extension| extension == "log") {
             std::fs::remove_file(file).unwrap();
         }
     }
@@ -127,7 +127,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         (view.leader().ok()?.status.node != id).then_some(view)
     };
     let view = cluster
-        .wait("its check", PATIENCE, has_handed_over)
+        .wait("its check", WAIT_LIMIT, has_handed_over)
         .await
         .unwrap();
     assert_eq!(checkup::restartable(&view), [""; 0]);

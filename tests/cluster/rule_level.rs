@@ -16,15 +16,15 @@ const AT_ONCE: &str = "\n[upgrade]\nway_back_seconds = 0\n";
 
 /// Waits until every running node applies this rule level.
 async fn wait_for_level(stage: &Stage, level: RuleLevel) -> Vec<NodeStatus> {
-    let waited = stage
+    let wait = stage
         .cluster
         .wait("a rule level", Duration::from_secs(30), async || {
             let statuses = stage.cluster.statuses().await;
             let statuses: Vec<_> = statuses.into_iter().collect::<Option<_>>()?;
-            let same = |one: &NodeStatus| one.rule_level == level.get();
-            statuses.iter().all(same).then_some(statuses)
+            let has_level = |status: &NodeStatus| status.rule_level == level.get();
+            statuses.iter().all(has_level).then_some(statuses)
         });
-    waited.await.unwrap()
+    wait.await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -32,7 +32,7 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
     let stage = Stage::open(2).await.unwrap();
     // The level was raised together with the manifest, so no report was judged by older rules.
     let statuses = stage.cluster.wait_for_same_tree(1).await.unwrap();
-    let levels: Vec<u32> = statuses.iter().map(|one| one.rule_level).collect();
+    let levels: Vec<u32> = statuses.iter().map(|status| status.rule_level).collect();
     assert_eq!(levels, [RuleLevel::NEWEST.get(); 3]);
     stage.send_report(0).await.unwrap();
 }
@@ -41,10 +41,10 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
-    let released = released_node::newest_binary();
+    let released_binary = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_old_release(4, absent_witness, released.clone()).unwrap();
+    let stage = Stage::prepare_old_release(4, absent_witness, released_binary.clone()).unwrap();
     let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let cluster = &stage.cluster;
@@ -56,8 +56,8 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     }
     // One node does not support the new rules, so all nodes keep the old ones.
     stage.send_report(1).await.unwrap();
-    for one in wait_for_level(&stage, RuleLevel::new(RuleLevel::NEWEST.get() - 1)).await {
-        assert_eq!(one.way_back_seconds, None, "{}", one.node);
+    for it in wait_for_level(&stage, RuleLevel::new(RuleLevel::NEWEST.get() - 1)).await {
+        assert_eq!(it.way_back_seconds, None, "{}", it.node);
     }
     cluster.stop(3).await.unwrap();
     cluster.start_program(3, &current).unwrap();
@@ -81,7 +81,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
         .await
         .unwrap();
     cluster.stop(3).await.unwrap();
-    cluster.start_program(3, &released).unwrap();
+    cluster.start_program(3, &released_binary).unwrap();
     let (status, output) = cluster.wait_for_exit(3).await.unwrap();
     assert!(!status.success() && refused(&output), "{status}: {output}");
     cluster.start_program(3, &current).unwrap();
@@ -91,6 +91,6 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     assert!(
         statuses
             .iter()
-            .all(|one| one.side_digest == statuses[0].side_digest)
+            .all(|it| it.side_digest == statuses[0].side_digest)
     );
 }

@@ -11,7 +11,7 @@ use tests::stage::Stage;
 
 use super::switched::compile;
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 #[derive(Debug, PartialEq, Eq)]
 enum RestartOutcome {
@@ -38,7 +38,7 @@ async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> Rest
     let settings = settings.iter().map(String::as_str);
     let words: Vec<&str> = ["env"].into_iter().chain(settings).collect();
     cluster.start_with_prefix(1, &words).unwrap();
-    let printed = cluster.wait("the end of the start", PATIENCE, async || {
+    let printed = cluster.wait("the end of the start", WAIT_LIMIT, async || {
         let printed = fs::read_to_string(&log).unwrap();
         (printed.contains("started") || printed.contains("tally-node: ")).then_some(printed)
     });
@@ -67,17 +67,17 @@ async fn start_exits_with_74_whichever_call_fails() {
     stage.cluster.wait_for_same_tree(2).await.unwrap();
     stage.cluster.kill(1).await.unwrap();
     for call in ["flush", "read", "write", "open", "stat", "rename"] {
-        let mut ended = 0;
+        let mut exit_count = 0;
         let next =
             |number: &usize| Some(number + (number / figures::usual_or_nightly(1, 32)).max(1));
         for number in successors(Some(1), next).take_while(|number| *number < 2_000) {
             match start(&stage, &library, call, number).await {
-                RestartOutcome::Ended => ended += 1,
+                RestartOutcome::Ended => exit_count += 1,
                 RestartOutcome::Ran => {}
                 RestartOutcome::Undisturbed => break,
             }
         }
-        assert!(ended > 0, "no failed {call} ended the node");
+        assert!(exit_count > 0, "no failed {call} ended the node");
     }
     stage.cluster.start_node(1).unwrap();
     stage.send_report(1).await.unwrap();

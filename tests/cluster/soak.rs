@@ -26,9 +26,11 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     };
     let ((), at_full) = full
         .during(&stage, async |progress| {
-            let measured = figures::usual_or_nightly(4, 16) * CHAIRS;
+            let measured_count = figures::usual_or_nightly(4, 16) * CHAIRS;
             anyhow::ensure!(
-                progress.wait_for_receipts(measured, 3 * STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(measured_count, 3 * STALL_LIMIT)
+                    .await,
                 "nothing is reported"
             );
             Ok(())
@@ -36,13 +38,13 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         .await
         .unwrap();
     let full_receipts = at_full.receipt_times.len();
-    let took = at_full.lasted();
-    // At full load a chair's report takes `turn`. A pause of a quarter of it reduces the load to 80 %.
+    let elapsed = at_full.lasted();
+    // At full load a chair's report takes `time_per_report`. A pause of a quarter of it reduces the load to 80 %.
     let chairs = u32::try_from(CHAIRS).unwrap();
-    let turn = took * chairs / u32::try_from(full_receipts).unwrap();
+    let time_per_report = elapsed * chairs / u32::try_from(full_receipts).unwrap();
     let steady = Load {
         chairs: CHAIRS,
-        pause: turn / 4,
+        pause: time_per_report / 4,
     };
     let seconds = u64::try_from(figures::usual_or_nightly(5, 600)).unwrap();
     let stage = Stage::prepare(units, 3).unwrap();
@@ -62,15 +64,15 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         .unwrap();
     nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
-    let traced = lines.len();
-    trace::check(lines, 3).unwrap_or_else(|broken| panic!("{broken}"));
+    let line_count = lines.len();
+    trace::check(lines, 3).unwrap_or_else(|violation| panic!("{violation}"));
     TestMeasurements::of("soak")
         .count("seconds", usize::try_from(seconds).unwrap())
         .count("receipts", measurements.receipt_times.len())
         .count("receipts_at_full_load", full_receipts)
-        .time("full_load", took)
+        .time("full_load", elapsed)
         .time("longest_gap", gap)
-        .count("trace_lines", traced)
+        .count("trace_lines", line_count)
         .count("leader_changes", usize::try_from(terms).unwrap())
         .print();
 }

@@ -28,8 +28,8 @@ const FILES: [&str; 6] = [
 ];
 
 const REPORTS: usize = 32;
-const QUICK: Duration = Duration::from_secs(2);
-const PATIENCE: Duration = Duration::from_secs(30);
+const QUICK_RECEIPT_TIME: Duration = Duration::from_secs(2);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 /// The limit of `TallyDiskStalled`, in seconds.
 const ALERT_SECONDS: u64 = 3;
@@ -56,19 +56,21 @@ impl StalledNight {
     /// Reports until the leader or a follower flushes `file` and stalls. Returns that node.
     async fn stall(&self, of_leader: bool, file: &str) -> u64 {
         let cluster = &self.nodes.stage.cluster;
-        let leader = cluster.wait("a leader", PATIENCE, async || {
+        let leader = cluster.wait("a leader", WAIT_LIMIT, async || {
             cluster.leader_and_term().await
         });
         let (leader, _) = leader.await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
-        let victim = ordinals.find(|one| (*one == leader) == of_leader).unwrap();
+        let victim = ordinals
+            .find(|ordinal| (*ordinal == leader) == of_leader)
+            .unwrap();
         let switch = self.nodes.switch_file(victim);
         fs::write(&switch, file).unwrap();
-        let begun = cluster.wait(file, PATIENCE, async || {
+        let stall_wait = cluster.wait(file, WAIT_LIMIT, async || {
             self.report().await;
             fs::remove_file(switch.with_extension("begun")).ok()
         });
-        begun.await.unwrap();
+        stall_wait.await.unwrap();
         victim
     }
 
@@ -79,17 +81,17 @@ impl StalledNight {
         let cluster = &stage.cluster;
         let operations = stage.cluster.operations_address(victim).unwrap();
         let livez = reqwest::get(format!("http://{operations}/livez"));
-        let livez = tokio::time::timeout(PATIENCE, livez).await;
+        let livez = tokio::time::timeout(WAIT_LIMIT, livez).await;
         let status = livez.expect("`/livez` hangs").unwrap().status();
         assert!(
             status == 200 || (reaches_state && status == 503),
             "{status}"
         );
-        let shown = cluster.wait("the stall's metric", PATIENCE, async || {
+        let metric_wait = cluster.wait("the stall's metric", WAIT_LIMIT, async || {
             let seconds = metric(stage, victim, "tally_disk_stall_seconds").await;
             (seconds.unwrap() >= ALERT_SECONDS).then_some(())
         });
-        shown.await.unwrap();
+        metric_wait.await.unwrap();
         fs::remove_file(self.nodes.switch_file(victim)).unwrap();
         let leaves = u64::try_from(self.reported.load(Ordering::Relaxed)).unwrap() + 1;
         cluster.wait_for_same_tree(leaves).await.unwrap();
@@ -98,24 +100,33 @@ impl StalledNight {
 
     async fn check(&self, of_leader: bool, file: &str) {
         let victim = self.stall(of_leader, file).await;
-        let begun = Instant::now();
+        let started = Instant::now();
         let pause = Duration::from_millis(u64::try_from(usual_or_nightly(80, 250)).unwrap());
         let reports = (0..REPORTS).map(async |turn| {
             sleep(pause * u32::try_from(turn).unwrap()).await;
             self.report().await
         });
-        let took = join_all(reports).await;
+        let latencies = join_all(reports).await;
         if is_nightly() {
-            sleep_until(begun + Duration::from_secs(10)).await;
+            sleep_until(started + Duration::from_secs(10)).await;
         }
         self.end_stall(victim, file.starts_with("/data/s")).await;
-        let quick = took.iter().filter(|took| **took <= QUICK).count();
-        let who = if of_leader { "leader" } else { "follower" };
+        let quick_count = latencies
+            .iter()
+            .filter(|latency| **latency <= QUICK_RECEIPT_TIME)
+            .count();
+        let role = if of_leader { "leader" } else { "follower" };
         TestMeasurements::of("stall")
-            .count(&format!("{who} at {file}: receipts within 2 s"), quick)
-            .times("receipt", &took.into_iter().collect::<Times>())
+            .count(
+                &format!("{role} at {file}: receipts within 2 s"),
+                quick_count,
+            )
+            .times("receipt", &latencies.into_iter().collect::<Times>())
             .print();
-        assert!(quick >= 28 || !is_nightly(), "{who} at {file}: {quick}");
+        assert!(
+            quick_count >= 28 || !is_nightly(),
+            "{role} at {file}: {quick_count}"
+        );
     }
 }
 
@@ -140,18 +151,18 @@ async fn stalled_leader_that_cannot_apply_is_replaced() {
     let night = StalledNight::open(Stage::prepare(1_700, 3).unwrap()).await;
     let victim = night.stall(true, "cosigner.state").await;
     let chairs = (0..16).map(async |_| {
-        let mut took = Vec::new();
+        let mut latencies = Vec::new();
         for _ in 0..100 {
-            took.push(night.report().await);
+            latencies.push(night.report().await);
         }
-        took
+        latencies
     });
-    let took = join_all(chairs).await.into_iter().flatten();
+    let latencies = join_all(chairs).await.into_iter().flatten();
     let (leader, _) = night.nodes.stage.cluster.leader_and_term().await.unwrap();
     assert_ne!(leader, victim);
     night.end_stall(victim, true).await;
     TestMeasurements::of("stall: a busy leader")
-        .times("receipt", &took.collect::<Times>())
+        .times("receipt", &latencies.collect::<Times>())
         .print();
 }
 
@@ -161,7 +172,10 @@ async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest(
     let stage = Stage::open(24).await.unwrap();
     let cluster = &stage.cluster;
     let leader = stage.cluster.leader().await.unwrap();
-    let follower = cluster.ordinals().into_iter().find(|one| *one != leader);
+    let follower = cluster
+        .ordinals()
+        .into_iter()
+        .find(|ordinal| *ordinal != leader);
     cluster.kill(follower.unwrap()).await.unwrap();
     for report in join_all((0..24).map(|unit| stage.send_report(unit))).await {
         report.unwrap();

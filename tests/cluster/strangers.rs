@@ -72,15 +72,15 @@ async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
     let request = v1::RetireRequest {
         bundle: Some(heavy_bundle(&stage)),
     };
-    let ended = tokio_util::sync::CancellationToken::new();
+    let stop_token = tokio_util::sync::CancellationToken::new();
     let passers_by: Vec<_> = (0..2)
         .map(|_| {
             let mut client = election_client(&stage, leader).max_encoding_message_size(16 << 20);
             let request = request.clone();
-            let ended = ended.clone();
+            let stop_token = stop_token.clone();
             tokio::spawn(async move {
                 let mut answers = Vec::new();
-                while !ended.is_cancelled() {
+                while !stop_token.is_cancelled() {
                     let answer = client.retire(request.clone()).await.unwrap_err();
                     answers.push(answer.message().to_owned());
                 }
@@ -90,14 +90,14 @@ async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
         .collect();
     let mut slowest = Duration::ZERO;
     for n in 1..12 {
-        let began = Instant::now();
+        let started = Instant::now();
         stage.send_report(n).await.unwrap();
-        slowest = slowest.max(began.elapsed());
+        slowest = slowest.max(started.elapsed());
         tokio::time::sleep(Duration::from_millis(150)).await;
     }
-    ended.cancel();
-    for passer_by in passers_by {
-        for answer in passer_by.await.unwrap() {
+    stop_token.cancel();
+    for stranger in passers_by {
+        for answer in stranger.await.unwrap() {
             assert!(answer.contains("has not signed a version"), "{answer}");
         }
     }
@@ -113,11 +113,11 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     stage.cluster.wait_for_answers().await.unwrap();
-    let mut silent = Vec::new();
+    let mut silent_connections = Vec::new();
     for ordinal in stage.cluster.ordinals() {
         let mut client = election_client(&stage, ordinal);
         let mut same_connection = client.clone();
-        silent.push(tokio::spawn(async move {
+        silent_connections.push(tokio::spawn(async move {
             client.recover(futures::stream::pending()).await.map(drop)
         }));
         // When the node answers the second call of a connection, it has received the first one.
@@ -129,7 +129,7 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
     }
     stage.cluster.initialize().await.unwrap();
     stage.send_report(0).await.unwrap();
-    for call in silent {
+    for call in silent_connections {
         assert!(
             !call.is_finished(),
             "the node still waits for its first word"
@@ -171,13 +171,13 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
     stage.cluster.stop(isolated).await.unwrap();
     revoke(&stage, revoked).await;
     let others: Vec<u64> = stage.cluster.ordinals();
-    let others: Vec<u64> = others.into_iter().filter(|one| *one != isolated).collect();
+    let others: Vec<u64> = others.into_iter().filter(|it| *it != isolated).collect();
     for ordinal in &others {
         stage.cluster.stop(*ordinal).await.unwrap();
     }
     stage.cluster.start_node(isolated).unwrap();
-    let obeyed = resume(&stage, isolated, revoked).await.unwrap();
-    assert!(obeyed.unconfirmed_seconds.is_some(), "{obeyed:?}");
+    let response = resume(&stage, isolated, revoked).await.unwrap();
+    assert!(response.unconfirmed_seconds.is_some(), "{response:?}");
     for ordinal in others {
         stage.cluster.start_node(ordinal).unwrap();
     }
@@ -186,8 +186,8 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
         Err(Error::Refused(refused)) => assert_eq!(refused.code, "no_authority"),
         answer => panic!("it can know now: {answer:?}"),
     }
-    let obeyed = resume(&stage, isolated, other).await.unwrap();
-    assert_eq!(obeyed.unconfirmed_seconds, None);
+    let response = resume(&stage, isolated, other).await.unwrap();
+    assert_eq!(response.unconfirmed_seconds, None);
 }
 
 /// Orders a node to resume normal work, which it is already doing.
@@ -222,11 +222,11 @@ async fn a_revoked_administrator_founds_no_successor() {
     }
     let folder = stage.folder().join("recovery");
     let new_nodes = RecoveryNodes::prepare(&stage.cluster, &copy, &folder).unwrap();
-    let listed = |key: &SignerKey| {
+    let is_listed = |key: &SignerKey| {
         let mut admins = new_nodes.manifest.keys_of(Role::Admin);
         admins.any(|admin| admin == key.verifier())
     };
-    assert!(listed(revoked), "the version does not know better");
+    assert!(is_listed(revoked), "the version does not know better");
     let binary = tests::programs::path("tally-node").unwrap();
     let start = |config: &std::path::PathBuf| {
         let log = config.with_file_name("node.log");

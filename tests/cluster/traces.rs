@@ -55,7 +55,9 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
                 for of_leader in [true, false] {
                     let (leader, _) = stage.cluster.leader_and_term().await.context("no leader")?;
                     let mut others = stage.cluster.ordinals().into_iter();
-                    let other = others.find(|one| *one != leader).context("one node")?;
+                    let other = others
+                        .find(|ordinal| *ordinal != leader)
+                        .context("one node")?;
                     let victim = if of_leader { leader } else { other };
                     let from = cluster_client::clock::Clock::monotonic(&stage.client.clock);
                     stage.cluster.kill(victim).await?;
@@ -70,7 +72,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         .unwrap();
     nothing_is_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
-    let checked = trace::check(lines.clone(), 3).unwrap_or_else(|broken| panic!("{broken}"));
+    let checked = trace::check(lines.clone(), 3).unwrap_or_else(|violation| panic!("{violation}"));
     let count_of = |event: &str| checked.events.get(event).copied().unwrap_or_default();
     let starts = NODES + 2 * u64::try_from(rounds).unwrap();
     assert_eq!(count_of("started"), starts, "starts: {:?}", checked.events);

@@ -33,15 +33,15 @@ fn members(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> Vec<v1::Membe
 }
 
 async fn status(stage: &Stage, ordinal: u64) -> v1::NodeStatus {
-    let answering = async || {
+    let own_status = async || {
         let statuses = stage.cluster.statuses().await;
         let mut statuses = statuses.into_iter().flatten();
         statuses.find(|status| status.ordinal == ordinal)
     };
-    let waited = stage
+    let wait = stage
         .cluster
-        .wait("the node to answer", Duration::from_secs(20), answering);
-    waited.await.unwrap()
+        .wait("the node to answer", Duration::from_secs(20), own_status);
+    wait.await.unwrap()
 }
 
 async fn fetch_incarnations(stage: &Stage) -> BTreeMap<u64, String> {
@@ -128,8 +128,8 @@ async fn cluster_starts_only_by_an_administrators_order() {
         order: order.to_vec().into(),
         ..init_request.clone()
     };
-    let mut elsewhere = init_request.clone();
-    elsewhere.members[1].api_address = "198.51.100.7:7100".to_owned();
+    let mut other_request = init_request.clone();
+    other_request.members[1].api_address = "198.51.100.7:7100".to_owned();
     for (start, code) in [
         (with_order(b""), "no_authority"),
         (
@@ -137,7 +137,7 @@ async fn cluster_starts_only_by_an_administrators_order() {
             "no_authority",
         ),
         (with_order(b"nonsense"), "malformed"),
-        (elsewhere, "other_members"),
+        (other_request, "other_members"),
     ] {
         for ordinal in stage.cluster.ordinals() {
             let mut client = election_client(&stage, ordinal);
@@ -159,14 +159,16 @@ async fn says_that_it_must_be_replaced(stage: &Stage, wiped: u64) {
     let has_message = async || {
         let problems = status(stage, wiped).await.problems;
         let mut problems = problems.iter();
-        problems.any(|one| one.contains(&advice)).then_some(())
+        problems
+            .any(|problem| problem.contains(&advice))
+            .then_some(())
     };
-    let patience = Duration::from_secs(20);
-    let waited = stage
+    let wait_limit = Duration::from_secs(20);
+    let wait = stage
         .cluster
-        .wait("the node to report it", patience, has_message)
+        .wait("the node to report it", wait_limit, has_message)
         .await;
-    waited.unwrap();
+    wait.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -205,18 +207,18 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
         text.contains("a node has lost its data directory")
             .then_some(())
     };
-    let waited = stage
+    let wait = stage
         .cluster
         .wait("the leader to report it", Duration::from_secs(20), reported);
-    waited.await.unwrap();
+    wait.await.unwrap();
     let margin = async || {
         let margin = metric(&stage, leader, "tally_quorum_margin").await;
         margin.is_ok_and(|margin| margin == 0).then_some(())
     };
-    let waited = stage
+    let wait = stage
         .cluster
         .wait("the margin", Duration::from_secs(20), margin);
-    waited.await.unwrap();
+    wait.await.unwrap();
     assert_outside(&stage, wiped).await;
 
     // It does not form a majority with the leader, and it does not vote.

@@ -52,8 +52,8 @@ fn note(bytes: &[u8]) {
     if let Ok(note) = SignedNote::parse(bytes) {
         assert_eq!(note.bytes(), bytes);
         let signatures = note.signatures().iter().map(|line| format!("{line}\n"));
-        let again = format!("{}\n{}", note.text(), signatures.collect::<String>());
-        assert_eq!(again.as_bytes(), bytes);
+        let round_tripped = format!("{}\n{}", note.text(), signatures.collect::<String>());
+        assert_eq!(round_tripped.as_bytes(), bytes);
     }
 }
 
@@ -190,25 +190,25 @@ fn last_signed(bytes: &[u8]) {
 /// parsed values are compared.
 fn command(bytes: &[u8]) {
     if let Ok(command) = replica::codec::decode(Bytes::copy_from_slice(bytes)) {
-        let again =
+        let round_tripped =
             replica::codec::encode(command.clone()).expect("it was small enough to be read");
-        assert_eq!(replica::codec::decode(again).as_ref(), Ok(&command));
+        assert_eq!(replica::codec::decode(round_tripped).as_ref(), Ok(&command));
     }
 }
 
 fn outcome(bytes: &[u8]) {
     if let Ok(outcome) = Outcome::decode(bytes) {
-        let again = outcome.encode();
-        assert_eq!(Outcome::decode(&again).as_ref(), Ok(&outcome));
+        let round_tripped = outcome.encode();
+        assert_eq!(Outcome::decode(&round_tripped).as_ref(), Ok(&outcome));
     }
 }
 
 /// The first byte selects the type of a message between nodes.
 fn peers(bytes: &[u8]) {
-    let Some((which, bytes)) = bytes.split_first() else {
+    let Some((selector, bytes)) = bytes.split_first() else {
         return;
     };
-    match which % 11 {
+    match selector % 11 {
         0 => reads_back::<raft::AppendRequest>(bytes),
         1 => reads_back::<raft::AppendResponse>(bytes),
         2 => reads_back::<raft::VoteRequest>(bytes),
@@ -225,18 +225,18 @@ fn peers(bytes: &[u8]) {
 
 /// A client does not trust the messages of nodes either.
 fn clients(bytes: &[u8]) {
-    let Some((which, bytes)) = bytes.split_first() else {
+    let Some((selector, bytes)) = bytes.split_first() else {
         return;
     };
-    match which % 3 {
+    match selector % 3 {
         0 => {
             reads_back::<v1::Bundle>(bytes);
             if let Some(bundle) = v1::Bundle::decode(bytes)
                 .ok()
                 .and_then(cluster_client::bundle::from_wire)
             {
-                let hashed = |(hash, file): (&Hash, &Vec<u8>)| *hash == tlog::sha256(file);
-                assert!(bundle.files.iter().all(hashed));
+                let has_right_hash = |(hash, file): (&Hash, &Vec<u8>)| *hash == tlog::sha256(file);
+                assert!(bundle.files.iter().all(has_right_hash));
             }
         }
         1 => reads_back::<v1::NodeStatus>(bytes),
@@ -246,8 +246,8 @@ fn clients(bytes: &[u8]) {
 
 fn reads_back<M: Message + Default + PartialEq + std::fmt::Debug>(bytes: &[u8]) {
     if let Ok(message) = M::decode(bytes) {
-        let again = M::decode(message.encode_to_vec().as_slice());
-        assert_eq!(again.as_ref(), Ok(&message));
+        let round_tripped = M::decode(message.encode_to_vec().as_slice());
+        assert_eq!(round_tripped.as_ref(), Ok(&message));
     }
 }
 

@@ -102,6 +102,6 @@ async fn read(stage: &Stage, person: &Person) -> StatusCode {
     let leader = usize::try_from(stage.cluster.leader().await.unwrap()).unwrap();
     let node = &stage.cluster.keyed_election.plan.nodes[leader - 1].api;
     let url = format!("https://{node}/v1/units/{}", stage.unit(0).unwrap().0);
-    let asking = client.get(url).bearer_auth(person.token());
-    asking.send().await.unwrap().status()
+    let request = client.get(url).bearer_auth(person.token());
+    request.send().await.unwrap().status()
 }

@@ -34,10 +34,10 @@ fn mail(number: usize) -> DeskAction {
 
 /// Everyone types as fast as the nodes answer. Returns the number of keystrokes that were shown as saved.
 async fn type_and_count(desks: &[(Person, ItemId)]) -> usize {
-    let begun = Instant::now();
-    let typing = desks.iter().map(|(person, item)| async move {
+    let started = Instant::now();
+    let typists = desks.iter().map(|(person, item)| async move {
         let mut saved_count = 0_usize;
-        while begun.elapsed() < TYPING_TIME {
+        while started.elapsed() < TYPING_TIME {
             let cells = BTreeMap::from([("attendees".to_owned(), saved_count.to_string())]);
             let desk = person.act(DeskAction::Keep { item: *item, cells }).await?;
             assert_eq!(assigned_item(&desk), Some(*item));
@@ -45,7 +45,7 @@ async fn type_and_count(desks: &[(Person, ItemId)]) -> usize {
         }
         Ok::<_, anyhow::Error>(saved_count)
     });
-    try_join_all(typing).await.unwrap().into_iter().sum()
+    try_join_all(typists).await.unwrap().into_iter().sum()
 }
 
 fn assigned_item(desk: &Desk) -> Option<ItemId> {
@@ -66,15 +66,15 @@ async fn long_queue_slows_no_desk() {
         let item = assigned_item(&person.next_item(Queue::Photos).await.unwrap()).unwrap();
         desks.push((person, item));
     }
-    let waiting = usual_or_nightly(WAITING.0, WAITING.1);
+    let waiting_count = usual_or_nightly(WAITING.0, WAITING.1);
     let before = type_and_count(&desks).await;
     // Eight requests at a time are faster than one after the other.
-    let mails = stream::iter(DESKS..DESKS + waiting).map(|number| mailbox.act(mail(number)));
+    let mails = stream::iter(DESKS..DESKS + waiting_count).map(|number| mailbox.act(mail(number)));
     let replies: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
-    assert_eq!(replies.len(), waiting);
+    assert_eq!(replies.len(), waiting_count);
     let after = type_and_count(&desks).await;
     println!(
-        "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{after}}}"
+        "figures {{\"desks\":{DESKS},\"waiting\":{waiting_count},\"kept\":{before},\"kept_while_all_waits\":{after}}}"
     );
     assert!(after * 2 > before, "{before}, then {after}");
 }

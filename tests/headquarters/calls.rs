@@ -41,7 +41,7 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let [unit, other] = [0, 1].map(|n| stage.unit(n).unwrap().0);
     let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair_key(unit).unwrap());
-    let nothing = ask_about_call(&stage, None).await;
+    let anonymous_answer = ask_about_call(&stage, None).await;
     let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
@@ -51,16 +51,16 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
         .await
         .unwrap();
 
-    let (status, hers) = ask_about_call(&stage, Some(chair)).await;
+    let (status, chair_answer) = ask_about_call(&stage, Some(chair)).await;
     assert_eq!(status, 200);
-    let hers = hers.unwrap();
-    assert_eq!(hers["waits"], true);
-    let progress: CallProgress = serde_json::from_value(hers).unwrap();
+    let chair_answer = chair_answer.unwrap();
+    assert_eq!(chair_answer["waits"], true);
+    let progress: CallProgress = serde_json::from_value(chair_answer).unwrap();
     let word = progress.word.expect("no word");
 
     // Pages of earlier releases sign no question. They get the same answer as if no call were waiting.
-    assert_eq!(ask_about_call(&stage, None).await, nothing);
-    assert_eq!(nothing.1.unwrap()["waits"], false);
+    assert_eq!(ask_about_call(&stage, None).await, anonymous_answer);
+    assert_eq!(anonymous_answer.1.unwrap()["waits"], false);
     assert_eq!(ask_about_call(&stage, Some(neighbour)).await.0, 403);
 
     let ana = headquarters.sign_in(1, "desk 1").await.unwrap();

@@ -38,8 +38,8 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
     night
         .run_ok(&format!("close --reason canvass {PUBLISHERS} --yes"))
         .await;
-    let shown = before_certifying(night).await;
-    assert!(shown.contains(lines), "{shown}");
+    let canvass = before_certifying(night).await;
+    assert!(canvass.contains(lines), "{canvass}");
 }
 
 /// Types Hilltop's sheet with this number for Ada, and returns the entry that the canvass lists.
@@ -58,9 +58,12 @@ async fn type_paper(night: &LiveNight, ada_votes: Value) -> Value {
 }
 
 async fn warns_that_no_paper_is_typed(night: &LiveNight) {
-    let shown = before_certifying(night).await;
-    assert!(shown.contains("no paper sheet has been typed"), "{shown}");
-    assert!(!shown.contains("with paper"), "{shown}");
+    let canvass = before_certifying(night).await;
+    assert!(
+        canvass.contains("no paper sheet has been typed"),
+        "{canvass}"
+    );
+    assert!(!canvass.contains("with paper"), "{canvass}");
 }
 
 async fn before_certifying(night: &LiveNight) -> String {

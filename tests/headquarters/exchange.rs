@@ -82,11 +82,11 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     service.signal(Signal::INT).unwrap();
     assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 
-    let mut again = fetch_mail(&["--once"]);
+    let mut second_run = fetch_mail(&["--once"]);
     assert!(
-        wait_for_success(&mut again).await,
+        wait_for_success(&mut second_run).await,
         "{}",
-        again.printed().unwrap()
+        second_run.printed().unwrap()
     );
     assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 }
@@ -125,7 +125,7 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
         .act(mail_announcing(0, &[12 * MIB; 16]))
         .await
         .unwrap();
-    let rest = [
+    let other_sizes = [
         12 * MIB,
         12 * MIB,
         12 * MIB,
@@ -133,7 +133,7 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
         12 * MIB,
         4 * MIB - 1_000,
     ];
-    second.act(mail_announcing(1, &rest)).await.unwrap();
+    second.act(mail_announcing(1, &other_sizes)).await.unwrap();
 
     let unit = stage.unit(0).unwrap().0;
     let mails = [mail(unit.as_str(), 0).into_bytes()];

@@ -19,7 +19,7 @@ const LISTED_NUMBER: &str = "Ydf4-515-Nw8-0143-Hj";
 const SENDER: &str = "Gmwq-sender-Pzhx@example.org";
 
 /// The nodes must delete the data from their disks within this time.
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 fn picture(number: u8) -> Vec<u8> {
     let blocks = (0..200_u8).map(|block| *sha256(&[number, block]).as_bytes());
@@ -71,7 +71,7 @@ async fn run_signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutp
     let folder = stage.cluster.paths.folder.join("keys").join(role);
     let keys = fs::read_dir(folder).unwrap().map(|key| key.unwrap().path());
     let mut keys: Vec<PathBuf> = keys
-        .filter(|key| key.extension().is_some_and(|ending| ending == "key"))
+        .filter(|key| key.extension().is_some_and(|extension| extension == "key"))
         .collect();
     keys.sort();
     let laptop = stage.folder().join("laptop");
@@ -100,10 +100,10 @@ async fn add_personal_data(stage: &Stage) {
         name: PERSON.to_owned(),
         phone: LISTED_NUMBER.to_owned(),
     };
-    let listed = headquarters.upload_chair_list(&stage.cluster, std::iter::once((&unit, contact)));
-    listed.await.unwrap();
-    let own = picture(1);
-    let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &own);
+    let upload = headquarters.upload_chair_list(&stage.cluster, std::iter::once((&unit, contact)));
+    upload.await.unwrap();
+    let own_picture = picture(1);
+    let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &own_picture);
     sent.await.unwrap();
     let mailbox = headquarters.sign_in(1, "mailbox").await.unwrap();
     let mail = Mail {
@@ -132,7 +132,7 @@ fn is_everywhere(stage: &Stage) -> bool {
 async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
     let spread = stage
         .cluster
-        .wait("pictures on every disk", PATIENCE, async || {
+        .wait("pictures on every disk", WAIT_LIMIT, async || {
             is_everywhere(stage).then_some(())
         });
     spread.await.unwrap();
@@ -162,13 +162,13 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
 
     // The leader keeps its log for a stopped follower.
     let leader = stage.cluster.leader().await.unwrap();
-    let down = stage
+    let victim = stage
         .cluster
         .ordinals()
         .into_iter()
         .find(|ordinal| *ordinal != leader);
-    let down = down.unwrap();
-    stage.cluster.kill(down).await.unwrap();
+    let victim = victim.unwrap();
+    stage.cluster.kill(victim).await.unwrap();
     let closed = run_signed_by(
         &stage,
         "publisher",
@@ -176,40 +176,40 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     )
     .await;
     closed.exits(0);
-    let begun = Instant::now();
+    let started = Instant::now();
     // With --yes the photographs are saved, as with Enter.
     let records = stage.folder().join("photographs");
     let words = ["headquarters", "forget", "--wait", "30"];
-    let forgotten = run_signed_by(&stage, "registrar", &words).await.exits(0);
-    let took = begun.elapsed();
+    let output = run_signed_by(&stage, "registrar", &words).await.exits(0);
+    let elapsed = started.elapsed();
     check_saved_photographs(&stage, &records);
-    assert!(forgotten.stdout.contains("private/images"));
+    assert!(output.stdout.contains("private/images"));
     assert_eq!(
-        forgotten.list("missing"),
-        [format!("n{down}")],
+        output.list("missing"),
+        [format!("n{victim}")],
         "{:?}",
-        forgotten.json
+        output.json
     );
     for ordinal in stage.cluster.ordinals() {
         let found = data_on_disk(&stage, ordinal);
         assert_eq!(
             found.is_empty(),
-            ordinal != down,
+            ordinal != victim,
             "node {ordinal}: {found:?}"
         );
     }
 
     // The node that was stopped deletes the data as well, also if the log does not grow any more.
-    let begun = Instant::now();
-    stage.cluster.start_node(down).unwrap();
-    let gone = stage.cluster.wait("a clean disk", PATIENCE, async || {
-        data_on_disk(&stage, down).is_empty().then_some(())
+    let started = Instant::now();
+    stage.cluster.start_node(victim).unwrap();
+    let deletion = stage.cluster.wait("a clean disk", WAIT_LIMIT, async || {
+        data_on_disk(&stage, victim).is_empty().then_some(())
     });
-    gone.await.unwrap();
+    deletion.await.unwrap();
     stage.send_report(1).await.unwrap();
     TestMeasurements::of("forget")
-        .time("nodes_that_run", took)
-        .time("node_that_was_down", begun.elapsed())
+        .time("nodes_that_run", elapsed)
+        .time("node_that_was_down", started.elapsed())
         .print();
 
     // Every node can start with the remaining data. A second run of the command has nothing to wait for.
@@ -219,6 +219,6 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         stage.cluster.wait_caught_up(ordinal).await.unwrap();
     }
     stage.send_report(2).await.unwrap();
-    let again = run_signed_by(&stage, "registrar", &words).await.exits(0);
-    assert!(again.list("missing").is_empty(), "{:?}", again.json);
+    let rerun = run_signed_by(&stage, "registrar", &words).await.exits(0);
+    assert!(rerun.list("missing").is_empty(), "{:?}", rerun.json);
 }

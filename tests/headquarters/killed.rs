@@ -11,10 +11,10 @@ use tests::stage::Stage;
 async fn without_its_leader<T>(stage: &Stage, step: impl Future<Output = anyhow::Result<T>>) -> T {
     let leader = stage.cluster.leader().await.unwrap();
     stage.cluster.kill(leader).await.unwrap();
-    let done = step.await.unwrap();
+    let result = step.await.unwrap();
     stage.cluster.start_node(leader).unwrap();
     stage.cluster.wait_caught_up(leader).await.unwrap();
-    done
+    result
 }
 
 fn assigned_item(desk: &Desk) -> ItemId {
@@ -40,10 +40,10 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     let reply = headquarters.send_chair_request(&stage.cluster, &unit, call);
     without_its_leader(&stage, reply).await;
 
-    let taken = without_its_leader(&stage, ana.next_item(Queue::Calls)).await;
-    let item = assigned_item(&taken);
-    let none = jose.next_item(Queue::Calls).await.unwrap();
-    assert_eq!(none.item, None, "one item is in two hands");
+    let taken_item = without_its_leader(&stage, ana.next_item(Queue::Calls)).await;
+    let item = assigned_item(&taken_item);
+    let no_item = jose.next_item(Queue::Calls).await.unwrap();
+    assert_eq!(no_item.item, None, "one item is in two hands");
     let keep = ana.act(DeskAction::Keep {
         item,
         cells: figures(41),
@@ -63,8 +63,11 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
         async move { person.act(act).await }
     };
     without_its_leader(&stage, read(&ana, item, Some("a report"))).await;
-    let agreed = without_its_leader(&stage, read(&jose, listen_item.id, None)).await;
-    assert_eq!(agreed.item.unwrap().to_sign.as_deref(), Some("a report"));
+    let second_reply = without_its_leader(&stage, read(&jose, listen_item.id, None)).await;
+    assert_eq!(
+        second_reply.item.unwrap().to_sign.as_deref(),
+        Some("a report")
+    );
 
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.wait_caught_up(ordinal).await.unwrap();
@@ -75,8 +78,8 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
         item,
         ending: Ending::Settled,
     });
-    let done = without_its_leader(&stage, end).await;
-    assert_eq!(done.item, None);
+    let result = without_its_leader(&stage, end).await;
+    assert_eq!(result.item, None);
     assert_eq!(headquarters.queues().await.unwrap()[0].ended, 1);
     assert_eq!(jose.screen().await.unwrap().item, None);
 }

@@ -83,10 +83,10 @@ async fn cards_follow_a_plain_addition_once(night: &LiveNight) {
             "sign 6.1.note 6.2.note 6.3.note 6.4.note {REGISTRAR_2} --yes"
         ))
         .await;
-    let again = night
+    let second_answer = night
         .run(&format!("{ADD} 6 --print-cards again.pdf {REGISTRARS}"))
         .await;
-    assert_eq!(again.json["why"][0], "Annex has a key already");
+    assert_eq!(second_answer.json["why"][0], "Annex has a key already");
 }
 
 async fn refused_addition_enrols_no_key(night: &LiveNight) {
@@ -109,18 +109,18 @@ async fn telephone_code_works_once(night: &LiveNight) {
     write_sheet(night, "6", 8);
     night.run_ok(&call).await;
     write_sheet(night, "6", 9);
-    let again = night
+    let second_answer = night
         .run(&call.replace("submit", "correct"))
         .await
         .json
         .to_string();
-    assert!(again.contains("voucher_used"), "{again}");
-    let more = night
+    assert!(second_answer.contains("voucher_used"), "{second_answer}");
+    let answer = night
         .run(&format!("sign twin.5.note {REGISTRAR_2} --yes"))
         .await
         .json
         .to_string();
-    assert!(more.contains("has telephone codes already"), "{more}");
+    assert!(answer.contains("has telephone codes already"), "{answer}");
 }
 
 async fn printed_sheets_follow_the_roster(night: &LiveNight) {
@@ -201,6 +201,6 @@ fn type_card(night: &LiveNight, page: &str, name_suffix: &str, file: &str) {
     ]);
     let (_, after_label) = page.split_once("key id:").expect(page);
     let tally = tally.args(["--key-id", after_label.split_whitespace().next().unwrap()]);
-    let typed = card_chunks(page).join(" ") + "\n";
-    tally.arg("--quiet").input(&typed).run().exits(0);
+    let typed_card = card_chunks(page).join(" ") + "\n";
+    tally.arg("--quiet").input(&typed_card).run().exits(0);
 }

@@ -54,7 +54,7 @@ impl LyingNode {
         }
     }
 
-    async fn proposes(&mut self, command: &Command) -> DeskReply {
+    async fn propose(&mut self, command: &Command) -> DeskReply {
         let command = serde_json::to_vec(command).unwrap().into();
         let mut request = Request::new(WorkRequest { command });
         for (name, value) in &self.headers {
@@ -105,7 +105,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         },
     ];
     for lie in lies {
-        let answer = node.proposes(&lie).await;
+        let answer = node.propose(&lie).await;
         let is_refused = matches!(
             answer,
             DeskReply::Refused(Refusal::BadSignature | Refusal::UnknownCard)
@@ -113,7 +113,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         assert!(is_refused, "{lie:?}: {answer:?}");
     }
     // A command that needs no proof is accepted from the same node.
-    let knock = Command::AskAdmission {
+    let admission_request = Command::AskAdmission {
         session: SecretHash::of_session("a third session"),
         station,
         name: "Zoë".to_owned(),
@@ -121,7 +121,10 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         key: None,
         source: None,
     };
-    assert_eq!(node.proposes(&knock).await, DeskReply::Done { item: None });
+    assert_eq!(
+        node.propose(&admission_request).await,
+        DeskReply::Done { item: None }
+    );
     ana.act(DeskAction::Stay).await.unwrap();
     assert_eq!(sam.screen().await.unwrap().doors.len(), 1);
 }

@@ -23,8 +23,8 @@ fn mail_count() -> u32 {
 
 pub(crate) fn photograph(number: u32) -> Vec<u8> {
     let image = RgbImage::from_fn(480, 360, |x, y| {
-        let dark = number >> (x / 24) & 1 == 1 && y > 100;
-        Rgb([if dark { 20 } else { 235 }; 3])
+        let is_dark = number >> (x / 24) & 1 == 1 && y > 100;
+        Rgb([if is_dark { 20 } else { 235 }; 3])
     });
     let mut bytes = Cursor::new(Vec::new());
     image.write_to(&mut bytes, ImageFormat::Jpeg).unwrap();
@@ -37,7 +37,7 @@ pub(crate) fn mail(unit: &str, number: u32) -> String {
         return "Content-Type: message/rfc822\r\n\r\n".repeat(100_000);
     }
     // One mail in fifty has a file that is no photograph.
-    let attached = if number % 50 == 49 {
+    let attachment = if number % 50 == 49 {
         b"%PDF-1.4 a scan".to_vec()
     } else {
         photograph(number)
@@ -46,7 +46,7 @@ pub(crate) fn mail(unit: &str, number: u32) -> String {
         "From: Chair {number} <chair{number}@example.org>\r\nSubject: {unit} results\r\n\
          Message-ID: <{number}@example.org>\r\nMIME-Version: 1.0\r\nContent-Type: image/jpeg; name=\"IMG_{number}.jpg\"\r\n\
          Content-Transfer-Encoding: base64\r\n\r\n{}\r\n",
-        b64::encode(attached)
+        b64::encode(attachment)
     )
 }
 
@@ -85,12 +85,12 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
         ChildProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
-    let begun = std::time::Instant::now();
+    let started = std::time::Instant::now();
     // The program is killed at a random point.
     let first = fetch_mail();
     loop {
-        let waiting = headquarters.desks.desk(None).await.unwrap().queues[1].waiting;
-        if waiting > u64::from(mails / 3) {
+        let waiting_count = headquarters.desks.desk(None).await.unwrap().queues[1].waiting;
+        if waiting_count > u64::from(mails / 3) {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
@@ -101,13 +101,13 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     let mut second = fetch_mail();
     let has_succeeded = wait_for_success(&mut second).await;
     assert!(has_succeeded, "{}", second.printed().unwrap());
-    let waiting = headquarters.queues().await.unwrap()[1].waiting;
+    let waiting_count = headquarters.queues().await.unwrap()[1].waiting;
     TestMeasurements::of("mailbox")
         .count("mails", usize::try_from(mails).unwrap())
-        .count("items", usize::try_from(waiting).unwrap())
-        .time("took", begun.elapsed())
+        .count("items", usize::try_from(waiting_count).unwrap())
+        .time("took", started.elapsed())
         .print();
-    assert_eq!(waiting, u64::from(mails));
+    assert_eq!(waiting_count, u64::from(mails));
     let desk_at_end = headquarters.desks.desk(None).await.unwrap();
     assert_eq!(desk_at_end.mailbox_silent_seconds, None);
 
@@ -120,8 +120,8 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
 /// Whether a program has exited successfully. Waits for its end.
 pub(crate) async fn wait_for_success(program: &mut ChildProcess) -> bool {
     loop {
-        if let Some(ended) = program.exit_status().unwrap() {
-            return ended.success();
+        if let Some(status) = program.exit_status().unwrap() {
+            return status.success();
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }

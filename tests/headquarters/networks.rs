@@ -9,12 +9,12 @@ use tests::desks::Headquarters;
 use tests::stage::Stage;
 
 /// The address of headquarters. The other calls of the test come from 127.0.0.1.
-const INSIDE: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
+const HEADQUARTERS_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn desks_open_in_the_networks_of_headquarters_only() {
     let stage = Stage::prepare(3, 3).unwrap();
-    let networks = format!("\n[desks]\nnetworks = [\"{INSIDE}/32\"]\n");
+    let networks = format!("\n[desks]\nnetworks = [\"{HEADQUARTERS_ADDRESS}/32\"]\n");
     stage.configure(&networks).unwrap();
     let stage = stage.start().await.unwrap();
     let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
@@ -32,9 +32,9 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     let (status, response) = ask(None, "/desk").await;
     assert_eq!(status, StatusCode::FORBIDDEN);
     assert!(response.contains("127.0.0.1"), "{response}");
-    let (status, response) = ask(Some(INSIDE), "/desk").await;
+    let (status, response) = ask(Some(HEADQUARTERS_ADDRESS), "/desk").await;
     assert_ne!(status, StatusCode::FORBIDDEN, "{response}");
-    for (from, sees_queues) in [(None, false), (Some(INSIDE), true)] {
+    for (from, sees_queues) in [(None, false), (Some(HEADQUARTERS_ADDRESS), true)] {
         let (_, response) = ask(from, "/v1/headquarters").await;
         let desk: Desk = serde_json::from_str(&response).unwrap();
         assert_eq!(!desk.queues.is_empty(), sees_queues, "{response}");

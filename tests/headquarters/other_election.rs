@@ -12,21 +12,26 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
     let other = Fingerprint::of(tlog::sha256(b"another election"));
     let desks = Headquarters::open(&stage.cluster, &[]).await.unwrap().desks;
     let ask = &cluster_client::request::GetStatus::default();
-    for (fingerprint, answering) in [(stage.cluster.keyed_election.fingerprint, 3), (other, 0)] {
+    for (fingerprint, expected_answers) in
+        [(stage.cluster.keyed_election.fingerprint, 3), (other, 0)]
+    {
         let connections = stage
             .cluster
             .connections
             .clone()
             .of_election(Some(fingerprint));
-        let patience = Duration::from_secs(20);
-        let all = connections.ask_all(patience, ask).await;
-        assert_eq!(all.iter().filter(|(_, it)| it.is_ok()).count(), answering);
+        let wait_limit = Duration::from_secs(20);
+        let all = connections.ask_all(wait_limit, ask).await;
         assert_eq!(
-            connections.ask_one(0, patience, ask).await.is_ok(),
-            answering > 0
+            all.iter().filter(|(_, it)| it.is_ok()).count(),
+            expected_answers
+        );
+        assert_eq!(
+            connections.ask_one(0, wait_limit, ask).await.is_ok(),
+            expected_answers > 0
         );
         let desks = desks.clone().of_election(Some(fingerprint));
-        assert_eq!(desks.desk_of_each_node().await.len(), answering);
+        assert_eq!(desks.desk_of_each_node().await.len(), expected_answers);
     }
     let commands = [
         "results",

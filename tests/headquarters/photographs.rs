@@ -133,6 +133,6 @@ async fn a_photograph_that_cannot_be_written_ends_no_node() {
     let why = send_picture(&stage, &headquarters).await.unwrap_err();
     assert!(why.contains("could not store the image"), "{why}");
     stage.send_report(0).await.unwrap();
-    let running = stage.cluster.statuses().await.into_iter().flatten().count();
-    assert_eq!(running, 3);
+    let running_count = stage.cluster.statuses().await.into_iter().flatten().count();
+    assert_eq!(running_count, 3);
 }

@@ -90,9 +90,9 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
         let mut desks = headquarters.desks.desk_of_each_node().await.into_iter();
         desks.all(|desk| desk.forgotten.is_some()).then_some(())
     };
-    let patience = Duration::from_secs(20);
-    let everywhere = stage.cluster.wait("the deletion", patience, deleted);
-    everywhere.await.unwrap();
+    let wait_limit = Duration::from_secs(20);
+    let deletion_wait = stage.cluster.wait("the deletion", wait_limit, deleted);
+    deletion_wait.await.unwrap();
     assert_revoked(send(&stage, Leaf::Hold, &keys).await);
 }
 

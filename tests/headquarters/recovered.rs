@@ -38,7 +38,7 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
     let start = |config: &PathBuf| {
         ChildProcess::start(&[], &binary, config, &config.with_file_name("node.log")).unwrap()
     };
-    let running = new_nodes.configs.iter().map(start).collect();
+    let processes = new_nodes.configs.iter().map(start).collect();
     let connections = new_nodes.connect().unwrap();
     let election =
         Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
@@ -49,12 +49,12 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
         key: stage.cluster.admin_key().unwrap(),
     };
     let clock = cluster_client::clock::SystemClock::start();
-    let recovering = recovery.recover(&new_nodes.manifest, &copy, &clock);
-    recovering.await.unwrap();
+    let recovery_future = recovery.recover(&new_nodes.manifest, &copy, &clock);
+    recovery_future.await.unwrap();
     Recovered {
         election,
         connections,
-        _running: running,
+        _running: processes,
     }
 }
 
@@ -158,10 +158,10 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let ana = &headquarters.cards[1].code;
     let ana = Session::begin(&desks, &recovered.election, ana, "1234", "desk 1");
     let ana = ana.await.unwrap();
-    let waiting = async || {
+    let waiting_photographs = async || {
         let queues = ana.fetch_desk().await.unwrap().queues;
         let photographs = queues.iter().find(|queue| queue.queue == Queue::Photos);
         photographs.unwrap().waiting
     };
-    until(async || waiting().await == 3).await;
+    until(async || waiting_photographs().await == 3).await;
 }

@@ -133,10 +133,10 @@ impl LiveNight {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reports_and_publishers_acts_show_their_real_effect() {
     let night = LiveNight::open().await;
-    let early = night.submit(3, 20, "").await;
+    let early_answer = night.submit(3, 20, "").await;
     assert!(
-        early.code != 0 && early.stderr.contains("not practice"),
-        "{early:?}"
+        early_answer.code != 0 && early_answer.stderr.contains("not practice"),
+        "{early_answer:?}"
     );
     night
         .run_ok(&format!(
@@ -155,11 +155,11 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
         "{close:?}"
     );
     for (unit, votes) in [(2, 73), (3, 20), (4, 30)] {
-        let sent = night.submit(unit, votes, "--yes").await;
+        let answer = night.submit(unit, votes, "--yes").await;
         assert_eq!(
-            (sent.code, &sent.json["findings"]),
+            (answer.code, &answer.json["findings"]),
             (0, &Value::Null),
-            "{sent:?}"
+            "{answer:?}"
         );
     }
     night
@@ -186,12 +186,15 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
 }
 
 async fn holds_cover_published_names(night: &LiveNight) {
-    let shown = night
+    let publish_answer = night
         .run_ok(&format!(
             "publish --county alder --reason checked {PUBLISHERS} --yes"
         ))
         .await;
-    assert!(shown.stderr.contains("Southfield (2)"), "{shown:?}");
+    assert!(
+        publish_answer.stderr.contains("Southfield (2)"),
+        "{publish_answer:?}"
+    );
     night
         .run_ok(&format!(
             "publish --unit 3 --reason checked {PUBLISHERS} --yes"
@@ -203,16 +206,19 @@ async fn holds_cover_published_names(night: &LiveNight) {
         ))
         .await;
     assert_eq!(night.published_count().await, 2);
-    let held = night
+    let hold_answer = night
         .run_ok(&format!("sign all.note {PUBLISHER_2} --yes"))
         .await;
     assert_eq!(
-        (&held.json["by_name"], &held.json["night"]["published"]),
+        (
+            &hold_answer.json["by_name"],
+            &hold_answer.json["night"]["published"]
+        ),
         (&json!(2), &json!(0))
     );
     assert_eq!(night.published_count().await, 0);
 
-    let again = night
+    let rerun = night
         .run_ok(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
     for words in [
@@ -220,7 +226,7 @@ async fn holds_cover_published_names(night: &LiveNight) {
         "Alder (county alder, 1 reported)",
         "Lakeside (unit 3, 1 reported)",
     ] {
-        assert!(again.stderr.contains(words), "{again:?}");
+        assert!(rerun.stderr.contains(words), "{rerun:?}");
     }
     assert_eq!(night.published_count().await, 1);
     night
@@ -235,8 +241,11 @@ async fn holds_cover_published_names(night: &LiveNight) {
 async fn outbox_says_what_stays_public(night: &LiveNight) {
     let hold_all = format!("hold --all --reason stop {PUBLISHERS} --yes");
     assert_ne!(night.run_offline(&hold_all).await.code, 0);
-    let sent = night.run_ok("outbox send").await;
-    assert!(sent.stderr.contains("still public, by name"), "{sent:?}");
+    let answer = night.run_ok("outbox send").await;
+    assert!(
+        answer.stderr.contains("still public, by name"),
+        "{answer:?}"
+    );
     night
         .run_ok(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
@@ -255,10 +264,10 @@ async fn old_publication_undoes_no_hold(night: &LiveNight) {
     night
         .run_offline(&format!("sign stop.note {PUBLISHER_2} --yes"))
         .await;
-    let sent = night.run("outbox send").await;
+    let answer = night.run("outbox send").await;
     assert!(
-        sent.code != 0 && sent.stderr.contains("would undo"),
-        "{sent:?}"
+        answer.code != 0 && answer.stderr.contains("would undo"),
+        "{answer:?}"
     );
     assert_eq!(night.published_count().await, 1);
     // This note was made while the nodes answered, so it names what its signer saw.
@@ -306,7 +315,7 @@ async fn nist_has_the_standards_fields(night: &LiveNight) {
     let file: Value = serde_json::from_slice(&file).unwrap();
     let of_state = |list: &Value, id: &str| -> Vec<Value> {
         let all = list.as_array().unwrap().iter();
-        all.filter(|one| one[id] == "gp-state").cloned().collect()
+        all.filter(|row| row[id] == "gp-state").cloned().collect()
     };
     let election = &file["Election"][0];
     let ballots = json!({
@@ -335,14 +344,14 @@ async fn cards_scans_and_orders_refuse_slips() {
             "headquarters cards first.csv --out 1.pdf {REGISTRARS}"
         ))
         .await;
-    let taken = night
+    let refusal = night
         .run(&format!(
             "headquarters cards second.csv --first 1 --out 2.pdf {REGISTRARS}"
         ))
         .await;
     assert!(
-        taken.json.to_string().contains("card 1 of Sam"),
-        "{taken:?}"
+        refusal.json.to_string().contains("card 1 of Sam"),
+        "{refusal:?}"
     );
     let second = night
         .run_ok(&format!(
@@ -353,14 +362,14 @@ async fn cards_scans_and_orders_refuse_slips() {
         (&second.json["numbers"], &second.json["ended"]),
         (&json!([3]), &Value::Null)
     );
-    let twice = night
+    let repeat = night
         .run(&format!(
             "headquarters cards first.csv --out 3.pdf {REGISTRARS}"
         ))
         .await;
     assert!(
-        twice.json.to_string().contains("have cards already"),
-        "{twice:?}"
+        repeat.json.to_string().contains("have cards already"),
+        "{repeat:?}"
     );
 
     let mut sheet = RgbImage::from_pixel(600, 400, Rgb([240; 3]));
@@ -429,8 +438,8 @@ async fn keys_replaced_twice_are_named(night: &LiveNight) {
     let revoke = format!("revoke --card-number 2 --reason lost {REGISTRARS}");
     let keys = night.run_ok(&format!("{revoke} --yes")).await.json["night"]["keys"].clone();
     assert_eq!(keys["publisher"], 2, "{keys}");
-    let twice = night.run_ok(&format!("{revoke} --dry-run")).await;
-    assert!(twice.stderr.contains("revoked already"), "{twice:?}");
+    let repeat = night.run_ok(&format!("{revoke} --dry-run")).await;
+    assert!(repeat.stderr.contains("revoked already"), "{repeat:?}");
 }
 
 async fn orders_keep_the_majority(night: &LiveNight) {
@@ -455,8 +464,8 @@ async fn orders_keep_the_majority(night: &LiveNight) {
         forced.json["voters"].to_string().contains("no majority"),
         "{forced:?}"
     );
-    let again = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
-    assert_eq!(again.code, 5, "{again:?}");
+    let rerun = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
+    assert_eq!(rerun.code, 5, "{rerun:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

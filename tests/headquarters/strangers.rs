@@ -14,11 +14,11 @@ use tests::desks::{Headquarters, Person};
 use tests::stage::Stage;
 
 /// Number of requests for admission sent at once from one address. This is more than a second site has desks.
-const KNOCKS: usize = 300;
+const ADMISSION_REQUESTS: usize = 300;
 
 /// The most of these requests that may be accepted from one address: those that it may send at once, and those that it
 /// may add while the test runs on a busy machine.
-const MOST_KNOCKS: usize = 200;
+const MAX_ACCEPTED_REQUESTS: usize = 200;
 
 /// A client for one node's headquarters that does not retry.
 struct SingleNodeClient {
@@ -57,7 +57,7 @@ fn session(number: usize) -> String {
     format!("an invented session number {number}")
 }
 
-fn knock(number: usize) -> DeskRequest {
+fn admission_request(number: usize) -> DeskRequest {
     DeskRequest::Knock {
         session: session(number),
         station: "a tablet".to_owned(),
@@ -69,7 +69,7 @@ fn knock(number: usize) -> DeskRequest {
 
 /// Number of log entries, once all nodes have the same.
 async fn raft_entry_count(stage: &Stage) -> u64 {
-    let same = async || {
+    let have_same_entries = async || {
         let statuses = stage.cluster.statuses().await;
         let entries = statuses
             .iter()
@@ -82,10 +82,10 @@ async fn raft_entry_count(stage: &Stage) -> u64 {
             .all(|entries| *entries == first)
             .then_some(first)
     };
-    let waited = stage
+    let wait = stage
         .cluster
-        .wait("equal logs", Duration::from_secs(20), same);
-    waited.await.unwrap()
+        .wait("equal logs", Duration::from_secs(20), have_same_entries);
+    wait.await.unwrap()
 }
 
 async fn open_and_sign_in(stage: &Stage) -> (Headquarters, Person) {
@@ -170,23 +170,24 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let jo = jo.await.unwrap();
     let before = raft_entry_count(&stage).await;
     let client = SingleNodeClient::of(&stage, 1);
-    let knocks: Vec<DeskRequest> = (0..KNOCKS).map(knock).collect();
-    let answers = join_all(knocks.iter().map(|knock| client.ask(&[], knock))).await;
-    let turned_away = answers
+    let admission_requests: Vec<DeskRequest> =
+        (0..ADMISSION_REQUESTS).map(admission_request).collect();
+    let answers = join_all(admission_requests.iter().map(|it| client.ask(&[], it))).await;
+    let rejected = answers
         .iter()
         .filter(|status| **status == StatusCode::TOO_MANY_REQUESTS);
-    let turned_away = turned_away.count();
+    let rejected = rejected.count();
     let written = raft_entry_count(&stage).await - before;
     println!(
         "figures {}",
-        serde_json::json!({ "scenario": "knocks", "asked": KNOCKS, "turned_away": turned_away, "written": written })
+        serde_json::json!({ "scenario": "knocks", "asked": ADMISSION_REQUESTS, "turned_away": rejected, "written": written })
     );
     assert!(
-        turned_away >= KNOCKS - MOST_KNOCKS,
-        "{turned_away} were turned away"
+        rejected >= ADMISSION_REQUESTS - MAX_ACCEPTED_REQUESTS,
+        "{rejected} were turned away"
     );
     assert!(
-        written <= u64::try_from(MOST_KNOCKS).unwrap(),
+        written <= u64::try_from(MAX_ACCEPTED_REQUESTS).unwrap(),
         "{written} became entries"
     );
     // From the same address, at the same time.
@@ -257,7 +258,7 @@ async fn pages_of_other_web_sites_ask_for_nothing() {
     .into_iter()
     .enumerate()
     {
-        let status = client.ask(&headers, &knock(number)).await;
+        let status = client.ask(&headers, &admission_request(number)).await;
         assert_eq!(status, expected, "{headers:?}");
     }
 }

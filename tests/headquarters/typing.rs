@@ -52,21 +52,21 @@ async fn sign_in_typists(stage: &Stage) -> anyhow::Result<Vec<Person>> {
 
 /// Everyone types as fast as the nodes answer. Returns the number of saved keystrokes.
 async fn type_for(desks: &[Person], duration: Duration) -> anyhow::Result<usize> {
-    let begun = Instant::now();
-    let typing = desks.iter().map(|person| async move {
+    let started = Instant::now();
+    let typists = desks.iter().map(|person| async move {
         let item = person.screen().await?.item.map(|item| item.id);
         let Some(item) = item else {
             anyhow::bail!("no item is assigned");
         };
         let mut saved_count = 0_usize;
-        while begun.elapsed() < duration {
+        while started.elapsed() < duration {
             let cells = BTreeMap::from([("attendees".to_owned(), saved_count.to_string())]);
             person.act(DeskAction::Keep { item, cells }).await?;
             saved_count += 1;
         }
         Ok(saved_count)
     });
-    Ok(try_join_all(typing).await?.into_iter().sum())
+    Ok(try_join_all(typists).await?.into_iter().sum())
 }
 
 /// Checks that no node has found a difference from another one.
@@ -86,8 +86,8 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
     let duration = Duration::from_secs(seconds.try_into().unwrap());
     let stage = Stage::open(12).await.unwrap();
     let desks = sign_in_typists(&stage).await.unwrap();
-    let working = CHAIR_LOAD.during(&stage, async |_| type_for(&desks, duration).await);
-    let (acts, measurements) = working.await.unwrap();
+    let load_future = CHAIR_LOAD.during(&stage, async |_| type_for(&desks, duration).await);
+    let (acts, measurements) = load_future.await.unwrap();
     check_nodes_agree(&stage).await.unwrap();
     TestMeasurements::of("desks that type")
         .count("desks", DESKS)

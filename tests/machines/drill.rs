@@ -65,11 +65,11 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
         &wait_for_line(laptop, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
     );
 
-    let cue = wait_for_line(laptop, "Switch off the leading node");
+    let prompt_line = wait_for_line(laptop, "Switch off the leading node");
     let leader = *party
         .machines
         .keys()
-        .find(|name| cue.contains(*name))
+        .find(|name| prompt_line.contains(*name))
         .unwrap();
     party.machines.remove(leader).unwrap().cut_power();
     wait_for_line(laptop, "Switch it on again");

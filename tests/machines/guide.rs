@@ -140,9 +140,9 @@ pub(crate) fn remove_everything(party: &Party) {
         section == "Remove everything"
     });
     for machine in party.machines.values() {
-        let left = machine.try_run(
+        let leftovers = machine.try_run(
             "pgrep 'tally|nginx' || true; nft list tables | grep tally; ls -d /etc/tally* /var/lib/tally*",
         );
-        assert_eq!(String::from_utf8_lossy(&left.stdout), "");
+        assert_eq!(String::from_utf8_lossy(&leftovers.stdout), "");
     }
 }

@@ -58,9 +58,9 @@ impl Internet {
 
     /// Waits for a message with all these texts, and returns it.
     pub(crate) fn wait_for_alert(&self, texts: &[&str]) -> String {
-        let heard = || self.outside.run("cat heard");
+        let received_alerts = || self.outside.run("cat heard");
         let find = || {
-            heard()
+            received_alerts()
                 .lines()
                 .find(|line| texts.iter().all(|it| line.contains(it)))
                 .map(str::to_owned)
@@ -68,7 +68,7 @@ impl Internet {
         assert!(
             wait_until(ALERT_WITHIN, || find().is_some()),
             "{texts:?}: {}",
-            heard()
+            received_alerts()
         );
         find().unwrap()
     }

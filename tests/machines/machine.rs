@@ -105,8 +105,8 @@ impl Machine {
         let output = self.try_run(script);
         let printed = String::from_utf8_lossy(&output.stdout).into_owned();
         if !output.status.success() {
-            let complained = String::from_utf8_lossy(&output.stderr);
-            panic!("{}: {script}\n{printed}{complained}", self.name);
+            let stderr = String::from_utf8_lossy(&output.stderr);
+            panic!("{}: {script}\n{printed}{stderr}", self.name);
         }
         printed
     }
@@ -166,8 +166,8 @@ impl Machine {
     pub(crate) fn cut_power(self) {
         let first = self.first_process().expect("the machine does not run");
         kill_process(first, Signal::KILL).unwrap();
-        let ended = || self.first_process().is_none();
-        assert!(wait_until(BOOT, ended), "{} does not end", self.name);
+        let has_ended = || self.first_process().is_none();
+        assert!(wait_until(BOOT, has_ended), "{} does not end", self.name);
     }
 
     /// The last lines that the machine logged.
@@ -185,7 +185,7 @@ impl Machine {
     }
 
     fn wait_until_up(&self, before: Option<Pid>) {
-        let up = || {
+        let is_up = || {
             let is_new = self
                 .first_process()
                 .is_some_and(|first| Some(first) != before);
@@ -200,7 +200,7 @@ impl Machine {
             reply.is_some_and(|output| states.contains(&output.stdout.trim_ascii()))
         };
         assert!(
-            wait_until(BOOT, up),
+            wait_until(BOOT, is_up),
             "{} does not boot:\n{}",
             self.name,
             self.journal()

@@ -10,7 +10,7 @@ use crate::party::{LIST_ARGUMENTS, NODES, Party, SETUP_ANSWERS};
 use crate::straw_poll::MAKE_EARLIER_PACKAGE;
 
 const RENEW: &str = "certbot renew --force-renewal --no-random-sleep-on-renew";
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// The longest time that a reader may wait for the results and the check of a receipt together.
 const FIRST_VISIT: Duration = Duration::from_secs(10);
@@ -31,7 +31,7 @@ pub(crate) fn certificate_at(party: &Party, node: &str, name: &str) -> String {
 pub(crate) fn renew(party: &Party, node: &str, name: &str) {
     let before = certificate_at(party, node, name);
     party.machines[node].run(&format!("systemctl is-active certbot.timer; {RENEW}"));
-    assert!(wait_until(PATIENCE, || certificate_at(party, node, name) != before));
+    assert!(wait_until(WAIT_LIMIT, || certificate_at(party, node, name) != before));
 }
 
 /// How long a new browser needs for the results and the check of a receipt, if the DNS names this node first.
@@ -158,7 +158,7 @@ fn suspend_node(party: &Party, node: &str) -> Duration {
         "systemctl restart tally-node@{node}; systemctl kill --signal STOP tally-node@{node}"
     ));
     let frozen = Instant::now();
-    assert!(wait_until(PATIENCE, || is_port_closed(party, node)));
+    assert!(wait_until(WAIT_LIMIT, || is_port_closed(party, node)));
     frozen.elapsed()
 }
 
@@ -193,7 +193,7 @@ fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     let n1 = &party.machines["n1"];
     party.machines["n2"].run("timeout 5 bash -c ': < /dev/tcp/n1.example/7101'");
     n1.run("systemctl kill --signal CONT tally-node@n1");
-    assert!(wait_until(PATIENCE, || !is_port_closed(&party, "n1")));
+    assert!(wait_until(WAIT_LIMIT, || !is_port_closed(&party, "n1")));
     certificate_at(&party, "n1", "results.example");
     n1.run("systemctl stop tally-node@n1");
     visit(&party, "stopped", &all);
@@ -202,9 +202,9 @@ fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     visit(&party, "empty", &all);
 
     for backup in ["/dev/null", "$(ls backups/*.tar | tail --lines 1)"] {
-        let clear =
+        let clear_command =
             "ssh $ssh_user@n2.example sudo /usr/share/tally/clear-machine $TALLY_FINGERPRINT";
-        let refusal = run_in_shell(&party.laptop, &format!("! {clear} < {backup} 2>&1"));
+        let refusal = run_in_shell(&party.laptop, &format!("! {clear_command} < {backup} 2>&1"));
         println!("{refusal}");
         assert!(refusal.contains("nothing was removed there"), "{refusal}");
     }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::machine::{Machine, wait_until};
 
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 /// Checks the running node `n1`, with the election in the folder `election`, and every other unit.
 pub(crate) fn check(machine: &Machine) {
@@ -19,7 +19,7 @@ pub(crate) fn check(machine: &Machine) {
 fn wait_for(machine: &Machine, what: &str, script: &str) {
     let succeeds = || machine.try_run(script).status.success();
     let journal = || machine.journal();
-    assert!(wait_until(PATIENCE, succeeds), "{what}: {}", journal());
+    assert!(wait_until(WAIT_LIMIT, succeeds), "{what}: {}", journal());
 }
 
 fn node_says_what_it_does(machine: &Machine) {
@@ -32,8 +32,8 @@ fn reload_refuses_a_broken_configuration(machine: &Machine) {
     let process = || machine.run("systemctl show -P MainPID tally-node@n1");
     let before = process();
     machine.run("systemctl reload tally-node@n1");
-    let broken = "cd /etc/tally/n1; cp -p node.toml kept; echo 'nonsense = 1' >>node.toml; systemctl reload tally-node@n1";
-    assert!(!machine.try_run(broken).status.success());
+    let break_config = "cd /etc/tally/n1; cp -p node.toml kept; echo 'nonsense = 1' >>node.toml; systemctl reload tally-node@n1";
+    assert!(!machine.try_run(break_config).status.success());
     machine.run("cd /etc/tally/n1; mv kept node.toml; systemctl reload tally-node@n1");
     assert_eq!(process(), before);
 

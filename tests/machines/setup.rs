@@ -21,7 +21,7 @@ const UNMET_DEPENDENCY: &str = "mkdir -p newer/DEBIAN
 dpkg-deb --field tally_1.deb | sed 's/^Depends: .*/Depends: adduser, libc6 (>= 99)/' > newer/DEBIAN/control
 dpkg-deb --build newer";
 
-const PATIENCE: Duration = Duration::from_mins(3);
+const WAIT_LIMIT: Duration = Duration::from_mins(3);
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
@@ -199,7 +199,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
             .status
             .success()
     };
-    assert!(wait_until(PATIENCE, is_healthy), "{}", machine.journal());
+    assert!(wait_until(WAIT_LIMIT, is_healthy), "{}", machine.journal());
     for port in [7101, 7102, 9090, 9093, 9100] {
         party.internet.outside.run(&format!(
             "! timeout 1 bash -c ': <>/dev/tcp/{name}.example/{port}'"
@@ -209,18 +209,18 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
 }
 
 fn a_restore_of_all_machines_is_noticed(party: &Party) {
-    let on_all = |script: &str| {
+    let run_on_all = |script: &str| {
         for (name, machine) in &party.machines {
             machine.run(&script.replace("ID", name));
         }
     };
     let stop = "systemctl stop tally-node@ID tally-canary tally-backup";
-    on_all(stop);
-    on_all("cp --archive /var/lib/tally snapshot; systemctl start tally-node@ID");
+    run_on_all(stop);
+    run_on_all("cp --archive /var/lib/tally snapshot; systemctl start tally-node@ID");
     party.send_test_report();
     party.expect_ready(".");
-    on_all(stop);
-    on_all(
+    run_on_all(stop);
+    run_on_all(
         "rm -rf /var/lib/tally /var/lib/tally-{canary,backups}; cp --archive snapshot /var/lib/tally; systemctl start tally-node@ID",
     );
     party.send_test_report();
@@ -298,7 +298,7 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
             .status
             .success()
     };
-    assert!(wait_until(PATIENCE, is_slow));
+    assert!(wait_until(WAIT_LIMIT, is_slow));
     party.install();
     for (name, machine) in &party.machines {
         machine.run(&format!(
@@ -338,18 +338,18 @@ fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
             )
         };
         assert!(
-            wait_until(PATIENCE, || page().status.success()),
+            wait_until(WAIT_LIMIT, || page().status.success()),
             "{}",
             party.laptop.run("journalctl -u health-page")
         );
     };
     page_opens(party);
-    let heard = party.internet.outside.run("cat heard");
+    let received_alerts = party.internet.outside.run("cat heard");
     assert!(
-        heard
+        received_alerts
             .lines()
             .all(|it| it.contains("TallyTestAlert") || it.contains("TallyCardsUnopened")),
-        "{heard}"
+        "{received_alerts}"
     );
     without_power(party, "n5", |party| {
         let alert = party

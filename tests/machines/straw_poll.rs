@@ -21,7 +21,7 @@ dpkg-deb -Zgzip -z1 --build earlier tally_1.deb";
 /// A user without privileges rehearses, and a neighbour opens the chairs' page.
 fn rehearse(laptop: &Machine, neighbour: &Machine) {
     laptop.write("/tmp/precincts.csv", PRECINCTS);
-    let welcome = laptop.run(
+    let output = laptop.run(
         "ip route add default via 10.32.0.1
         systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:$PWD/output \\
           tally rehearse precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes --lan
@@ -29,16 +29,16 @@ fn rehearse(laptop: &Machine, neighbour: &Machine) {
         cat output",
     );
     assert!(
-        welcome.contains("http://10.32.0.15:7103/report#"),
-        "{welcome}"
+        output.contains("http://10.32.0.15:7103/report#"),
+        "{output}"
     );
-    assert!(welcome.contains("security keys do not work"), "{welcome}");
+    assert!(output.contains("security keys do not work"), "{output}");
     let sheet =
         neighbour.run("curl --fail --silent http://10.32.0.15:7103/v1/units/alder-library/sheet");
     assert!(sheet.contains("Jo Park"), "{sheet}");
     let page = neighbour.run("curl --fail --silent http://10.32.0.15:7103/report");
     assert!(page.contains("/assets/"), "{page}");
-    assert!(!welcome.contains(NO_PAGES), "{welcome}");
+    assert!(!output.contains(NO_PAGES), "{output}");
     laptop.run("systemctl stop rehearsal; mv /tmp/rehearsal .");
 }
 

@@ -38,15 +38,15 @@ fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     let started = Instant::now();
     let host = Host::open();
     let machine = host.boot("n1");
-    let booted = started.elapsed();
+    let boot_time = started.elapsed();
     package::install(&machine);
-    let installed = started.elapsed();
+    let install_time = started.elapsed();
     machine.write("roster.txt", ROSTER);
     machine.run(SET_UP);
     machine.run("systemctl enable --now tally-node@n1");
     machine.run(". election/tally.env; tally cluster init --key election/keys/admin/admin-1.key");
     send_test_report(&machine);
-    let received = started.elapsed();
+    let receipt_time = started.elapsed();
     services::check(&machine);
 
     machine.reboot();
@@ -55,9 +55,9 @@ fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     let machine = host.boot("n1");
     send_test_report(&machine);
     TestMeasurements::of("a booted machine")
-        .time("booted", booted)
-        .time("installed", installed)
-        .time("first_receipt", received)
+        .time("booted", boot_time)
+        .time("installed", install_time)
+        .time("first_receipt", receipt_time)
         .time("receipt_after_power_cut", started.elapsed())
         .print();
     expect_public_certificate(&machine);

@@ -9,20 +9,20 @@ use crate::laptop::{Laptop, key_files};
 pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
     exports_do_not_differ(laptop);
     let (unit, sheet) = laptop.stage.unit(2).unwrap();
-    let (silent, _) = laptop.stage.unit(4).unwrap();
-    let present = sheet.number(ColumnId::ATTENDEES, None);
+    let (unreported_unit, _) = laptop.stage.unit(4).unwrap();
+    let attendees = sheet.number(ColumnId::ATTENDEES, None);
     let path = laptop.stage.folder().join("counts.csv");
     let write = |first: &str| {
-        let rows = format!("ID,Attendance,Biden 1st\n{unit},9000,{first}\n{silent},5,\n");
+        let rows = format!("ID,Attendance,Biden 1st\n{unit},9000,{first}\n{unreported_unit},5,\n");
         std::fs::write(&path, rows).unwrap();
     };
     let compare = ["compare", path.to_str().unwrap()];
     write("");
-    let compared = laptop.run_json(&compare, 0);
+    let comparison = laptop.run_json(&compare, 0);
     let cell =
-        json!({ "group": null, "column": "attendees", "published": present, "claimed": 9000 });
-    assert_eq!(compared["differences"][0]["cells"], json!([cell]));
-    assert_eq!(compared["unreported"], json!([silent.as_str()]));
+        json!({ "group": null, "column": "attendees", "published": attendees, "claimed": 9000 });
+    assert_eq!(comparison["differences"][0]["cells"], json!([cell]));
+    assert_eq!(comparison["unreported"], json!([unreported_unit.as_str()]));
 
     let key = &key_files(laptop.stage, "observer")[0];
     let without_yes = [&compare[..], &["--dispute", "our count", "--key", key]].concat();
@@ -40,8 +40,8 @@ pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
     assert_eq!(other.run_json(&dispute, 0)["cells_disputed_before"], 1);
     write("8000");
     other.run_json(&dispute, 0);
-    let traced = laptop.run_json(&["trace", unit.as_str()], 0);
-    let claims: Value = traced["disputes"]
+    let trace = laptop.run_json(&["trace", unit.as_str()], 0);
+    let claims: Value = trace["disputes"]
         .as_array()
         .unwrap()
         .iter()
@@ -56,8 +56,11 @@ fn exports_do_not_differ(laptop: &Laptop<'_>) {
         let path = laptop.stage.folder().join(format!("compared-{format}.csv"));
         let path = path.to_str().unwrap();
         laptop.run_json(&["export", "--format", format, "--out", path], 0);
-        let compared = laptop.run_json(&["compare", path], 0);
-        assert_eq!(compared["cells_compared"], cells, "{format}: {compared}");
-        assert_eq!(compared["differences"], json!([]), "{format}");
+        let comparison = laptop.run_json(&["compare", path], 0);
+        assert_eq!(
+            comparison["cells_compared"], cells,
+            "{format}: {comparison}"
+        );
+        assert_eq!(comparison["differences"], json!([]), "{format}");
     }
 }

@@ -64,8 +64,8 @@ async fn run_and_kill(laptop: &Laptop<'_>) {
     run.kill().unwrap();
     run.wait().unwrap();
     let journal = read();
-    let (kept, _) = journal.split_once("\"report\"").unwrap();
-    std::fs::write(folder.join("journal.jsonl"), kept).unwrap();
+    let (journal_prefix, _) = journal.split_once("\"report\"").unwrap();
+    std::fs::write(folder.join("journal.jsonl"), journal_prefix).unwrap();
     // A note that was signed again would now have another time.
     tokio::time::sleep(Duration::from_secs(1)).await;
 }
@@ -96,13 +96,13 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
     let plain = plan.units.iter().find(|unit_plan| {
         unit_plan.mistake.is_none() && unit_plan.player.is_none() && unit_plan.photograph.is_none()
     });
-    let early = stage
+    let early_report = stage
         .night
         .reports
         .iter()
         .position(|report| report.unit == plain.unwrap().unit.id);
     let size_before = stage
-        .send_report(early.unwrap())
+        .send_report(early_report.unwrap())
         .await
         .unwrap()
         .receipt
@@ -146,17 +146,17 @@ fn second_plan_gets_only_the_unit_that_was_left(laptop: &Laptop<'_>) {
 }
 
 async fn headquarters_passes_when_the_last_miss_is_repaired(laptop: &Laptop<'_>, plan: &Plan) {
-    let wrong = plan
+    let contradicted_unit = plan
         .units
         .iter()
         .find(|unit_plan| unit_plan.mistake == Some(Mistake::Contradiction))
         .unwrap();
     let mut volunteers = Volunteers::arrive(laptop, plan).await;
-    volunteers.work(&wrong.unit.id).await;
+    volunteers.work(&contradicted_unit.unit.id).await;
     let score = tally(laptop, "drill score @drill", 1);
-    let miss = json!({ "unit": wrong.unit.id.as_str(), "name": wrong.unit.name, "kind": "contradiction", "state": "accepted" });
+    let miss = json!({ "unit": contradicted_unit.unit.id.as_str(), "name": contradicted_unit.unit.name, "kind": "contradiction", "state": "accepted" });
     assert_eq!(score["misses"], json!([miss]));
-    volunteers.take_photographed_figures(&wrong.unit.id);
+    volunteers.take_photographed_figures(&contradicted_unit.unit.id);
     assert_eq!(
         verdicts(&tally(laptop, "drill score @drill", 0)),
         ["passed", "passed"]

@@ -12,8 +12,8 @@ use crate::laptop::{Laptop, write_sheet};
 fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
     let output = laptop.tally(submit).exits(3).stdout;
     assert!(output.contains("Not sent yet. It is safe here"), "{output}");
-    let listed = laptop.run_json(&["outbox", "list"], 0);
-    assert_eq!(listed["entries"].as_array().unwrap().len(), 1, "{listed}");
+    let listing = laptop.run_json(&["outbox", "list"], 0);
+    assert_eq!(listing["entries"].as_array().unwrap().len(), 1, "{listing}");
 }
 
 /// The receipt in the outbox verifies offline. If one letter is changed, it does not.
@@ -23,8 +23,8 @@ fn check_receipt(laptop: &Laptop<'_>, folder: &Path) {
         .map(|file| file.unwrap().path())
         .find(|file| file.extension().is_some_and(|e| e == "receipt"))
         .unwrap();
-    let checked = laptop.run_json(&["receipt", "verify", receipt.to_str().unwrap()], 0);
-    assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
+    let verdict = laptop.run_json(&["receipt", "verify", receipt.to_str().unwrap()], 0);
+    assert_eq!(verdict["receipts"][0]["verdict"], "recorded", "{verdict}");
     let mut bytes = std::fs::read(&receipt).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] = if bytes[middle] == b'A' { b'B' } else { b'A' };
@@ -36,8 +36,8 @@ fn check_receipt(laptop: &Laptop<'_>, folder: &Path) {
 /// A correction with the same figures changes nothing. With other figures it replaces the current report.
 fn a_correction(laptop: &Laptop<'_>, path: &str, key: &str) {
     let correct = ["correct", path, "--key", key, "--yes"];
-    let same = laptop.run_json(&correct, 0);
-    assert_eq!(same["effect"], "unchanged", "{same}");
+    let same_answer = laptop.run_json(&correct, 0);
+    assert_eq!(same_answer["effect"], "unchanged", "{same_answer}");
     let (unit, worksheet) = laptop.stage.unit(0).unwrap();
     let sheet =
         serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, 1))).unwrap();
@@ -77,8 +77,8 @@ async fn an_evening() {
     };
     let admin = stage.cluster.admin_key_file();
     laptop.run_json(&["cluster", "init", "--key", admin.to_str().unwrap()], 0);
-    let sent = laptop.run_json(&["outbox", "send"], 0);
-    assert_eq!(sent["sent"][0]["state"], "receipted", "{sent}");
+    let answer = laptop.run_json(&["outbox", "send"], 0);
+    assert_eq!(answer["sent"][0]["state"], "receipted", "{answer}");
     check_receipt(&laptop, &folder);
     let results = laptop.run_json(&["results", "--units"], 0);
     assert_eq!(results["units_reported"], 1, "{results}");
@@ -95,8 +95,8 @@ async fn an_evening() {
     };
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
-    let sent = laptop.run_json(&["submit", path, "--key", key, "--yes"], 0);
-    assert_eq!(sent["effect"], "recorded", "{sent}");
+    let answer = laptop.run_json(&["submit", path, "--key", key, "--yes"], 0);
+    assert_eq!(answer["effect"], "recorded", "{answer}");
     laptop.run_json(&["status"], 5);
 }
 
@@ -106,8 +106,8 @@ fn check_export_reads_a_file_of_65_mib_and_a_node_refuses_it_as_its_configuratio
     let file = tempfile::NamedTempFile::new().unwrap();
     file.as_file().set_len(65 << 20).unwrap();
     let program = |name| testkit::Program::new(tests::programs::path(name).unwrap());
-    let checked = program("tally").arg("check-export").arg(file.path()).run();
-    assert!(checked.exits(10).stdout.contains("problem"));
+    let verdict = program("tally").arg("check-export").arg(file.path()).run();
+    assert!(verdict.exits(10).stdout.contains("problem"));
     let started = program("tally-node").arg("--config").arg(file.path()).run();
     assert!(
         started.printed().contains("larger than 1 MiB"),

@@ -367,12 +367,12 @@ async fn start_stage() -> Stage {
 }
 
 const FULL_AT_ONCE: &str = "trap '' XFSZ; exec prlimit --fsize=0";
-const KILLING: &str = "exec prlimit --core=0 --fsize=1024";
+const KILLED_WHEN_FULL: &str = "exec prlimit --core=0 --fsize=1024";
 const FULL_LATER: &str = "trap '' XFSZ; exec prlimit --fsize=12000";
-const ROOMY: &str = "exec";
+const NO_LIMIT: &str = "exec";
 
 /// What stands before a command in its runs. It is repeated until it succeeds.
-const DISKS: [&str; 4] = [FULL_AT_ONCE, KILLING, FULL_LATER, ROOMY];
+const DISKS: [&str; 4] = [FULL_AT_ONCE, KILLED_WHEN_FULL, FULL_LATER, NO_LIMIT];
 
 /// The code of a command that was ended by `SIGXFSZ`.
 const KILLED: i32 = 128 + 25;
@@ -465,10 +465,10 @@ impl Scene {
             let hidden: Vec<_> = files.extract_if(.., |path, _| is_hidden(path)).collect();
             let mut problems = Vec::from_iter(exit_problem(step, disk, &outcome).map(String::from));
             if outcome.code != KILLED {
-                let left = hidden.iter().filter(|(path, _)| !is_monitor_leftover(path));
-                problems.extend(left.map(|(path, _)| format!("it left {}", path.display())));
+                let leftovers = hidden.iter().filter(|(path, _)| !is_monitor_leftover(path));
+                problems.extend(leftovers.map(|(path, _)| format!("it left {}", path.display())));
             }
-            let is_done = outcome.code == 0 && (disk == ROOMY || !matches!(step, Tolerates(..)));
+            let is_done = outcome.code == 0 && (disk == NO_LIMIT || !matches!(step, Tolerates(..)));
             if is_done {
                 problems.extend(kept_problems(step, &kept, &files));
             } else {
@@ -498,7 +498,7 @@ fn exit_problem(step: Step, disk: &str, outcome: &Outcome) -> Option<&'static st
         let must_fail = disk == FULL_AT_ONCE && !matches!(step, Tolerates(..));
         return must_fail.then_some("it succeeds on a full disk");
     }
-    if disk == ROOMY {
+    if disk == NO_LIMIT {
         return Some("it does not succeed when the disk has room again");
     }
     let names_cause = outcome.code == KILLED || printed.contains("File too large");
@@ -506,9 +506,13 @@ fn exit_problem(step: Step, disk: &str, outcome: &Outcome) -> Option<&'static st
 }
 
 /// Checks the files that failed runs have written. None may be the mere beginning of what the last run wrote.
-fn kept_problems(step: Step, kept: &BTreeSet<(PathBuf, Vec<u8>)>, files: &Files) -> Vec<String> {
+fn kept_problems(
+    step: Step,
+    kept_files: &BTreeSet<(PathBuf, Vec<u8>)>,
+    files: &Files,
+) -> Vec<String> {
     let mut problems = Vec::new();
-    for (path, bytes) in kept {
+    for (path, bytes) in kept_files {
         let is_part = |whole: &Vec<u8>| whole != bytes && whole.starts_with(bytes);
         // A drill's journal grows by lines, and its reader drops a line that was cut off.
         if files.get(path).is_some_and(is_part) && !path.ends_with("journal.jsonl") {

@@ -17,8 +17,8 @@ fn submit_report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: 
     if fewer_signed_in {
         let first = worksheet.column(ColumnId::FIRST).iter();
         let people: u64 = first.map(|(_, people)| people).sum();
-        let fewer = (Cell::total(ColumnId::ATTENDEES), people.saturating_sub(1));
-        let worksheet = worksheet.with([fewer]);
+        let lower_attendance = (Cell::total(ColumnId::ATTENDEES), people.saturating_sub(1));
+        let worksheet = worksheet.with([lower_attendance]);
         let sheet = serde_json::to_string(&Sheet::of(&unit, &worksheet)).unwrap();
         std::fs::write(&path, sheet).unwrap();
     }
@@ -30,19 +30,19 @@ fn submit_report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: 
 
 fn strings<'v>(value: &'v Value, list: &str) -> Vec<&'v str> {
     let all = value[list].as_array().unwrap().iter();
-    all.map(|one| one.as_str().unwrap()).collect()
+    all.map(|item| item.as_str().unwrap()).collect()
 }
 
 /// A reviewer settles the sheet under review. A dispute about it stays open until it is answered.
 fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
     let reviewers = key_files(laptop.stage, "reviewer");
     let observer = &key_files(laptop.stage, "observer")[0];
-    let traced = laptop.run_json(&["trace", held_unit], 0);
-    assert_eq!(traced["receipt"]["state"], "verified", "{traced}");
-    assert_eq!(traced["unit"]["standing"], "held", "{traced}");
-    let open = strings(&traced["unit"], "findings");
+    let trace = laptop.run_json(&["trace", held_unit], 0);
+    assert_eq!(trace["receipt"]["state"], "verified", "{trace}");
+    assert_eq!(trace["unit"]["standing"], "held", "{trace}");
+    let open = strings(&trace["unit"], "findings");
     assert!(open.contains(&"E_first_gt_attendance"), "{open:?}");
-    assert!(!traced["worked"].as_array().unwrap().is_empty(), "{traced}");
+    assert!(!trace["worked"].as_array().unwrap().is_empty(), "{trace}");
 
     let mut review = vec![
         "review",
@@ -53,8 +53,11 @@ fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
     ];
     review.extend(["--key", &reviewers[0], "--accept"]);
     // A code that is not open is refused.
-    let wrong = [review.clone(), vec!["E_column_swap"]].concat();
-    assert_eq!(laptop.run_json(&wrong, 4)["refusal"]["code"], "not_open");
+    let wrong_command = [review.clone(), vec!["E_column_swap"]].concat();
+    assert_eq!(
+        laptop.run_json(&wrong_command, 4)["refusal"]["code"],
+        "not_open"
+    );
     review.extend(&open);
     laptop.run_json(&review, 0);
     assert_eq!(results_row(laptop, held_unit)["standing"], "verified");
@@ -169,10 +172,10 @@ fn check_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
     ];
     let keys = ["--key", &reviewers[0], "--key", &reviewers[1]];
     laptop.run_json(&[&recount[..], &keys[..]].concat(), 0);
-    let traced = laptop.run_json(&["trace", unit], 0);
-    assert_eq!(traced["origin"], "adopted", "{traced}");
-    assert_eq!(traced["counted_again"][0]["kind"], "recount", "{traced}");
-    assert!(strings(&traced["unit"], "marks").contains(&"recounted"));
+    let trace = laptop.run_json(&["trace", unit], 0);
+    assert_eq!(trace["origin"], "adopted", "{trace}");
+    assert_eq!(trace["counted_again"][0]["kind"], "recount", "{trace}");
+    assert!(strings(&trace["unit"], "marks").contains(&"recounted"));
 }
 
 /// Four units report, one is reviewed and disputed, and the results are published and exported.

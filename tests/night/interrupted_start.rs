@@ -35,10 +35,10 @@ async fn wait_for(
         let all = View::fetch(nodes).await.nodes.into_iter();
         all.map(|(_, it)| it.ok().filter(&is_ready)).collect()
     };
-    let patience = Duration::from_secs(40);
+    let wait_limit = Duration::from_secs(40);
     stage
         .cluster
-        .wait("the nodes", patience, all_ready)
+        .wait("the nodes", wait_limit, all_ready)
         .await
         .unwrap()
 }
@@ -94,7 +94,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
 
-    let (nodes, running) = start_new_nodes(&laptop, &folders);
+    let (nodes, processes) = start_new_nodes(&laptop, &folders);
     let addresses: Vec<_> = nodes
         .split(',')
         .map(|it| NodeAddress::parse(it).unwrap())
@@ -139,7 +139,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
 
     // The log begins, and all nodes restart before the lost notes are back.
     start.recover(manifest, &leaves, &clock).await.unwrap();
-    for node in running {
+    for node in processes {
         node.kill().await.unwrap();
     }
     let binary = programs::path("tally-node").unwrap();
@@ -164,9 +164,9 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     submit(2, &[&cluster_options[..], &["--wait", "3"]].concat(), 3);
 
     let admin = &key_files(&stage, "admin")[0];
-    let again = ["recover", "start", "--from", &folders.copy, "--key", admin];
+    let second_start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
-        let started = laptop.run_json(&[&again[..], &cluster_options].concat(), 0);
+        let started = laptop.run_json(&[&second_start[..], &cluster_options].concat(), 0);
         assert_eq!(started["refill"]["recorded"], recorded, "{started}");
     }
     submit(3, &cluster_options, 0);
@@ -191,18 +191,18 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
         key,
     };
     let request = founding_request(&stage, start).await;
-    let patience = Duration::from_secs(40);
+    let wait_limit = Duration::from_secs(40);
     let admit = cluster_client::request::Admit(&request);
-    let admitted = connections.ask_all(patience, &admit);
+    let admitted = connections.ask_all(wait_limit, &admit);
     assert!(admitted.await.iter().all(|(_, answer)| answer.is_ok()));
-    let founded = connections.ask_one(0, patience, &request);
+    let init_future = connections.ask_one(0, wait_limit, &request);
     // The call is dropped while the new cluster elects its first leader.
     let is_founded = async {
         let first_status = async || View::fetch(connections).await.nodes.remove(0).1.unwrap();
         while first_status().await.role == "uninitialized" {}
     };
     tokio::select! {
-        answer = founded => drop(answer.unwrap()),
+        answer = init_future => drop(answer.unwrap()),
         () = is_founded => {}
     }
     wait_for(&stage, connections, |it| it.leader > 0).await;

@@ -27,9 +27,9 @@ impl Files {
 
     /// Writes the public half of a key into a file.
     fn write_public_half(&self, laptop: &Laptop<'_>, key: &str, name: &str) -> String {
-        let shown = laptop.run_json(&["key", "show", key], 0);
+        let key_json = laptop.run_json(&["key", "show", key], 0);
         let file = self.path_of(name);
-        std::fs::write(&file, shown["verifier"].as_str().unwrap()).unwrap();
+        std::fs::write(&file, key_json["verifier"].as_str().unwrap()).unwrap();
         file
     }
 }
@@ -99,11 +99,11 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     let refused = chair.run_json(&[&submit[..], &[&old]].concat(), 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
     // The laptop and the figures are the same, but the new report is signed with the new key.
-    let sent = chair.run_json(&[&submit[..], &[&new]].concat(), 0);
-    assert_eq!(sent["effect"], "recorded", "{sent}");
-    let receipt = sent["receipt"].as_str().unwrap();
-    let checked = chair.run_json(&["receipt", "verify", receipt], 0);
-    assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
+    let answer = chair.run_json(&[&submit[..], &[&new]].concat(), 0);
+    assert_eq!(answer["effect"], "recorded", "{answer}");
+    let receipt = answer["receipt"].as_str().unwrap();
+    let verdict = chair.run_json(&["receipt", "verify", receipt], 0);
+    assert_eq!(verdict["receipts"][0]["verdict"], "recorded", "{verdict}");
     assert_eq!(chair.run_json(&["log", "verify"], 0)["holds"], true);
 }
 
@@ -139,8 +139,11 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
 
     let newest = files.path_of("newest.key");
-    let again = replace(&laptop, &["--unit", unit.as_str()], &newest, two);
-    assert_eq!(again["replaces"], replaced["id"], "{again}");
+    let second_replacement = replace(&laptop, &["--unit", unit.as_str()], &newest, two);
+    assert_eq!(
+        second_replacement["replaces"], replaced["id"],
+        "{second_replacement}"
+    );
     write_larger_sheet(&stage, 0, &path, 2);
     let refused = laptop.run_json(&["correct", &path, "--key", &new, "--yes"], 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
@@ -173,9 +176,9 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
     phone("submit", 0, &own_codes[0], &operators[..1], 2);
     let refused = phone("submit", 0, &others[0], &operators[..2], 4);
     assert_eq!(refusal_code(&refused), "voucher_unknown", "{refused}");
-    let sent = phone("submit", 0, &own_codes[0], &operators[..2], 0);
-    assert_eq!(sent["effect"], "recorded", "{sent}");
-    let receipt = sent["receipt"].as_str().unwrap();
+    let answer = phone("submit", 0, &own_codes[0], &operators[..2], 0);
+    assert_eq!(answer["effect"], "recorded", "{answer}");
+    let receipt = answer["receipt"].as_str().unwrap();
     laptop.run_json(&["receipt", "verify", receipt], 0);
 
     write_larger_sheet(
@@ -309,18 +312,18 @@ async fn a_lost_administrators_key_is_replaced() {
         .await
         .unwrap();
     assert_eq!(refused.refused().unwrap().code, "revoked_key");
-    let sent = stage
+    let answer = stage
         .send_act(&activation(&stage, 2), &[&first, &new])
         .await
         .unwrap();
-    sent.receipted().unwrap();
+    answer.receipted().unwrap();
 
     // There is no person with this name. The refusal lists the existing ones.
     let words = [
         "key", "replace", "--role", "admin", "--person", "admin-9", "--out",
     ];
     let other = files.path_of("other.key");
-    let rest = [
+    let other_words = [
         other.as_str(),
         "--reason",
         "lost",
@@ -328,8 +331,8 @@ async fn a_lost_administrators_key_is_replaced() {
         "--key",
         &registrars[0],
     ];
-    let wrong = laptop.run_json(&[&words[..], &rest[..]].concat(), 2);
-    assert!(wrong.to_string().contains("hq/admin-1"), "{wrong}");
+    let refusal = laptop.run_json(&[&words[..], &other_words[..]].concat(), 2);
+    assert!(refusal.to_string().contains("hq/admin-1"), "{refusal}");
     assert!(!Path::new(&other).exists());
 }
 
@@ -366,10 +369,10 @@ async fn a_chair_reports_straight_from_the_card() {
     laptop.run_with_input(&submit, &stranger.join(" ")).exits(2);
 
     let answer = laptop.run_with_input(&submit, &chunks.join("\n").to_lowercase());
-    let sent = answer.exits(0).only_json();
-    assert_eq!(sent["effect"], "recorded", "{sent}");
-    let kept = std::fs::read_dir(&laptop.outbox).unwrap();
-    for file in kept
+    let submit_answer = answer.exits(0).only_json();
+    assert_eq!(submit_answer["effect"], "recorded", "{submit_answer}");
+    let outbox_files = std::fs::read_dir(&laptop.outbox).unwrap();
+    for file in outbox_files
         .map(|file| file.unwrap().path())
         .filter(|path| path.is_file())
     {

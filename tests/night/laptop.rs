@@ -19,9 +19,9 @@ impl Laptop<'_> {
         self.program(words).run()
     }
 
-    /// Runs `tally --json`, with `typed` on its standard input.
-    pub(crate) fn run_with_input(&self, words: &[&str], typed: &str) -> ProgramOutput {
-        self.program(words).arg("--json").input(typed).run()
+    /// Runs `tally --json`, with `input` on its standard input.
+    pub(crate) fn run_with_input(&self, words: &[&str], input: &str) -> ProgramOutput {
+        self.program(words).arg("--json").input(input).run()
     }
 
     pub(crate) fn program(&self, words: &[&str]) -> Program {
@@ -57,7 +57,7 @@ pub(crate) fn key_files(stage: &Stage, role: &str) -> Vec<String> {
     let mut keys: Vec<String> = std::fs::read_dir(folder)
         .unwrap()
         .map(|file| file.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|ending| ending == "key"))
+        .filter(|path| path.extension().is_some_and(|extension| extension == "key"))
         .map(|path| path.display().to_string())
         .collect();
     keys.sort();

@@ -32,7 +32,7 @@ use crate::laptop::write_sheet;
 const ALWAYS_RUN: [&str; 3] = ["recover refill", "certify", "status"];
 const DRAWN_COMMANDS: usize = 3;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 #[test]
 fn quick_steps_have_every_command_that_takes_nodes() {
@@ -40,9 +40,9 @@ fn quick_steps_have_every_command_that_takes_nodes() {
     let commands = commands.filter(|(_, flags)| flags.contains("--nodes"));
     let commands: BTreeSet<_> = commands.map(|(name, _)| name).collect();
     let steps = steps::ALL.into_iter().flatten().copied();
-    let listed = steps.filter_map(Step::command);
-    let listed: BTreeSet<_> = listed.map(|it| format!("tally {it}")).collect();
-    let different: Vec<_> = commands.symmetric_difference(&listed).collect();
+    let listed_commands = steps.filter_map(Step::command);
+    let listed_commands: BTreeSet<_> = listed_commands.map(|it| format!("tally {it}")).collect();
+    let different: Vec<_> = commands.symmetric_difference(&listed_commands).collect();
     assert!(
         different.is_empty(),
         "only in the parser, or only in steps.rs: {different:?}"
@@ -152,7 +152,11 @@ async fn every_order_to_a_node() {
     let restart = async {
         let signal = stage.folder().join("drained");
         let is_drained = async || signal.exists().then_some(());
-        if cluster.wait("a drain", PATIENCE, is_drained).await.is_ok() {
+        if cluster
+            .wait("a drain", WAIT_LIMIT, is_drained)
+            .await
+            .is_ok()
+        {
             cluster.stop(follower).await.unwrap();
             cluster.start_node(follower).unwrap();
         }
@@ -165,7 +169,7 @@ async fn every_order_to_a_node() {
 /// Never the first node, which commands ask first. After its removal it would answer them with an old bundle.
 async fn find_follower(stage: &Stage) -> u64 {
     let cluster = &stage.cluster;
-    let leader = cluster.wait("a leader", PATIENCE, async || cluster.leader().await);
+    let leader = cluster.wait("a leader", WAIT_LIMIT, async || cluster.leader().await);
     if leader.await.unwrap() == 3 { 2 } else { 3 }
 }
 

@@ -31,13 +31,13 @@ pub(crate) struct Folders {
 
 impl Folders {
     pub(crate) fn of(stage: &Stage) -> Self {
-        let named = |name: &str| stage.folder().join(name).display().to_string();
+        let path_of = |name: &str| stage.folder().join(name).display().to_string();
         Self {
-            copy: named("copy"),
-            receipts: named("outbox"),
-            recovery: named("recovery"),
-            bundle: named("recovery/bundle"),
-            new_receipts: named("again"),
+            copy: path_of("copy"),
+            receipts: path_of("outbox"),
+            recovery: path_of("recovery"),
+            bundle: path_of("recovery/bundle"),
+            new_receipts: path_of("again"),
         }
     }
 }
@@ -69,17 +69,20 @@ pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
 /// Lists the missing leaves, using only the receipts.
 fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
     let list = ["recover", "list", "--from", &folders.copy];
-    let alone = laptop.run_json(&list, 0);
-    assert_eq!(alone["leaves"], COPIED + 1, "{alone}");
-    assert!(alone["missing"].as_array().unwrap().is_empty(), "{alone}");
+    let without_receipts = laptop.run_json(&list, 0);
+    assert_eq!(without_receipts["leaves"], COPIED + 1, "{without_receipts}");
+    assert!(
+        without_receipts["missing"].as_array().unwrap().is_empty(),
+        "{without_receipts}"
+    );
     let with_receipts = [&list[..], &["--receipts", &folders.receipts]].concat();
-    let listed = laptop.run_json(&with_receipts, 0);
-    let missing = listed["missing"].as_array().unwrap();
-    assert_eq!(missing.len(), LATER, "{listed}");
-    assert_eq!(listed["unaccounted"], 0, "{listed}");
+    let listing = laptop.run_json(&with_receipts, 0);
+    let missing = listing["missing"].as_array().unwrap();
+    assert_eq!(missing.len(), LATER, "{listing}");
+    assert_eq!(listing["unaccounted"], 0, "{listing}");
     for (n, lost) in (COPIED..).zip(missing) {
         let (unit, _) = laptop.stage.unit(n).unwrap();
-        assert_eq!(lost["unit"], unit.as_str(), "{listed}");
+        assert_eq!(lost["unit"], unit.as_str(), "{listing}");
     }
     let text = laptop.tally(&with_receipts).exits(0).stdout;
     let (unit, _) = laptop.stage.unit(COPIED).unwrap();
@@ -94,8 +97,8 @@ pub(crate) fn start_new_nodes(
     folders: &Folders,
 ) -> (String, Vec<ChildProcess>) {
     let stage = laptop.stage;
-    let free = ports::reserve(9).unwrap();
-    let triples: Vec<String> = free
+    let free_ports = ports::reserve(9).unwrap();
+    let triples: Vec<String> = free_ports
         .chunks(3)
         .map(|three| {
             three
@@ -119,9 +122,12 @@ pub(crate) fn start_new_nodes(
         let log = config.with_file_name("node.log");
         ChildProcess::start(&[], &binary, config, &log).unwrap()
     };
-    let running = answer["node_configs"].as_array().unwrap().iter().map(start);
-    let api_addresses: Vec<String> = free.chunks(3).map(|three| three[0].to_string()).collect();
-    (api_addresses.join(","), running.collect())
+    let processes = answer["node_configs"].as_array().unwrap().iter().map(start);
+    let api_addresses: Vec<String> = free_ports
+        .chunks(3)
+        .map(|three| three[0].to_string())
+        .collect();
+    (api_addresses.join(","), processes.collect())
 }
 
 /// Retries the command, because the new nodes do not listen immediately.
@@ -131,8 +137,8 @@ async fn retry_start(laptop: &Laptop<'_>, start: &[&str]) -> Value {
         (answer.code == 0).then_some(answer)
     };
     let cluster = &laptop.stage.cluster;
-    let patience = Duration::from_secs(20);
-    let response = cluster.wait("the new nodes", patience, answer).await;
+    let wait_limit = Duration::from_secs(20);
+    let response = cluster.wait("the new nodes", wait_limit, answer).await;
     response.unwrap().only_json()
 }
 
@@ -142,8 +148,8 @@ fn check_first_lost(laptop: &Laptop<'_>, folders: &Folders, nodes: &str, exit: i
     let mut files = std::fs::read_dir(&folders.receipts).unwrap();
     let receipt = files.find_map(|file| {
         let path = file.unwrap().path().display().to_string();
-        let own = path.contains(&format!("/{unit}.")) && path.ends_with(".receipt");
-        own.then_some(path)
+        let is_own = path.contains(&format!("/{unit}.")) && path.ends_with(".receipt");
+        is_own.then_some(path)
     });
     let words = ["receipt", "current", &receipt.unwrap(), "--nodes", nodes];
     laptop.run_json(&words, exit)
@@ -156,7 +162,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     everything_is_lost(&stage, &folders).await;
     let laptop = laptop(&stage);
     check_missing_leaves(&laptop, &folders);
-    let (nodes, running) = start_new_nodes(&laptop, &folders);
+    let (nodes, processes) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let run = |words: &[&str]| laptop.run_json(&[words, &cluster_options[..]].concat(), 0);
 
@@ -171,12 +177,12 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     };
     let before = results();
     assert_eq!(before["units_reported"], COPIED, "{before}");
-    let gone = check_first_lost(&laptop, &folders, &nodes, 6);
+    let loss = check_first_lost(&laptop, &folders, &nodes, 6);
     assert_eq!(
-        (&gone["lost"], &gone["stands"]),
+        (&loss["lost"], &loss["stands"]),
         (&true.into(), &false.into())
     );
-    assert_eq!(gone["current_leaf_index"], Value::Null, "{gone}");
+    assert_eq!(loss["current_leaf_index"], Value::Null, "{loss}");
     let refill = ["recover", "refill", "--receipts", &folders.receipts];
     let refilled = run(&[&refill[..], &["--out", &folders.new_receipts]].concat());
     assert_eq!(refilled["sent"], LATER, "{refilled}");
@@ -184,29 +190,32 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     assert_eq!(after["units_reported"], COPIED + LATER, "{after}");
     // In the old log it was the first leaf after the copy. In the new one the manifest version has that index, and the
     // report follows.
-    let back = check_first_lost(&laptop, &folders, &nodes, 0);
-    assert_eq!(back["leaf_index"], COPIED + 1, "{back}");
-    assert_eq!(back["current_leaf_index"], COPIED + 2, "{back}");
+    let state = check_first_lost(&laptop, &folders, &nodes, 0);
+    assert_eq!(state["leaf_index"], COPIED + 1, "{state}");
+    assert_eq!(state["current_leaf_index"], COPIED + 2, "{state}");
     let verified = run(&["log", "verify"]);
     assert_eq!(verified["holds"], true, "{verified}");
     // Each new receipt is valid. Each old receipt of a lost leaf reports the loss.
     let receipts = std::fs::read_dir(&folders.new_receipts).unwrap();
     let receipts: Vec<String> = receipts
         .map(|file| file.unwrap().path())
-        .filter(|path| path.extension().is_some_and(|ending| ending == "receipt"))
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|extension| extension == "receipt")
+        })
         .map(|path| path.display().to_string())
         .collect();
     assert_eq!(receipts.len(), LATER);
     for receipt in &receipts {
         let verify = ["receipt", "verify", receipt, "--bundle", &folders.bundle];
-        let checked = laptop.run_json(&verify, 0);
-        assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
+        let verdict = laptop.run_json(&verify, 0);
+        assert_eq!(verdict["receipts"][0]["verdict"], "recorded", "{verdict}");
     }
     // A second run adds no leaf.
     run(&[&refill[..], &["--out", &folders.new_receipts]].concat());
-    let twice = results();
-    assert_eq!(twice["tree_size"], after["tree_size"], "{twice}");
-    drop(running);
+    let repeat = results();
+    assert_eq!(repeat["tree_size"], after["tree_size"], "{repeat}");
+    drop(processes);
 }
 
 /// An old node that comes back is given the manifest version of the recovery, and accepts nothing more.
@@ -215,8 +224,8 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let stage = Stage::open(9).await.unwrap();
     let folders = Folders::of(&stage);
     everything_is_lost(&stage, &folders).await;
-    let (_, running) = start_new_nodes(&laptop(&stage), &folders);
-    drop(running);
+    let (_, processes) = start_new_nodes(&laptop(&stage), &folders);
+    drop(processes);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
@@ -229,8 +238,8 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let path = path.display().to_string();
     let key = key.display().to_string();
     let submit = ["submit", &path, "--key", &key, "--yes", "--wait", "3"];
-    let sent = laptop.run_json(&submit, 3);
-    assert_eq!(sent["state"], "waiting", "{sent}");
+    let answer = laptop.run_json(&submit, 3);
+    assert_eq!(answer["state"], "waiting", "{answer}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -350,13 +359,16 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     ];
     let refilled = laptop.run_json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["not_sent"], serde_json::json!([]), "{refilled}");
-    let listed = refilled["sign_again"].to_string();
+    let sign_again = refilled["sign_again"].to_string();
     assert!(
-        listed.contains("publish of all") && listed.contains("the certification"),
-        "{listed}"
+        sign_again.contains("publish of all") && sign_again.contains("the certification"),
+        "{sign_again}"
     );
-    let kept = refilled["after_certification"].to_string();
-    assert!(kept.contains(stage.unit(1).unwrap().0.as_str()), "{kept}");
+    let after_certification = refilled["after_certification"].to_string();
+    assert!(
+        after_certification.contains(stage.unit(1).unwrap().0.as_str()),
+        "{after_certification}"
+    );
     sign_as(
         &laptop,
         "publisher",

@@ -111,10 +111,10 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let stage = Stage::prepare_embargoed(night(), Vec::new()).unwrap();
     let stage = stage.start().await.unwrap();
     let laptop = laptop(&stage);
-    let named = |name: &str| stage.folder().join(name).display().to_string();
+    let path_of = |name: &str| stage.folder().join(name).display().to_string();
     stage.send_report(0).await.unwrap();
     let publishers = key_files(&stage, "publisher");
-    let saved = named("saved.note");
+    let saved = path_of("saved.note");
     let publish = ["publish", "--all", "--reason", "time"];
     let first = ["--key", &publishers[0], "--sign-only", &saved, "--yes"];
     laptop.run_json(&[&publish[..], &first].concat(), 0);
@@ -127,8 +127,8 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     laptop.run_json(&["sign", &saved, "--key", &publishers[1], "--yes"], 4);
     laptop.run_json(&["results", "--unreleased"], 4);
 
-    let archive = named("archive");
-    let statement = named("statement.pdf");
+    let archive = path_of("archive");
+    let statement = path_of("statement.pdf");
     let reader = ["--read-key", &key_files(&stage, "reader")[0]];
     laptop.run_json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
     sign_as(&laptop, "publisher", &["certify"], 0);
@@ -177,11 +177,11 @@ async fn refusal_and_question_come_before_the_passphrase() {
             130,
         ),
     ] {
-        let (shown, ended) = declined_at_a_terminal(&laptop, &words);
-        assert_eq!(ended, Some(code), "{words}: {shown}");
+        let (screen_text, exit) = declined_at_a_terminal(&laptop, &words);
+        assert_eq!(exit, Some(code), "{words}: {screen_text}");
         assert!(
-            !shown.contains("passphrase") && !shown.contains("--yes"),
-            "{shown}"
+            !screen_text.contains("passphrase") && !screen_text.contains("--yes"),
+            "{screen_text}"
         );
     }
 }
@@ -209,13 +209,14 @@ fn declined_at_a_terminal(laptop: &Laptop<'_>, words: &str) -> (String, Option<i
         .unwrap();
     let mut keyboard = terminal.stdin.take().unwrap();
     let mut screen = BufReader::new(terminal.stdout.take().unwrap());
-    let mut shown = Vec::new();
-    screen.read_until(b'?', &mut shown).unwrap();
-    if shown.ends_with(b"?") {
+    let mut screen_text = Vec::new();
+    screen.read_until(b'?', &mut screen_text).unwrap();
+    if screen_text.ends_with(b"?") {
         write!(keyboard, "n\r").unwrap();
     }
-    let shown = String::from_utf8(shown).unwrap() + &std::io::read_to_string(screen).unwrap();
-    (shown, terminal.wait().unwrap().code())
+    let screen_text =
+        String::from_utf8(screen_text).unwrap() + &std::io::read_to_string(screen).unwrap();
+    (screen_text, terminal.wait().unwrap().code())
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

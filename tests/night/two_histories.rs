@@ -15,7 +15,7 @@ use crate::laptop::{Laptop, key_files, write_sheet};
 use crate::recovery::{Folders, laptop, start_new_nodes};
 use crate::safeguards::sign_as;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// Runs the backup service. It keeps one backup, and saves one every second.
 fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> ChildProcess {
@@ -35,7 +35,11 @@ async fn wait_for_metric(stage: &Stage, metrics: SocketAddr, line: &str) {
         let text = text.ok()?.text().await.ok()?;
         text.lines().any(|it| it == line).then_some(())
     };
-    stage.cluster.wait(line, PATIENCE, has_line).await.unwrap();
+    stage
+        .cluster
+        .wait(line, WAIT_LIMIT, has_line)
+        .await
+        .unwrap();
 }
 
 /// Waits until the service has a checkpoint of this size on its disk.
@@ -49,7 +53,11 @@ async fn wait_for_checkpoint(stage: &Stage, part: &str) {
             .contains(part)
             .then_some(())
     };
-    stage.cluster.wait(part, PATIENCE, has_part).await.unwrap();
+    stage
+        .cluster
+        .wait(part, WAIT_LIMIT, has_part)
+        .await
+        .unwrap();
 }
 
 /// The chair of the unit with this index reports with `tally submit`.
@@ -135,7 +143,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
     let sources = ["--receipts", &outboxes, "--log", &second_log];
-    let rest = [
+    let other_words = [
         "--key",
         &key_files(&stage, "admin")[0],
         "--out",
@@ -150,12 +158,18 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
         &folders.copy,
     ];
     laptop
-        .tally(&[&swapped[..], &rest, &cluster_options].concat())
+        .tally(&[&swapped[..], &other_words, &cluster_options].concat())
         .exits(10);
-    let started = laptop.run_json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
+    let started = laptop.run_json(
+        &[&start[..], &sources, &other_words, &cluster_options].concat(),
+        0,
+    );
     assert_eq!(started["refill"]["sent"], 4, "{started}");
     assert_eq!(verdicts(&laptop, &cluster_options), ["CURRENT"; 3]);
-    let repeated = laptop.run_json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
+    let repeated = laptop.run_json(
+        &[&start[..], &sources, &other_words, &cluster_options].concat(),
+        0,
+    );
     assert_eq!(repeated["refill"]["recorded"], 0, "{repeated}");
     submit(&laptop, 6, &cluster_options);
     let results = laptop.run_json(&["results", "--unreleased", "--nodes", &nodes], 0);
@@ -199,8 +213,9 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
         .arg(&key_files(&stage, "admin")[0])
         .run()
         .exits(0);
-    let elsewhere = [&cluster_options[..], &["--outbox", &folders.new_receipts]].concat();
-    submit(&laptop, 1, &elsewhere);
+    let other_outbox_options =
+        [&cluster_options[..], &["--outbox", &folders.new_receipts]].concat();
+    submit(&laptop, 1, &other_outbox_options);
     let refill = program(&[
         "--json",
         "recover",
@@ -210,8 +225,9 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     ]);
     let refilled = refill.arg("--receipts").arg(&laptop.outbox).run();
     let refilled = refilled.exits(4).only_json();
-    let named = format!("leaf 3: submission of {unit}; stopped by leaf 2 of the old log: revoke");
-    assert_eq!(refilled["unguarded"], json!([named]), "{refilled}");
+    let expected_line =
+        format!("leaf 3: submission of {unit}; stopped by leaf 2 of the old log: revoke");
+    assert_eq!(refilled["unguarded"], json!([expected_line]), "{refilled}");
     let to_sign = refilled["sign_again"].to_string();
     assert!(to_sign.contains("the certification"), "{refilled}");
     let statement = program(&["statement"]).folder(stage.folder()).run().stdout;

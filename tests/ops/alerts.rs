@@ -23,8 +23,8 @@ fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
 #[test]
 fn every_metric_asked_for_exists() {
     let root = xtask::root();
-    let listed = fs::read_to_string(root.join("node/metrics.txt")).unwrap();
-    let known_metrics: BTreeSet<&str> = listed
+    let catalogue = fs::read_to_string(root.join("node/metrics.txt")).unwrap();
+    let known_metrics: BTreeSet<&str> = catalogue
         .lines()
         .filter_map(|line| line.split(' ').next())
         .collect();
@@ -35,8 +35,10 @@ fn every_metric_asked_for_exists() {
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
     let written = sources.iter().flat_map(|text| {
-        let shipped = text.split("#[cfg(test)]").next().unwrap();
-        shipped.split('"').filter(|word| word.starts_with("tally_"))
+        let shipped_code = text.split("#[cfg(test)]").next().unwrap();
+        shipped_code
+            .split('"')
+            .filter(|word| word.starts_with("tally_"))
     });
     let written: BTreeSet<&str> = written.collect();
     let manual = fs::read_to_string(root.join("docs/metrics.md")).unwrap();
@@ -103,10 +105,10 @@ fn every_alert_has_a_first_step_and_a_runbook() {
         assert!(!page.contains("tally_"), "{file} needs Prometheus");
         files.insert(file.into());
     }
-    let present = fs::read_dir(folder)
+    let present_files = fs::read_dir(folder)
         .unwrap()
         .map(|it| it.unwrap().file_name());
-    assert_eq!(files, present.collect());
+    assert_eq!(files, present_files.collect());
 }
 
 #[test]
@@ -221,10 +223,10 @@ async fn the_dead_mans_switch_hears_each_minute() {
     };
     // When Prometheus sends the first message, it has not found Alertmanager yet. It repeats the message after a
     // minute.
-    let patience = Duration::from_secs(90);
-    let first = monitoring.wait_for_alert("a first sign", patience, after(Duration::ZERO));
+    let wait_limit = Duration::from_secs(90);
+    let first = monitoring.wait_for_alert("a first sign", wait_limit, after(Duration::ZERO));
     let first = first.await.unwrap().at;
-    let second = monitoring.wait_for_alert("a second sign", patience, after(first));
+    let second = monitoring.wait_for_alert("a second sign", wait_limit, after(first));
     let second = second.await.unwrap().at;
     TestMeasurements::of("dead man's switch")
         .time("between", second.saturating_sub(first))
@@ -248,15 +250,15 @@ fn every_alert_is_tested() {
             .split("alertname: ")
             .filter(|case| case.starts_with(alert))
             .collect();
-        let fires = cases.iter().any(|case| case.contains("exp_labels"));
+        let has_firing_case = cases.iter().any(|case| case.contains("exp_labels"));
         let is_quiet = cases.iter().any(|case| {
             case.lines()
                 .nth(1)
                 .is_some_and(|l| l.trim() == "exp_alerts: []")
         });
         assert!(
-            fires && (is_quiet || alert == "Watchdog"),
-            "{alert}: fires {fires}, quiet {is_quiet}"
+            has_firing_case && (is_quiet || alert == "Watchdog"),
+            "{alert}: fires {has_firing_case}, quiet {is_quiet}"
         );
         assert!(!cases[0].is_empty());
     }

@@ -31,8 +31,11 @@ impl Rehearsal {
              --embargo --yes --base-port {port}"
         );
         let mut process = shell(&folder, &script).spawn().unwrap();
-        let welcome = first_line(&mut process, "");
-        assert!(welcome.contains("tally.rehearsal/v1"), "{welcome}");
+        let first_output = first_line(&mut process, "");
+        assert!(
+            first_output.contains("tally.rehearsal/v1"),
+            "{first_output}"
+        );
         Self {
             folder,
             port,

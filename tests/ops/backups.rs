@@ -19,7 +19,7 @@ async fn the_newest_backups_are_kept() {
     let keep = format!("backup keep --every 1 --copies 2 --metrics {address} --to");
     let keep = stage.cluster.tally().arg_line(&keep).arg(&folder);
     let log = stage.folder().join("backups.log");
-    let running = ChildProcess::spawn(keep.into_command().into(), &log).unwrap();
+    let process = ChildProcess::spawn(keep.into_command().into(), &log).unwrap();
     let list_backups = || -> Vec<PathBuf> {
         let files = fs::read_dir(&folder).into_iter().flatten();
         let files = files.map(|file| file.unwrap().path());
@@ -28,22 +28,22 @@ async fn the_newest_backups_are_kept() {
         files.sort();
         files
     };
-    let patience = Duration::from_secs(30);
-    let first = stage.cluster.wait("two backups", patience, async || {
+    let wait_limit = Duration::from_secs(30);
+    let first = stage.cluster.wait("two backups", wait_limit, async || {
         let files = list_backups();
         (files.len() == 2).then(|| files.first().cloned())?
     });
     let first = first.await;
-    assert!(first.is_ok(), "{}", running.printed().unwrap());
+    assert!(first.is_ok(), "{}", process.printed().unwrap());
     let first = first.unwrap();
-    let gone = async || (!first.exists()).then_some(());
-    let gone = stage.cluster.wait("the oldest to go", patience, gone);
-    gone.await.unwrap();
+    let deletion = async || (!first.exists()).then_some(());
+    let deletion = stage.cluster.wait("the oldest to go", wait_limit, deletion);
+    deletion.await.unwrap();
 
     let text = reqwest::get(format!("http://{address}/metrics")).await;
     let text = text.unwrap().text().await.unwrap();
     assert!(text.contains("\ntally_backup_leaves 2\n"), "{text}");
-    drop(running);
+    drop(process);
     let newest = list_backups().pop().unwrap();
     let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();
     let verify = tally().arg_line("--json backup verify").arg(newest);

@@ -12,7 +12,7 @@ use crate::canary::CanaryNight;
 use crate::outside::start_monitoring;
 
 /// The longest time until a panel has data. Some need two scrapes or the changes of a minute.
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// Grafana shows figures from 80 on in red unless a panel has its own thresholds.
 const PRECINCTS: u64 = 85;
@@ -51,14 +51,14 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     every_panel_has_data(&night, &monitoring).await;
 
     let expect = async |what: &str, expected: &[(&str, &str)]| {
-        let mut shown = BTreeMap::new();
-        let waited = night.cluster.wait(what, PATIENCE, async || {
-            shown = monitoring.dashboard_figures().await.unwrap();
-            let is_shown = |(title, end): &(&str, &str)| shown[*title].ends_with(end);
+        let mut panel_data = BTreeMap::new();
+        let wait = night.cluster.wait(what, WAIT_LIMIT, async || {
+            panel_data = monitoring.dashboard_figures().await.unwrap();
+            let is_shown = |(title, end): &(&str, &str)| panel_data[*title].ends_with(end);
             expected.iter().all(is_shown).then_some(())
         });
-        assert!(waited.await.is_ok(), "{what}: {shown:#?}");
-        shown
+        assert!(wait.await.is_ok(), "{what}: {panel_data:#?}");
+        panel_data
     };
     let margin = "Nodes that may still fail";
     let under_review = expected_review_figure(&monitoring).await;
@@ -132,7 +132,7 @@ async fn every_panel_has_data(night: &CanaryNight, monitoring: &Monitoring) {
     expressions
         .retain(|it| !it.contains("(ALERTS{alertstate") && !it.contains("tally_canary_problem"));
     assert!(expressions.len() > 40, "{expressions:?}");
-    let all_answered = night.cluster.wait("every panel", PATIENCE, async || {
+    let all_answered = night.cluster.wait("every panel", WAIT_LIMIT, async || {
         let mut empty = Vec::new();
         for expression in std::mem::take(&mut expressions) {
             let series = monitoring.query(&expression).await;
@@ -143,6 +143,6 @@ async fn every_panel_has_data(night: &CanaryNight, monitoring: &Monitoring) {
         expressions = empty;
         expressions.is_empty().then_some(())
     });
-    let answered = all_answered.await;
-    assert!(answered.is_ok(), "nothing for {expressions:#?}");
+    let result = all_answered.await;
+    assert!(result.is_ok(), "nothing for {expressions:#?}");
 }

@@ -114,15 +114,15 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
     let address = night.canary_address;
-    let running = night.run_canary("--every 1 --wait 2");
-    let shows = async |parts: &[&str]| {
-        let shown = async || {
+    let process = night.run_canary("--every 1 --wait 2");
+    let wait_for_page = async |parts: &[&str]| {
+        let has_parts = async || {
             let response = reqwest::get(format!("http://{address}/")).await;
             let page = response.ok()?.text().await.ok()?;
             parts.iter().all(|part| page.contains(part)).then_some(())
         };
         cluster
-            .wait(parts[0], Duration::from_mins(1), shown)
+            .wait(parts[0], Duration::from_mins(1), has_parts)
             .await
             .unwrap();
     };
@@ -140,12 +140,12 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
             .filter(|reports| *reports >= 3)
             .map(drop)
     };
-    let waited = cluster
+    let wait = cluster
         .wait("three reports", patience, has_three_receipts)
         .await;
-    assert!(waited.is_ok(), "{}", running.printed().unwrap());
+    assert!(wait.is_ok(), "{}", process.printed().unwrap());
 
-    shows(&[
+    wait_for_page(&[
         ">Chairs get receipts<",
         "<b>0</b> of 3",
         "receipt ",
@@ -163,8 +163,8 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let failures_metric = "tally_canary_failed_since_success";
     let fails = async || (value(failures_metric).await? >= 2).then_some(());
     let failed = cluster.wait("the canary to notice", patience, fails).await;
-    assert!(failed.is_ok(), "{}", running.printed().unwrap());
-    shows(&[">Chairs get no receipts<", "test reports failed"]).await;
+    assert!(failed.is_ok(), "{}", process.printed().unwrap());
+    wait_for_page(&[">Chairs get no receipts<", "test reports failed"]).await;
     let machine = format!(
         "tally_canary_machine_up{{address=\"http://{}\",machine=\"127.0.0.1\"}}",
         night.pages[0]

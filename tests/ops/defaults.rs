@@ -20,7 +20,7 @@ const CANDIDATES: &str = "--candidate Young --candidate Ash --candidate Other";
 const MACHINES: &str = "n1.example,n2.example,n3.example";
 
 /// More than any command has questions. A question without a default uses up the rest.
-const ENTERS: usize = 40;
+const ENTER_PRESSES: usize = 40;
 const CTRL_C: &str = "\x03";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -92,30 +92,30 @@ fn run_at_terminal(
 }
 
 fn check_same_election(under_test: CommandUnderTest) {
-    let enters = "\r".repeat(ENTERS);
+    let enter_keys = "\r".repeat(ENTER_PRESSES);
     let (keystrokes, machines) = match under_test {
-        CommandUnderTest::Import | CommandUnderTest::Rehearse => (enters, String::new()),
+        CommandUnderTest::Import | CommandUnderTest::Rehearse => (enter_keys, String::new()),
         CommandUnderTest::Setup => (
-            format!("{enters}{MACHINES}\r{enters}"),
+            format!("{enter_keys}{MACHINES}\r{enter_keys}"),
             format!("--machines {MACHINES}"),
         ),
     };
     for options in cases() {
-        let (by_enter, screen) = run_at_terminal(under_test, LIST, &options, &keystrokes);
+        let (with_enter, screen) = run_at_terminal(under_test, LIST, &options, &keystrokes);
         assert!(screen.contains("Title on pages"), "{options}\n{screen}");
-        let (by_yes, _) = run_at_terminal(
+        let (with_yes, _) = run_at_terminal(
             under_test,
             LIST,
             &format!("{options} {machines} --yes"),
             &keystrokes,
         );
-        assert_eq!(by_enter, by_yes, "{options}\n{screen}");
+        assert_eq!(with_enter, with_yes, "{options}\n{screen}");
 
-        let rules = ElectionRules::parse(by_yes.first().expect(&screen)).unwrap();
+        let rules = ElectionRules::parse(with_yes.first().expect(&screen)).unwrap();
         assert_eq!(rules, rules.clone().with_embargo().with_newest_safeguards());
-        assert!(by_yes[1].contains("unit canary "), "{options}");
+        assert!(with_yes[1].contains("unit canary "), "{options}");
         if under_test == CommandUnderTest::Setup {
-            assert!(by_yes[3].contains("second_pages = \"https://n2.example\""));
+            assert!(with_yes[3].contains("second_pages = \"https://n2.example\""));
         }
     }
 }
@@ -139,7 +139,7 @@ fn setup_makes_the_same_election_with_enter_and_yes() {
 fn guess_that_can_change_the_outcome_has_no_default() {
     let parties = "Precinct,Democratic voters,Republican voters\nLibrary,300,400\nMill,80,700\n";
     let vote = format!("--night vote {CANDIDATES}");
-    let enters = "\r".repeat(ENTERS);
+    let enter_keys = "\r".repeat(ENTER_PRESSES);
     for under_test in [
         CommandUnderTest::Import,
         CommandUnderTest::Rehearse,
@@ -151,7 +151,7 @@ fn guess_that_can_change_the_outcome_has_no_default() {
         ] {
             for yes in ["", "--yes </dev/null"] {
                 let (files, screen) =
-                    run_at_terminal(under_test, list, &format!("{options} {yes}"), &enters);
+                    run_at_terminal(under_test, list, &format!("{options} {yes}"), &enter_keys);
                 assert!(files.is_empty() && screen.contains(choice), "{screen}");
             }
         }
@@ -160,7 +160,7 @@ fn guess_that_can_change_the_outcome_has_no_default() {
         CommandUnderTest::Import,
         parties,
         &vote,
-        &format!("2\r{enters}"),
+        &format!("2\r{enter_keys}"),
     );
     assert!(files[1].contains(" 700 Mill"), "{screen}");
 }

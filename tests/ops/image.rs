@@ -28,14 +28,14 @@ fn unpack(archive: &Path, folder: &Path) -> PathBuf {
     for path in [&layout, &root] {
         std::fs::create_dir(path).unwrap();
     }
-    let untar = |archive: &Path, into: &Path| {
+    let untar = |archive: &Path, target: &Path| {
         let words = ["--extract", "--auto-compress", "--file"].map(OsStr::new);
-        let rest = [
+        let other_arguments = [
             archive.as_os_str(),
             OsStr::new("--directory"),
-            into.as_os_str(),
+            target.as_os_str(),
         ];
-        run("tar", &[words.as_slice(), &rest].concat());
+        run("tar", &[words.as_slice(), &other_arguments].concat());
     };
     untar(archive, &layout);
     let read = |name: &str| -> serde_json::Value {

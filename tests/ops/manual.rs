@@ -20,8 +20,8 @@ fn help(program: &str, words: &[&str]) -> String {
 /// The rows below a heading of a help text, each with its name and its description. A description may continue on the
 /// next lines.
 fn rows(help: &str, heading: &str) -> Vec<(String, String)> {
-    let below = help.split_once(&format!("\n{heading}:\n"));
-    let lines = below.map_or("", |(_, rest)| rest).lines();
+    let section = help.split_once(&format!("\n{heading}:\n"));
+    let lines = section.map_or("", |(_, rest)| rest).lines();
     let mut rows: Vec<(String, String)> = Vec::new();
     let lines = lines.take_while(|line| line.is_empty() || line.starts_with(' '));
     for line in lines.filter(|line| line.starts_with("  ")) {
@@ -56,7 +56,7 @@ fn with_backticks((name, meaning): (String, String)) -> (String, String) {
 
 #[test]
 fn commands_are_listed() {
-    let mut listed = Vec::new();
+    let mut commands = Vec::new();
     for (name, about) in rows(&help("tally", &[]), "Commands") {
         let parts = rows(&help("tally", &[&name]), "Commands");
         let parts = parts.into_iter().filter(|(part, _)| part != "help");
@@ -65,14 +65,14 @@ fn commands_are_listed() {
             .collect();
         match name.as_str() {
             "help" => {}
-            _ if parts.is_empty() => listed.push((name, about)),
-            _ => listed.extend(parts),
+            _ if parts.is_empty() => commands.push((name, about)),
+            _ => commands.extend(parts),
         }
     }
-    assert!(listed.len() > 60, "{listed:?}");
+    assert!(commands.len() > 60, "{commands:?}");
     let rows = table(
         ["command", "what it does"],
-        listed.into_iter().map(with_backticks),
+        commands.into_iter().map(with_backticks),
     );
     compare_part("docs/commands.md", "commands", &rows).unwrap();
 }
@@ -110,10 +110,14 @@ const PAGE_ROUTES: [&str; 3] = ["/v1/cards", "/v1/headquarters", "/v1/images"];
 
 #[test]
 fn routes_are_listed() {
-    let described = fs::read_to_string(xtask::root().join("client/web/openapi.json")).unwrap();
-    let described: Value = serde_json::from_str(&described).unwrap();
-    let paths = described["paths"].as_object().unwrap();
-    let for_programs = |path: &str| !PAGE_ROUTES.iter().any(|own| path.starts_with(own));
+    let description = fs::read_to_string(xtask::root().join("client/web/openapi.json")).unwrap();
+    let description: Value = serde_json::from_str(&description).unwrap();
+    let paths = description["paths"].as_object().unwrap();
+    let for_programs = |path: &str| {
+        !PAGE_ROUTES
+            .iter()
+            .any(|page_route| path.starts_with(page_route))
+    };
     let paths = paths.iter().filter(|(path, _)| for_programs(path));
     let routes = paths.flat_map(|(path, methods)| {
         let methods = methods.as_object().unwrap().iter();

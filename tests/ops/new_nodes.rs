@@ -16,15 +16,15 @@ use tests::{ports, spares};
 use crate::canary::CanaryNight;
 use crate::outside::start_monitoring;
 
-const PATIENCE: Duration = Duration::from_mins(2);
+const WAIT_LIMIT: Duration = Duration::from_mins(2);
 
 /// Replaces the third node by a spare. Returns it, with the addresses of the nodes.
 async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     let cluster = &night.cluster;
     let clock = SystemClock::start();
     let folder = night.path("spares");
-    let preparing = spares::prepare_and_register(cluster, &clock, &[4], &folder);
-    let (mut spares, connections, manifest) = preparing.await.unwrap();
+    let prepare_future = spares::prepare_and_register(cluster, &clock, &[4], &folder);
+    let (mut spares, connections, manifest) = prepare_future.await.unwrap();
     cluster.kill(3).await.unwrap();
     spares.start(4).unwrap();
     spares::wait_until_up(cluster, &connections, "n4")
@@ -44,10 +44,10 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     };
     let admins = &cluster.keyed_election.people[&Role::Admin];
     let replace = async || {
-        let replacing = controls.replace(&replacement, admins, drop);
-        Box::pin(replacing).await.ok()
+        let replace_future = controls.replace(&replacement, admins, drop);
+        Box::pin(replace_future).await.ok()
     };
-    cluster.wait("n4", PATIENCE, replace).await.unwrap();
+    cluster.wait("n4", WAIT_LIMIT, replace).await.unwrap();
     let mut nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();
     nodes.remove(2);
     (spares, nodes.join(","))
@@ -82,9 +82,9 @@ fn recover(night: &CanaryNight) -> (Vec<ChildProcess>, String) {
         let binary = programs::path("tally-node").unwrap();
         ChildProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
     };
-    let running = answer["node_configs"].as_array().unwrap().iter().map(start);
+    let processes = answer["node_configs"].as_array().unwrap().iter().map(start);
     let nodes: Vec<String> = free.iter().step_by(3).cloned().collect();
-    (running.collect(), nodes.join(","))
+    (processes.collect(), nodes.join(","))
 }
 
 /// Starts the canary for these nodes, and waits until it has sent a report and compared the log.
@@ -97,7 +97,7 @@ async fn run_canary(night: &CanaryNight, nodes: &str) -> ChildProcess {
         (has_sent && page.contains("has kept all")).then_some(())
     };
     let cluster = &night.cluster;
-    cluster.wait(nodes, PATIENCE, has_compared).await.unwrap();
+    cluster.wait(nodes, WAIT_LIMIT, has_compared).await.unwrap();
     // Prometheus asks every five seconds.
     tokio::time::sleep(Duration::from_secs(11)).await;
     canary
@@ -140,7 +140,7 @@ async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     };
     let (_canary, started) = tokio::join!(
         run_canary(&night, &nodes),
-        cluster.wait("the new nodes", PATIENCE, is_started)
+        cluster.wait("the new nodes", WAIT_LIMIT, is_started)
     );
     started.unwrap();
 

@@ -21,7 +21,7 @@ use tokio::process::Command;
 
 use crate::canary::CanaryNight;
 
-const PATIENCE: Duration = Duration::from_mins(3);
+const WAIT_LIMIT: Duration = Duration::from_mins(3);
 const HOUR: i64 = 3_600;
 
 /// Starts Prometheus for the nodes and the canary.
@@ -47,7 +47,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let is_ready = async || has_series(&monitoring, is_ready).await;
     night
         .cluster
-        .wait("the canary", PATIENCE, is_ready)
+        .wait("the canary", WAIT_LIMIT, is_ready)
         .await
         .unwrap();
     for _ in 0..6 {
@@ -57,7 +57,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let minute = async || has_series(&monitoring, scraped).await;
     night
         .cluster
-        .wait("a minute", PATIENCE, minute)
+        .wait("a minute", WAIT_LIMIT, minute)
         .await
         .unwrap();
     let fired_alerts =
@@ -103,11 +103,11 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
     let is_fresh = async || has_series(&monitoring, "tally_canary_results_age_seconds < 10").await;
     night
         .cluster
-        .wait("fresh results", PATIENCE, is_fresh)
+        .wait("fresh results", WAIT_LIMIT, is_fresh)
         .await
         .unwrap();
 
-    let began = monitoring.now();
+    let started = monitoring.now();
     let other = night.path("election/nodes/n1/peer.crt");
     fs::copy(other, night.path("cache/ca.crt")).unwrap();
     nginx.signal(Signal::HUP).unwrap();
@@ -115,8 +115,8 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
         .cluster
         .with_process(3, |node| node.signal(Signal::STOP))
         .unwrap();
-    let refusing = async {
-        for _ in 0..PATIENCE.as_secs() {
+    let refusal_loop = async {
+        for _ in 0..WAIT_LIMIT.as_secs() {
             night.send_for_another_election().await;
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
@@ -134,16 +134,16 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
         ] {
             let is_expected = |it: &Notification| it.alert == alert && it.receiver == "pager";
             let notification = monitoring
-                .wait_for_alert(alert, PATIENCE, is_expected)
+                .wait_for_alert(alert, WAIT_LIMIT, is_expected)
                 .await?;
             anyhow::ensure!(notification.summary.contains(content), "{notification:?}");
-            figures = figures.time(alert, notification.at.saturating_sub(began));
+            figures = figures.time(alert, notification.at.saturating_sub(started));
         }
         figures.print();
         Ok(())
     };
     let outcome = tokio::select! {
-        () = refusing => Err(anyhow::anyhow!("the alerts did not come")),
+        () = refusal_loop => Err(anyhow::anyhow!("the alerts did not come")),
         outcome = await_alerts => outcome,
     };
     nginx.stop().await.unwrap();
@@ -206,7 +206,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     let wait_for_alert = async |alert: &str, receiver: &str| {
         let is_expected = |it: &Notification| it.alert == alert && it.receiver == receiver;
         monitoring
-            .wait_for_alert(alert, PATIENCE, is_expected)
+            .wait_for_alert(alert, WAIT_LIMIT, is_expected)
             .await
             .unwrap()
             .at
@@ -220,7 +220,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     cluster.snapshot_disks(&[1, 2, 3]).unwrap();
     night.send(0, |_| {}).await;
     let size = cluster.linearizable_results(1).await.unwrap().tree_size;
-    let remembers = async || {
+    let page_keeps_history = async || {
         let page = reqwest::get(format!("http://{}/", night.canary_address))
             .await
             .ok()?;
@@ -228,10 +228,10 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         (size..size + 3).find(|size| page.contains(&format!("has kept all {size} entries")))
     };
     cluster
-        .wait("the canary's memory", PATIENCE, remembers)
+        .wait("the canary's memory", WAIT_LIMIT, page_keeps_history)
         .await
         .unwrap();
-    let began = monitoring.now();
+    let started = monitoring.now();
     shorten_certificate(&night);
     cluster.restore_disks(&[1, 2, 3]).await.unwrap();
     let mut figures = TestMeasurements::of("alerts after a restore");
@@ -241,7 +241,9 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     ] {
         figures = figures.time(
             alert,
-            wait_for_alert(alert, receiver).await.saturating_sub(began),
+            wait_for_alert(alert, receiver)
+                .await
+                .saturating_sub(started),
         );
     }
     figures.print();

@@ -89,12 +89,12 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     drop(stage);
     let is_system = installed.is_system;
     // If the build is frozen, nodes continue to use this program after the next upgrade.
-    let kept = installed
+    let saved_build = installed
         .root
         .join("usr/lib/tally/builds/installed/tally-node");
-    assert_eq!(kept.exists(), is_system);
+    assert_eq!(saved_build.exists(), is_system);
     drop(installed);
-    assert!(!is_system || !(node.exists() || kept.exists()));
+    assert!(!is_system || !(node.exists() || saved_build.exists()));
 }
 
 /// The checks of `docs/package.md`: first the downloaded files, then the installed programs.
@@ -130,8 +130,8 @@ fn components_are_listed(package: &Path) {
     }
     // A crate is called `rocksdb` too.
     for name in ["rocksdb", "aws-lc"] {
-        let mut named = components.iter().filter(|part| part["name"] == name);
-        let library = named.find(|part| part["cpe"].is_string()).unwrap();
+        let mut matches = components.iter().filter(|part| part["name"] == name);
+        let library = matches.find(|part| part["cpe"].is_string()).unwrap();
         let [purl, cpe] = ["purl", "cpe"].map(|field| library[field].as_str().unwrap());
         assert!(
             purl.starts_with("pkg:github/") && cpe.starts_with("cpe:2.3:a:"),

@@ -19,7 +19,7 @@ use tokio::time::timeout;
 const PROXY: &str = "127.0.0.2";
 
 /// HAProxy must find out within this time which nodes are ready.
-const PATIENCE: Duration = Duration::from_secs(30);
+const WAIT_LIMIT: Duration = Duration::from_secs(30);
 
 /// Number of connections that a node accepts. One source may have half of them.
 const CONNECTIONS: usize = 40;
@@ -57,10 +57,13 @@ async fn event_streams_end_when_their_node_freezes() {
                 .with_process(frozen, |node| node.signal(signal))
         };
         signal(Signal::STOP).unwrap();
-        let ended = timeout(PATIENCE, async {
+        let stream_end = timeout(WAIT_LIMIT, async {
             while let Ok(Some(_event)) = events.chunk().await {}
         });
-        assert!(ended.await.is_ok(), "the stream of {node_id} stays open");
+        assert!(
+            stream_end.await.is_ok(),
+            "the stream of {node_id} stays open"
+        );
         let other = fetch_status(&stage, &client, *address).await.unwrap();
         assert_ne!(other["node"], node_id);
         signal(Signal::CONT).unwrap();
@@ -123,7 +126,7 @@ async fn survivor_without_a_majority_serves_both_pages() {
             .unwrap()
             .status()
     };
-    let unready = cluster.wait("the loss of the majority", PATIENCE, async || {
+    let unready = cluster.wait("the loss of the majority", WAIT_LIMIT, async || {
         (status("").await == 503).then_some(())
     });
     unready.await.unwrap();
@@ -142,7 +145,7 @@ async fn survivor_without_a_majority_serves_both_pages() {
         (addresses[1], "/"),
         (addresses[1], "/v1/results"),
     ] {
-        let served = cluster.wait(path, PATIENCE, async || {
+        let wait = cluster.wait(path, WAIT_LIMIT, async || {
             let answer = client
                 .get(format!("https://{address}{path}"))
                 .send()
@@ -150,11 +153,7 @@ async fn survivor_without_a_majority_serves_both_pages() {
                 .ok()?;
             answer.status().is_success().then_some(())
         });
-        assert!(
-            served.await.is_ok(),
-            "{path}: {}",
-            haproxy.printed().unwrap()
-        );
+        assert!(wait.await.is_ok(), "{path}: {}", haproxy.printed().unwrap());
     }
 }
 
@@ -215,10 +214,10 @@ async fn fetch_status(stage: &Stage, client: &Client, address: SocketAddr) -> Op
         let text = answer.await.ok()?.text().await.ok()?;
         serde_json::from_str(&text).ok()
     };
-    let answered = stage
+    let result = stage
         .cluster
-        .wait("an answer through HAProxy", PATIENCE, ask);
-    answered.await.ok()
+        .wait("an answer through HAProxy", WAIT_LIMIT, ask);
+    result.await.ok()
 }
 
 /// Connects from another loopback address.

@@ -19,7 +19,7 @@ const ADMIN: &str = "--key keys/admin/admin-1.key";
 const REGISTRAR: &str = "--key keys/registrar/registrar-1.key";
 
 /// Prometheus may repeat its first alert only after a minute.
-const PATIENCE: Duration = Duration::from_mins(2);
+const WAIT_LIMIT: Duration = Duration::from_mins(2);
 
 /// Needs a cluster whose canary runs.
 pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
@@ -69,12 +69,17 @@ async fn follow_remedies(cluster: &Cluster) {
         .iter()
         .filter(|(unit, _)| !unit.is_canary())
     {
-        let wish = ChairRequestKind::Progress {
+        let chair_request = ChairRequestKind::Progress {
             practised: true,
             read: 0,
         };
-        let request =
-            desks::chair_request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
+        let request = desks::chair_request(
+            &cluster.election,
+            unit,
+            chair_request,
+            UnixSeconds::new(1),
+            &keys.a,
+        );
         desks.ask(None, &request.unwrap()).await.unwrap();
     }
     let people = "name,role\nAl,operator\nBo,operator\nCy,reviewer\nDi,reviewer\nEd,supervisor\n";
@@ -97,11 +102,12 @@ async fn a_test_alert_completes_the_list(cluster: &Cluster) {
         "--prometheus {}",
         monitoring.alerts_url().trim_end_matches("alerts")
     );
-    let watchdog = monitoring.wait_for_alert("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
+    let watchdog =
+        monitoring.wait_for_alert("the watchdog", WAIT_LIMIT, |it| it.alert == "Watchdog");
     watchdog.await.unwrap();
     until_exit(cluster, &format!("{prometheus} --test-alert"), 11).await;
     let pager_alert =
-        monitoring.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
+        monitoring.wait_for_alert("the test", WAIT_LIMIT, |it| it.alert == "TallyTestAlert");
     let pager_alert = pager_alert.await.unwrap();
     assert_eq!(pager_alert.receiver, "pager");
     let code = pager_alert
@@ -122,13 +128,13 @@ async fn a_test_alert_completes_the_list(cluster: &Cluster) {
 
 /// Repeats the command, because nodes and Prometheus answer with slightly older counts.
 async fn until_exit(cluster: &Cluster, flags: &str, expected: i32) -> Readiness {
-    let look = async || {
+    let fetch_state = async || {
         let (exit, list) = doctor(cluster, flags).await;
         println!("missing: {:?}", topics(&list, Missing));
         (exit == expected).then_some(list)
     };
     cluster
-        .wait("the verdict", Duration::from_secs(30), look)
+        .wait("the verdict", Duration::from_secs(30), fetch_state)
         .await
         .unwrap()
 }

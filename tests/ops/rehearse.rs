@@ -99,12 +99,12 @@ impl Drop for Rehearsal {
 async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
     let laptop = Laptop::new();
     let rehearsal = laptop.rehearse("");
-    let typed = steps(include_str!("../../docs/quickstart.md")).into_iter();
-    let typed = typed.filter_map(|step| match step {
-        Step::Command(typed) => Some(typed.replace(" --key", " --yes --key") + "\n"),
+    let commands = steps(include_str!("../../docs/quickstart.md")).into_iter();
+    let commands = commands.filter_map(|step| match step {
+        Step::Command(line) => Some(line.replace(" --key", " --yes --key") + "\n"),
         Step::File { .. } => None,
     });
-    let output = laptop.run(0, &typed.collect::<String>());
+    let output = laptop.run(0, &commands.collect::<String>());
     assert_eq!(output.matches("Received").count(), 2, "{output}");
     laptop.run(
         0,
@@ -168,9 +168,9 @@ async fn listen_changes_no_printed_address_and_the_pdfs_have_a_secret_path() {
         let pdf = get(&printed("print_url").replace("index.html", &name)).await;
         assert!(pdf.bytes().await.unwrap().starts_with(b"%PDF"));
     }
-    let guessed = format!("{}print/cards-chairs.pdf", printed("health"));
-    let outside = printed("print_url").replace("index.html", "..%2Frehearsal.toml");
-    for address in [guessed, outside] {
+    let guessed_url = format!("{}print/cards-chairs.pdf", printed("health"));
+    let outside_url = printed("print_url").replace("index.html", "..%2Frehearsal.toml");
+    for address in [guessed_url, outside_url] {
         assert_eq!(get(&address).await.status(), 404, "{address}");
     }
 }
@@ -247,8 +247,11 @@ async fn without_n1_only_first_visits_at_the_first_address_fail() {
         wait_for("health", "", "TallyNodeDown"),
     ];
     signal("STOP");
-    let mut waiting = laptop.shell("timeout 60 sh -c \"$WAITS\"");
-    let status = waiting.env("WAITS", script.join("\n")).status().unwrap();
+    let mut wait_command = laptop.shell("timeout 60 sh -c \"$WAITS\"");
+    let status = wait_command
+        .env("WAITS", script.join("\n"))
+        .status()
+        .unwrap();
     let while_frozen = opens();
     signal("KILL");
     assert!(status.success(), "{status}");
@@ -450,8 +453,12 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
 
     let publish = "tally publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
     check(2, publish, "add --early");
-    let early = format!("{publish} --early");
-    let output = check(0, &early, "EARLY: the release is planned for Saturday");
+    let early_command = format!("{publish} --early");
+    let output = check(
+        0,
+        &early_command,
+        "EARLY: the release is planned for Saturday",
+    );
     assert!(
         output.contains("11 of 12 precincts have not reported"),
         "{output}"
@@ -513,12 +520,12 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
         serde_json::from_str(&rehearsal.get("/v1/page/counties?contest=president").await).unwrap();
     assert_eq!(counties["districts"][1]["lines"][0]["name"], "Elm");
     assert_eq!(counties["districts"][1]["lines"][0]["delegates"], 3);
-    let whole = counties["counties"].as_array().unwrap().last().unwrap();
+    let whole_state = counties["counties"].as_array().unwrap().last().unwrap();
     assert_eq!(
-        (&whole["name"], &whole["outline"]),
+        (&whole_state["name"], &whole_state["outline"]),
         (&"Washoe".into(), &"32031".into())
     );
-    assert_eq!(whole["values"], serde_json::json!([[9], [9], [0]]));
+    assert_eq!(whole_state["values"], serde_json::json!([[9], [9], [0]]));
 
     check_recount(&laptop, &run(0, "echo -n $TALLY_FINGERPRINT"));
 }

@@ -26,7 +26,7 @@ const READ_ONLY_COMMANDS: [&str; 11] = [
 struct RunbookCommand {
     /// The subcommand: `cluster transfer` in `tally cluster transfer ID --key ADMIN.key`.
     verb: String,
-    typed: String,
+    command_line: String,
 }
 
 /// Every `tally` command in these pages, without duplicates.
@@ -57,19 +57,19 @@ fn runbook_commands() -> Vec<RunbookCommand> {
     };
     found
         .into_iter()
-        .map(|typed| {
-            let words = typed
+        .map(|command_line| {
+            let words = command_line
                 .split(' ')
                 .take_while(|word| is_verb(word) && !word.starts_with('-'));
             let verb = words.collect::<Vec<_>>().join(" ");
-            RunbookCommand { verb, typed }
+            RunbookCommand { verb, command_line }
         })
         .collect()
 }
 
-async fn run_tally(stage: &Stage, typed: &str) -> ProgramOutput {
+async fn run_tally(stage: &Stage, command_line: &str) -> ProgramOutput {
     let tally = stage.cluster.tally().folder(stage.folder());
-    tally.arg_line(typed).run_async().await
+    tally.arg_line(command_line).run_async().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -86,26 +86,32 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
         ("LOG", log.to_str().unwrap()),
     ];
     let mut verbs_run = BTreeSet::new();
-    for RunbookCommand { verb, typed } in runbook_commands() {
-        if READ_ONLY_COMMANDS.contains(&verb.as_str()) && !typed.contains('<') {
+    for RunbookCommand { verb, command_line } in runbook_commands() {
+        if READ_ONLY_COMMANDS.contains(&verb.as_str()) && !command_line.contains('<') {
             let file = if verb.starts_with("backup") {
                 "night.tar"
             } else {
                 "help.tar"
             };
-            let typed = placeholders
-                .iter()
-                .fold(typed.replace("FILE", file), |typed, (name, value)| {
-                    typed.replace(name, value)
-                });
+            let command_line = placeholders.iter().fold(
+                command_line.replace("FILE", file),
+                |command_line, (name, value)| command_line.replace(name, value),
+            );
             // This cluster is healthy, but not ready for a night.
-            let exit = if typed.contains("--readiness") { 5 } else { 0 };
-            run_tally(&stage, &typed).await.exits(exit);
+            let exit = if command_line.contains("--readiness") {
+                5
+            } else {
+                0
+            };
+            run_tally(&stage, &command_line).await.exits(exit);
             verbs_run.insert(verb);
         } else {
             let help = run_tally(&stage, &format!("{verb} --help")).await;
             let help = help.exits(0).stdout;
-            for option in typed.split(' ').filter(|word| word.starts_with("--")) {
+            for option in command_line
+                .split(' ')
+                .filter(|word| word.starts_with("--"))
+            {
                 assert!(help.contains(option), "`tally {verb}` has no {option}");
             }
         }
@@ -118,8 +124,8 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
 async fn nothing_secret_is_passed_on(stage: &Stage) {
     let key = stage.cluster.folder(1).unwrap().join("log.key");
     let secret = fs::read_to_string(&key).unwrap();
-    let typed = format!("debug bundle --out secret.tar --add {}", key.display());
-    run_tally(stage, &typed).await.exits(0);
+    let command_line = format!("debug bundle --out secret.tar --add {}", key.display());
+    run_tally(stage, &command_line).await.exits(0);
     let packed = fs::read(stage.folder().join("secret.tar")).unwrap();
     let packed = String::from_utf8_lossy(&packed);
     assert!(packed.contains("\"healthy\": true"), "{packed}");

@@ -36,9 +36,9 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
         assert_eq!(run_promtool(&text), (true, String::new()));
         let mut scrapes = Times::default();
         for _ in 0..50 {
-            let begun = Instant::now();
+            let started = Instant::now();
             scrape().await;
-            scrapes.push(begun.elapsed());
+            scrapes.push(started.elapsed());
         }
         TestMeasurements::of("scrape")
             .count("units", usize::try_from(units).unwrap())
@@ -100,8 +100,8 @@ async fn protected_metrics_are_read_with_the_token_alone() {
     fs::write(folder.join("token"), token).unwrap();
     fs::write(folder.join("ca.crt"), authority).unwrap();
     fs::rename(folder.join("nodes.yml"), folder.join("protected-nodes.yml")).unwrap();
-    let quiet = monitoring.wait_until_quiet(3, Duration::from_mins(2)).await;
-    quiet.unwrap();
+    let quiet_result = monitoring.wait_until_quiet(3, Duration::from_mins(2)).await;
+    quiet_result.unwrap();
 }
 
 /// Runs `promtool check metrics`. Returns whether it succeeded, and its output.

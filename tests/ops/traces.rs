@@ -10,8 +10,8 @@ use tests::stage::Stage;
 async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt() {
     let collector = Collector::start().unwrap();
     let stage = Stage::prepare(6, 3).unwrap();
-    let collecting = format!("\n[log]\n{}", collector.setting());
-    stage.configure(&collecting).unwrap();
+    let collector_config = format!("\n[log]\n{}", collector.setting());
+    stage.configure(&collector_config).unwrap();
     let stage = stage.start().await.unwrap();
     // Each report goes to another node first, so some are forwarded.
     for n in 0..6 {
@@ -19,19 +19,22 @@ async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt()
     }
     let expected_spans = ["call", "examine", "forward", "forwarded", "receipt"];
     let found = async || {
-        let mut seen = BTreeMap::<_, BTreeSet<_>>::new();
+        let mut spans_by_trace = BTreeMap::<_, BTreeSet<_>>::new();
         for span in collector.spans() {
-            seen.entry(span.trace_id).or_default().insert(span.name);
+            spans_by_trace
+                .entry(span.trace_id)
+                .or_default()
+                .insert(span.name);
         }
-        let mut traces = seen.values();
+        let mut traces = spans_by_trace.values();
         traces
             .any(|names| expected_spans.iter().all(|name| names.contains(*name)))
             .then_some(())
     };
-    let patience = Duration::from_secs(20);
+    let wait_limit = Duration::from_secs(20);
     let found = stage
         .cluster
-        .wait("a trace over two nodes", patience, found)
+        .wait("a trace over two nodes", wait_limit, found)
         .await;
     assert!(found.is_ok(), "{:?}", collector.spans());
 }

@@ -15,9 +15,9 @@ const SIGNATURES: u32 = 4;
 fn fastest_time(mut work: impl FnMut(u32)) -> Duration {
     // The fastest round counts, because other load on the machine can only add time.
     let times = (0..ROUNDS).cycle().take(2_000).map(|round| {
-        let began = Instant::now();
+        let started = Instant::now();
         work(round);
-        began.elapsed()
+        started.elapsed()
     });
     times.min().unwrap_or_default()
 }

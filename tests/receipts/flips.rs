@@ -144,11 +144,11 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
     let packed = EntryBundle::encode(leaves.iter().copied()).unwrap();
     for position in 0..packed.len() * 8 {
         let changed = flipped(&packed, position);
-        let same = bundle.decode(&changed).is_some_and(|entries| {
+        let is_same = bundle.decode(&changed).is_some_and(|entries| {
             let entries = entries.iter().map(|entry| *leaf_hash(entry).as_hash());
             entries.eq(hashes.iter().copied())
         });
-        assert!(!same, "bit {position}");
+        assert!(!is_same, "bit {position}");
     }
     println!(
         "tile: {} bits flipped, entry bundle: {} bits flipped, 0 accepted",
@@ -164,7 +164,7 @@ fn sampled_bits_of_a_nights_receipts() {
     let receipts = u64::try_from(usual_or_nightly(30, 300)).unwrap();
     let log = Log::of_night(receipts, 3);
     let mut refused = 0;
-    let mut weakened = 0;
+    let mut weakened_count = 0;
     for index in 1..=receipts {
         let receipt = log.receipt(index, &[1, 2, 3]);
         let bytes = receipt.to_bytes();
@@ -196,12 +196,12 @@ fn sampled_bits_of_a_nights_receipts() {
                 (accepted.cosigners().len(), verification.ignored_lines.len()),
                 (2, 1)
             );
-            weakened += 1;
+            weakened_count += 1;
         }
     }
     println!(
-        "a night's receipts: {} bits flipped in {receipts} receipts, {refused} refused, {weakened} held with one signer less and said so",
+        "a night's receipts: {} bits flipped in {receipts} receipts, {refused} refused, {weakened_count} held with one signer less and said so",
         receipts * FLIPS
     );
-    assert!(refused > 0 && weakened > 0);
+    assert!(refused > 0 && weakened_count > 0);
 }

@@ -89,11 +89,11 @@ impl StaffCard {
         let code = VoucherCode::parse(&self.code)?;
         if self.pin.is_some() {
             // A node that had lost the stored PIN would accept any.
-            let wrong = Session::begin(desks, election, &code, OTHER_PIN, STATION).await;
+            let wrong_pin_result = Session::begin(desks, election, &code, OTHER_PIN, STATION).await;
             ensure!(
-                matches!(&wrong, Err(DeskError::Refused { code, .. }) if code == "wrong_pin"),
+                matches!(&wrong_pin_result, Err(DeskError::Refused { code, .. }) if code == "wrong_pin"),
                 "a wrong PIN was not refused as such: {:?}",
-                wrong.err()
+                wrong_pin_result.err()
             );
         }
         let pin = self.pin.as_deref().unwrap_or(OTHER_PIN);
@@ -101,20 +101,20 @@ impl StaffCard {
             self.check_sign_in_without_keys(cluster, pin).await?;
         }
         let session = Session::begin(desks, election, &code, pin, STATION).await?;
-        let me = session
+        let person = session
             .fetch_desk()
             .await?
             .me
             .context("the desk has no person")?;
         ensure!(
-            (&me.name, me.role, me.proven) == (&self.name, self.role, self.has_keys),
-            "the card signs in as {me:?}"
+            (&person.name, person.role, person.proven) == (&self.name, self.role, self.has_keys),
+            "the card signs in as {person:?}"
         );
         if self.has_keys {
             let card = Card {
-                number: me.number,
-                name: me.name,
-                role: me.role,
+                number: person.number,
+                name: person.name,
+                role: person.role,
                 code,
             };
             check_signing_key(cluster, election, &card).await?;
@@ -167,7 +167,9 @@ async fn check_photograph(desks: &DeskClient, operator: &Session) -> anyhow::Res
     let Some(ItemContent::Photo { images, .. }) = item.map(|item| item.matter) else {
         anyhow::bail!("the operator gets no photograph");
     };
-    let hash = images.first().and_then(|one| b64::decode_hash(&one.hash));
+    let hash = images
+        .first()
+        .and_then(|image| b64::decode_hash(&image.hash));
     let hash = hash.context("the item names no image")?;
     let bytes = desks.image(operator.token(), &hash).await?;
     ensure!(sha256(&bytes) == hash, "the image has other bytes");

@@ -25,7 +25,7 @@ use super::night::{StoredNight, checked_stdout, output_of};
 use super::release::{sorted_paths, source_folder};
 
 /// The nodes must be healthy within this time, also on a busy machine.
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// Pause before a question is repeated.
 const PAUSE: Duration = Duration::from_millis(100);
@@ -110,7 +110,7 @@ impl StoredCluster {
     pub(super) fn http_client(&self) -> anyhow::Result<reqwest::Client> {
         let authority = reqwest::Certificate::from_pem(&self.ca_pem()?)?;
         let builder = reqwest::Client::builder().tls_certs_only([authority]);
-        Ok(builder.timeout(PATIENCE).no_proxy().build()?)
+        Ok(builder.timeout(WAIT_LIMIT).no_proxy().build()?)
     }
 
     /// The body of a successful `GET` at a listener of the first node.
@@ -129,7 +129,7 @@ impl StoredCluster {
 
     /// Waits until `tally status` finds no fault. Fails at once if a node has ended.
     pub(super) async fn wait_until_healthy(&mut self) -> anyhow::Result<()> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_LIMIT;
         loop {
             for process in &mut self.processes {
                 let has_ended = process.exit_status()?.is_some();
@@ -169,7 +169,7 @@ impl StoredCluster {
 
 /// Repeats a `tally` command while no node can answer, because the leader of a busy machine changes at any time.
 fn repeat_until_answered(tally: &mut Command) -> anyhow::Result<Output> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_LIMIT;
     loop {
         let output = tally.output()?;
         if output.status.code() != Some(NO_ANSWER) || Instant::now() > deadline {
@@ -181,7 +181,7 @@ fn repeat_until_answered(tally: &mut Command) -> anyhow::Result<Output> {
 
 /// The body of a successful answer. Repeats the request while the node is unavailable, as during an election.
 pub(super) async fn body_of(request: RequestBuilder) -> anyhow::Result<Vec<u8>> {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_LIMIT;
     loop {
         let attempt = request.try_clone().context("copy the request")?;
         let answer = attempt.send().await?;

@@ -30,19 +30,19 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
     }
     check_log_is_closed(cluster, &answers["results"]["first_results"]).await?;
     for (options, _) in &contests {
-        let shown = public_votes(cluster, options)?;
-        let is_blank = !shown.is_empty() && shown.iter().all(|votes| *votes == 0);
+        let shown_votes = public_votes(cluster, options)?;
+        let is_blank = !shown_votes.is_empty() && shown_votes.iter().all(|votes| *votes == 0);
         ensure!(
             is_blank,
-            "`tally results {options}` shows {shown:?} under embargo"
+            "`tally results {options}` shows {shown_votes:?} under embargo"
         );
     }
     publish_all(cluster.tally()?)?;
     for (options, stored) in &contests {
-        let shown = public_votes(cluster, options)?;
+        let shown_votes = public_votes(cluster, options)?;
         ensure!(
-            shown == *stored,
-            "after the embargo, `tally results {options}` shows {shown:?} instead of {stored:?}"
+            shown_votes == *stored,
+            "after the embargo, `tally results {options}` shows {shown_votes:?} instead of {stored:?}"
         );
     }
     Ok(())

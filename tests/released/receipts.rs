@@ -29,7 +29,9 @@ fn check_receipts(night: &StoredNight) -> anyhow::Result<()> {
     let receipts = night.receipts()?;
     let answer = json_of(night.tally()?.args(["receipt", "verify"]).args(&receipts))?;
     let verdicts = answer["receipts"].as_array().into_iter().flatten();
-    let recorded = verdicts.filter(|one| one["verdict"] == "recorded").count();
+    let recorded = verdicts
+        .filter(|verdict| verdict["verdict"] == "recorded")
+        .count();
     let all = receipts.len();
     ensure!(recorded == all, "{recorded} of {all} receipts verify");
     Ok(())

@@ -167,11 +167,11 @@ fn correction_by_card(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<
     let night = &cluster.night;
     let unit = &cards.chair.unit;
     let sheet = night.original_folder.join("sheet.toml");
-    let typed = night.path("typed.txt");
-    fs::write(&typed, &cards.chair.printed_key)?;
+    let typed_file = night.path("typed.txt");
+    fs::write(&typed_file, &cards.chair.printed_key)?;
     let mut correct = cluster.tally()?;
     correct.args(["correct", "--yes", "--card", unit]);
-    correct.arg(&sheet).stdin(File::open(typed)?);
+    correct.arg(&sheet).stdin(File::open(typed_file)?);
     Ok(correct)
 }
 

@@ -36,8 +36,8 @@ pub(super) fn check_release(release: &Release) -> anyhow::Result<()> {
     tar.args(["--extract", "--xz", "--file"]);
     output_of(tar.arg(release.folder.join(FILE)).current_dir(folder))?;
     let stored = keys_and_bundle(folder)?;
-    let again = "election setup live --passphrases passphrases --yes";
-    let answer = run(folder, again)?;
+    let setup_command = "election setup live --passphrases passphrases --yes";
+    let answer = run(folder, setup_command)?;
     ensure!(answer["next"] == "machines", "setup answers {answer}");
     ensure!(
         keys_and_bundle(folder)? == stored,

@@ -117,18 +117,18 @@ impl Courier for NodeConnections {
         &self,
         node: usize,
         note: &[u8],
-        patience: Duration,
+        wait_limit: Duration,
     ) -> Result<NodeAnswer, NodeFailure> {
         let submit = Submit {
             note: note.to_vec(),
-            patience_ms: patience.as_millis() as u64,
+            patience_ms: wait_limit.as_millis() as u64,
         };
         let request = Request {
             submit: Some(submit),
             ..Request::default()
         };
         let to = 1 + node as u64;
-        let answer = wire::ask(to, &request, patience + Duration::from_millis(300)).await;
+        let answer = wire::ask(to, &request, wait_limit + Duration::from_millis(300)).await;
         let answer = answer.map_err(|no_answer| match no_answer {
             NoAnswer::Broken => NodeFailure::Unreachable("no connection".to_owned()),
             NoAnswer::TimedOut => NodeFailure::TimedOut,
@@ -186,7 +186,7 @@ pub async fn chair(
     let mut generator = Random::new(clients.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
     let notes = clients.stage.notes.iter().enumerate();
-    let own = notes.filter(|(index, _)| {
+    let own_notes = notes.filter(|(index, _)| {
         clients.stage.is_report(*index) && *index as u64 % chair_count == number
     });
     if number == 0 {
@@ -200,7 +200,7 @@ pub async fn chair(
     while !clients.observed.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }
-    for (index, note) in own {
+    for (index, note) in own_notes {
         sleep(Duration::from_millis(
             clients.pause_ms / 2 + generator.below(clients.pause_ms),
         ))
@@ -273,9 +273,9 @@ impl SharedClientState {
         let connections = NodeConnections {
             nodes: self.stage.host_count as usize,
         };
-        let invoked = now_micros();
+        let invoked_at = now_micros();
         let slow_nodes = SlowNodes::default();
-        let delivering = deliver(
+        let delivery_future = deliver(
             &connections,
             &VirtualClock,
             &schedule,
@@ -283,31 +283,35 @@ impl SharedClientState {
             &bytes,
             |receipt| self.verify_receipt(number, receipt),
         );
-        let cut = generator.below(1_000) < self.laptop_cuts_per_mille;
-        let time_limit = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
-        let Ok(delivery) = timeout(time_limit, delivering).await else {
+        let is_cut = generator.below(1_000) < self.laptop_cuts_per_mille;
+        let time_limit = Duration::from_millis(if is_cut {
+            1 + generator.below(40)
+        } else {
+            60_000
+        });
+        let Ok(delivery) = timeout(time_limit, delivery_future).await else {
             outbox.disk().lose_power();
             self.observed.lock().unwrap().laptop_power_cuts += 1;
-            self.record_write(client, invoked, number, WriteOutcome::Unknown);
+            self.record_write(client, invoked_at, number, WriteOutcome::Unknown);
             return true;
         };
         match delivery {
             Delivery::Receipted(receipted) => {
                 let index = receipted.receipt.index().get();
-                self.record_write(client, invoked, number, WriteOutcome::At(index));
+                self.record_write(client, invoked_at, number, WriteOutcome::At(index));
                 self.observed.lock().unwrap().receipted.insert(number);
                 outbox.store_receipt(name, &receipted.bytes).unwrap();
                 false
             }
             Delivery::Refused { refusal, .. } => {
-                self.record_write(client, invoked, number, WriteOutcome::Refused);
+                self.record_write(client, invoked_at, number, WriteOutcome::Refused);
                 let mut observations = self.observed.lock().unwrap();
                 observations.refused.push((number, refusal.message.clone()));
                 outbox.mark_refused(name, &refusal).unwrap();
                 false
             }
             Delivery::NotYet(pending) => {
-                self.record_write(client, invoked, number, WriteOutcome::Unknown);
+                self.record_write(client, invoked_at, number, WriteOutcome::Unknown);
                 if let Some((effect, leaf)) = pending.recorded {
                     let leaf_index = leaf.index.get();
                     let recorded = UnprovenRecord { leaf_index, effect };
@@ -331,10 +335,10 @@ impl SharedClientState {
         self.stage.note_numbers[bytes]
     }
 
-    fn record_write(&self, client: u64, invoked: u64, number: usize, written: WriteOutcome) {
+    fn record_write(&self, client: u64, invoked_at: u64, number: usize, written: WriteOutcome) {
         let op = Op {
             client,
-            invoked,
+            invoked: invoked_at,
             returned: (written != WriteOutcome::Unknown).then(now_micros),
             kind: OperationKind::Write {
                 id: number as u64,
@@ -375,12 +379,12 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
         let number = known[generator.below(known.len() as u64) as usize];
         let note = clients.stage.notes[number].bytes().to_vec();
         let node = generator.below(clients.stage.host_count) as usize;
-        let invoked = now_micros();
-        let carried = connections
+        let invoked_at = now_micros();
+        let send_result = connections
             .carry(node, &note, Duration::from_millis(400))
             .await;
         clients.observed.lock().unwrap().resent_notes += 1;
-        match carried.map(|answer| (answer.outcome, answer.receipt)) {
+        match send_result.map(|answer| (answer.outcome, answer.receipt)) {
             Ok((Outcome::Recorded { leaf, .. }, receipt)) => {
                 let verified = receipt.map(|receipt| clients.verify_receipt(number, &receipt));
                 if let Some(Err(why)) = verified {
@@ -388,17 +392,17 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
                 }
                 clients.record_write(
                     REPEATER,
-                    invoked,
+                    invoked_at,
                     number,
                     WriteOutcome::At(leaf.index.get()),
                 );
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
-                clients.record_write(REPEATER, invoked, number, WriteOutcome::Refused);
+                clients.record_write(REPEATER, invoked_at, number, WriteOutcome::Refused);
                 let mut observations = clients.observed.lock().unwrap();
                 observations.refused.push((number, refusal.message));
             }
-            Err(_) => clients.record_write(REPEATER, invoked, number, WriteOutcome::Unknown),
+            Err(_) => clients.record_write(REPEATER, invoked_at, number, WriteOutcome::Unknown),
         }
     }
     Ok(())
@@ -417,14 +421,14 @@ pub async fn reader(
     while !clients.is_over() {
         sleep(Duration::from_millis(10 + generator.below(40))).await;
         let to = 1 + generator.below(clients.stage.host_count);
-        let invoked = now_micros();
+        let invoked_at = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
         let Some(head) = answer.ok().and_then(|answer| answer.tree_head) else {
             continue;
         };
         let op = Op {
             client: 100 + number,
-            invoked,
+            invoked: invoked_at,
             returned: Some(now_micros()),
             kind: OperationKind::Read {
                 size: head.size,

@@ -112,12 +112,12 @@ impl Cluster {
         (self.damaged().len() as u64) < self.plan.nodes / 2
     }
 
-    /// A random running node for which `suits` is true, if one more node may lose data. The spare is
+    /// A random running node for which `is_suitable` is true, if one more node may lose data. The spare is
     /// left out until it votes, because it may not know any member to recover from.
     pub fn pick_to_damage(
         &self,
         generator: &mut Random,
-        suits: impl Fn(u64) -> bool,
+        is_suitable: impl Fn(u64) -> bool,
     ) -> Option<u64> {
         if !self.survives_more_damage() {
             return None;
@@ -125,26 +125,29 @@ impl Cluster {
         let may_lose = |node: &u64| {
             let is_joining = *node > self.plan.nodes && self.replacement != Replacement::Complete;
             let host = self.host(*node);
-            !is_joining && host.disk.is_healthy() && host.replica().is_some() && suits(*node)
+            !is_joining && host.disk.is_healthy() && host.replica().is_some() && is_suitable(*node)
         };
         pick(self.up().into_iter().filter(may_lose), generator)
     }
 
     /// The leader. If two nodes claim to lead, the one with the higher term.
     pub fn leader(&self) -> Option<u64> {
-        let up = self.up().into_iter().filter(|node| leads(self, *node));
+        let running_nodes = self.up().into_iter().filter(|node| leads(self, *node));
         let term = |node: &u64| {
             let replica = self.host(*node).replica();
             replica.map_or(0, |replica| replica.status().term)
         };
-        up.max_by_key(term)
+        running_nodes.max_by_key(term)
     }
 
     /// A random node that is up and does not lead.
     pub fn follower(&self, generator: &mut Random) -> Option<u64> {
         self.leader()?;
-        let up = self.up();
-        pick(up.into_iter().filter(|node| !leads(self, *node)), generator)
+        let running_nodes = self.up();
+        pick(
+            running_nodes.into_iter().filter(|node| !leads(self, *node)),
+            generator,
+        )
     }
 
     /// A random node that is up.
@@ -165,10 +168,12 @@ impl Cluster {
 
     /// All members in random order.
     pub fn shuffled(&self, generator: &mut Random) -> Vec<u64> {
-        let mut left = self.members();
+        let mut remaining_nodes = self.members();
         let mut order = Vec::new();
-        while !left.is_empty() {
-            order.push(left.remove(generator.below(left.len() as u64) as usize));
+        while !remaining_nodes.is_empty() {
+            order.push(
+                remaining_nodes.remove(generator.below(remaining_nodes.len() as u64) as usize),
+            );
         }
         order
     }
@@ -226,8 +231,9 @@ impl Cluster {
 
     /// The status of every node that is up.
     pub fn statuses(&self) -> Vec<ReplicaStatus> {
-        let up = self.up().into_iter();
-        up.filter_map(|node| self.host(node).replica())
+        let running_nodes = self.up().into_iter();
+        running_nodes
+            .filter_map(|node| self.host(node).replica())
             .map(|replica| replica.status())
             .collect()
     }

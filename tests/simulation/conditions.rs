@@ -39,13 +39,13 @@ pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
         cluster.disk(node).set_slowness(1);
         cluster.host(node).skew.store(0, Relaxed);
         let host_state = cluster.host(node);
-        let has = |condition| conditions.contains(&condition);
+        let has_condition = |condition| conditions.contains(&condition);
         host_state
             .no_rounds
-            .store(has(Condition::NoRounds(node)), Relaxed);
+            .store(has_condition(Condition::NoRounds(node)), Relaxed);
         host_state
             .no_proposals
-            .store(has(Condition::NoProposals(node)), Relaxed);
+            .store(has_condition(Condition::NoProposals(node)), Relaxed);
         if !conditions.contains(&Condition::StaysDown(node)) {
             cluster.restart(node);
         }

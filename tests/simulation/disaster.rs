@@ -17,7 +17,7 @@ use crate::stage::SimulationStage;
 use crate::swarm::Plan;
 
 /// The survivors must elect a leader within this virtual time.
-const PATIENCE: Duration = Duration::from_secs(10);
+const WAIT_LIMIT: Duration = Duration::from_secs(10);
 
 /// Tries every majority among the signers. Returns their number.
 pub fn check_survival(
@@ -61,24 +61,27 @@ fn start_from(
     let mut builder = turmoil::Builder::new();
     builder
         .rng_seed(plan.seed * 100 + choice)
-        .simulation_duration(PATIENCE)
+        .simulation_duration(WAIT_LIMIT)
         .tick_duration(Duration::from_millis(1))
         .tcp_capacity(4_096);
     let mut sim = builder.build();
-    let running = Replicas::default();
+    let replicas = Replicas::default();
     for (ordinal, disk) in chosen {
         let ordinal = *ordinal;
         let disk = disk.copy_after_power_cut();
         let config = plan.config.clone();
-        let running = Arc::clone(&running);
+        let replicas = Arc::clone(&replicas);
         sim.host(host(ordinal), move || {
-            node(ordinal, disk.clone(), config.clone(), Arc::clone(&running))
+            node(ordinal, disk.clone(), config.clone(), Arc::clone(&replicas))
         });
     }
     // The survivors still have the other members in their configuration, so these hosts must exist.
     // They do not answer.
     for ordinal in stage.ordinals() {
-        if !chosen.iter().any(|(known, _)| *known == ordinal) {
+        if !chosen
+            .iter()
+            .any(|(chosen_ordinal, _)| *chosen_ordinal == ordinal)
+        {
             sim.host(host(ordinal), || async {
                 std::future::pending::<()>().await;
                 Ok(())
@@ -86,11 +89,11 @@ fn start_from(
         }
     }
     let survivors: Vec<u64> = chosen.iter().map(|(ordinal, _)| *ordinal).collect();
-    while sim.elapsed() + Duration::from_millis(5) < PATIENCE {
+    while sim.elapsed() + Duration::from_millis(5) < WAIT_LIMIT {
         sim.step()
             .map_err(|error| format!("nodes {survivors:?}: {error}"))?;
-        let running = running.lock().unwrap();
-        let leader = running.iter().find(|replica| {
+        let replicas = replicas.lock().unwrap();
+        let leader = replicas.iter().find(|replica| {
             let status = replica.status();
             status.role == Role::Leader && status.applied == status.last_log
         });
@@ -106,7 +109,7 @@ async fn node(
     ordinal: u64,
     disk: SimDisk,
     config: replica::ReplicaConfig,
-    running: Replicas,
+    replicas: Replicas,
 ) -> Result<(), Box<dyn std::error::Error>> {
     let mut config = config;
     config.ordinal = ordinal;
@@ -116,7 +119,7 @@ async fn node(
     let state = Arc::new(disk.state());
     let transport = Arc::new(SimTransport { from: ordinal });
     let replica = Replica::start(config, log, state, transport).await?;
-    running.lock().unwrap().push(replica.clone());
+    replicas.lock().unwrap().push(replica.clone());
     net::serve(replica).await?;
     Ok(())
 }

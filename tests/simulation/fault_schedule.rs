@@ -161,8 +161,8 @@ impl FaultSchedule {
     /// Counts the faults of the last group that had a measurable effect. A replacement that is under
     /// way is counted with a later group.
     pub fn count_last_faults(&mut self, cluster: &Cluster) {
-        let goes_on = cluster.replacement == Replacement::UnderWay;
-        let is_over = |(kind, _): &mut (FaultKind, u64)| !(goes_on && kind.replaces_node());
+        let is_replacing = cluster.replacement == Replacement::UnderWay;
+        let is_over = |(kind, _): &mut (FaultKind, u64)| !(is_replacing && kind.replaces_node());
         for (kind, before) in self.last_group.extract_if(.., is_over) {
             let had_effect = nemesis::effect_count(cluster, kind) > before;
             *self.with_effect.entry(kind.name()).or_default() += u64::from(had_effect);
@@ -173,17 +173,17 @@ impl FaultSchedule {
     fn check_service(&mut self, clients: &SharedClientState, fault: Fault) {
         let observations = clients.observed.lock().unwrap();
         let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
-        let mut served = observations.ops.iter().filter(is_served);
-        let lasted = fault.until - fault.at;
-        if fault.kind == FaultKind::Bridge && served.next().is_none() {
+        let mut served_operations = observations.ops.iter().filter(is_served);
+        let duration = fault.until - fault.at;
+        if fault.kind == FaultKind::Bridge && served_operations.next().is_none() {
             self.violations.push(format!(
-                "two halves that share a node answered no client for {lasted} ms"
+                "two halves that share a node answered no client for {duration} ms"
             ));
         }
         let is_write = |op: &Op| matches!(op.kind, OperationKind::Write { .. });
-        if fault.kind == FaultKind::LargeMessageLoss && !served.any(is_write) {
+        if fault.kind == FaultKind::LargeMessageLoss && !served_operations.any(is_write) {
             self.violations.push(format!(
-                "one node lost large messages, and no note was acknowledged for {lasted} ms"
+                "one node lost large messages, and no note was acknowledged for {duration} ms"
             ));
         }
         // A receipt may be on its way when the fault begins.
@@ -194,7 +194,7 @@ impl FaultSchedule {
         if fault.kind.stalls_leader() && has_open_notes && !observations.ops.iter().any(is_receipt)
         {
             self.violations.push(format!(
-                "the leader did no work, and no chair got a receipt for {lasted} ms"
+                "the leader did no work, and no chair got a receipt for {duration} ms"
             ));
         }
     }
@@ -218,8 +218,8 @@ impl FaultSchedule {
     /// Checks nodes that have exited by themselves. The only valid reason is a failed disk.
     pub fn check_exited_nodes(&mut self, cluster: &mut Cluster) {
         for node in cluster.up() {
-            let ended = cluster.host(node).exit_reason.lock().unwrap().clone();
-            let Some(reason) = ended else { continue };
+            let exit_reason = cluster.host(node).exit_reason.lock().unwrap().clone();
+            let Some(reason) = exit_reason else { continue };
             if !reason.contains("the disk failed") {
                 self.violations
                     .push(format!("node {node} has exited by itself: {reason}"));

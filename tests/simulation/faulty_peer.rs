@@ -27,15 +27,15 @@ impl FaultyPeer {
     /// Makes a call, and counts it if no answer arrives, even if the caller gives up first.
     async fn count_if_lost<T>(
         &self,
-        calling: impl Future<Output = Result<T, PeerFailure>>,
+        call_future: impl Future<Output = Result<T, PeerFailure>>,
     ) -> Result<T, PeerFailure> {
         let mut call = Call {
             host: &self.host,
             answered: false,
         };
-        let called = calling.await;
-        call.answered = called.is_ok();
-        called
+        let result = call_future.await;
+        call.answered = result.is_ok();
+        result
     }
 }
 

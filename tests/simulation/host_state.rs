@@ -141,11 +141,11 @@ impl HostState {
         self.orders.1.notify_one();
     }
 
-    /// Records a check of the node's disk. `kept` tells whether a power cut would leave the data
+    /// Records a check of the node's disk. `passed` tells whether a power cut would leave the data
     /// that the node has just reported as stored.
-    pub fn record_disk_check(&self, kept: bool, what: impl FnOnce() -> String) {
+    pub fn record_disk_check(&self, passed: bool, what: impl FnOnce() -> String) {
         self.disk_checks.fetch_add(1, Ordering::Relaxed);
-        if !kept {
+        if !passed {
             let what = format!(
                 "at {} µs node {} {}, but a power cut would lose it",
                 now_micros(),

@@ -53,8 +53,9 @@ pub struct RunResults<'a> {
 impl RunResults<'_> {
     /// The states of all nodes that are up.
     pub fn states(&self) -> Vec<std::sync::Arc<SimState>> {
-        let up = self.cluster.up().into_iter();
-        up.filter_map(|node| self.cluster.host(node).replica())
+        let running_nodes = self.cluster.up().into_iter();
+        running_nodes
+            .filter_map(|node| self.cluster.host(node).replica())
             .map(|replica| std::sync::Arc::clone(replica.state()))
             .collect()
     }

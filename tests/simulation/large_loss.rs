@@ -44,10 +44,10 @@ impl LargeMessageLoss {
         messages: BoxStream<'static, M>,
     ) -> BoxStream<'static, M> {
         let loss = self.clone();
-        let passing = messages.then(move |message| {
+        let delayed_messages = messages.then(move |message| {
             let loss = loss.clone();
             async move { loss.pass(message).await }
         });
-        passing.boxed()
+        delayed_messages.boxed()
     }
 }

@@ -126,6 +126,9 @@ fn fresh_seeds() {
     println!("figures {}", serde_json::to_string(&total).unwrap());
     assert!(total.failed.is_empty(), "failed: {:?}", total.failed);
     let untested = total.untested();
-    let few = total.seeds < 50;
-    assert!(few || untested.is_empty(), "never happened: {untested:?}");
+    let has_few_seeds = total.seeds < 50;
+    assert!(
+        has_few_seeds || untested.is_empty(),
+        "never happened: {untested:?}"
+    );
 }

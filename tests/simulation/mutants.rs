@@ -116,13 +116,14 @@ fn find_failing_seed(mutant: &'static str) -> MutantResult {
         seeds: 0,
         by: String::new(),
     };
-    let needed = needed_fault(mutant);
-    let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_fault_kind(*seed)));
+    let required_fault = needed_fault(mutant);
+    let suitable =
+        (1..).filter(|seed| required_fault.is_none_or(|kind| kind == first_fault_kind(*seed)));
     seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |result| {
         caught.seeds += 1;
-        if let Some(wrong) = &result.violation {
+        if let Some(violation) = &result.violation {
             caught.seed = Some(result.seed);
-            caught.by = wrong.chars().take(160).collect();
+            caught.by = violation.chars().take(160).collect();
         }
         caught.seed.is_some()
     });
@@ -133,7 +134,7 @@ fn mutants_of_this_run() -> Vec<&'static str> {
     let all = MUTANTS.iter().map(|(name, _)| *name);
     if let Ok(names) = std::env::var("TALLY_MUTANTS") {
         return all
-            .filter(|name| names.split(',').any(|one| one == *name))
+            .filter(|name| names.split(',').any(|listed_name| listed_name == *name))
             .collect();
     }
     if is_nightly() {

@@ -203,8 +203,8 @@ pub fn inject(
         FaultKind::CrashLeader => crash(cluster.leader()?, cluster),
         FaultKind::CrashFollower => crash(cluster.follower(generator)?, cluster),
         FaultKind::CrashAll => {
-            let up = cluster.up().into_iter();
-            up.flat_map(|node| crash(node, cluster)).collect()
+            let nodes = cluster.up().into_iter();
+            nodes.flat_map(|node| crash(node, cluster)).collect()
         }
         FaultKind::Bounce => {
             let node = cluster.random_node(generator)?;
@@ -230,8 +230,8 @@ pub fn inject(
         FaultKind::Bridge => bridge(cluster, cluster.leader()?, generator),
         FaultKind::Swizzle => {
             let order = cluster.shuffled(generator).into_iter();
-            let few = order.take(1 + generator.below(cluster.plan.nodes) as usize);
-            few.flat_map(|node| isolate(cluster, node)).collect()
+            let some_nodes = order.take(1 + generator.below(cluster.plan.nodes) as usize);
+            some_nodes.flat_map(|node| isolate(cluster, node)).collect()
         }
         FaultKind::DelayMessages => {
             let (one, other) = cluster.random_pair(generator)?;
@@ -250,8 +250,8 @@ pub fn inject(
         }
         FaultKind::Wipe => {
             let is_settled = cluster.replacement != Replacement::UnderWay;
-            let follows = |node| is_settled && !leads(cluster, node);
-            cluster.wipe(cluster.pick_to_damage(generator, follows)?);
+            let is_follower = |node| is_settled && !leads(cluster, node);
+            cluster.wipe(cluster.pick_to_damage(generator, is_follower)?);
             Vec::new()
         }
         FaultKind::HandOver => {
@@ -329,7 +329,7 @@ fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Conditi
 
 /// The counter that shows the effect of this kind of fault, for the run so far.
 pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
-    let sum = |of: fn(&HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
+    let sum = |counter: fn(&HostState) -> u64| cluster.hosts.iter().map(counter).sum::<u64>();
     let events = |name: &str| {
         let lines = cluster.hosts[0].trace.lock().unwrap();
         lines.iter().filter(|line| line.3.name() == name).count() as u64

@@ -27,7 +27,7 @@ use crate::states;
 use crate::wire::{self, PORT, Request, Response, TreeHead};
 
 /// How long a cosigner waits until its own disk has the tree.
-const DISK_PATIENCE: Duration = Duration::from_millis(250);
+const DISK_TIMEOUT: Duration = Duration::from_millis(250);
 
 pub struct NodeService {
     host: HostState,
@@ -157,9 +157,9 @@ impl NodeService {
                 return response;
             }
         };
-        let patience = Duration::from_millis(patience_ms);
+        let wait_limit = Duration::from_millis(patience_ms);
         let receipt = match outcome.leaf() {
-            Some(leaf) => self.receipt(leaf.index, patience).await,
+            Some(leaf) => self.receipt(leaf.index, wait_limit).await,
             None => None,
         };
         Response {
@@ -188,8 +188,8 @@ impl NodeService {
 
     /// The receipt of a leaf. Waits until a published checkpoint covers it and this node has
     /// applied its tree.
-    async fn receipt(&self, leaf: LeafIndex, patience: Duration) -> Option<Vec<u8>> {
-        let waiting = async {
+    async fn receipt(&self, leaf: LeafIndex, wait_limit: Duration) -> Option<Vec<u8>> {
+        let receipt_wait = async {
             loop {
                 if let Some(receipt) = self.find_receipt(leaf) {
                     return receipt;
@@ -197,7 +197,7 @@ impl NodeService {
                 sleep(Duration::from_millis(3)).await;
             }
         };
-        timeout(patience, waiting).await.ok()
+        timeout(wait_limit, receipt_wait).await.ok()
     }
 
     fn find_receipt(&self, leaf: LeafIndex) -> Option<Vec<u8>> {
@@ -249,11 +249,8 @@ impl NodeService {
             return false;
         };
         let mut applied = self.replica.applied_watch();
-        let reached = applied.wait_for(|progress| progress.log_index >= Some(index));
-        matches!(
-            timeout(Duration::from_millis(600), reached).await,
-            Ok(Ok(_))
-        )
+        let wait = applied.wait_for(|progress| progress.log_index >= Some(index));
+        matches!(timeout(Duration::from_millis(600), wait).await, Ok(Ok(_)))
     }
 
     /// Cosigns a tree if this node's own disk has it and the gate allows it.
@@ -261,12 +258,12 @@ impl NodeService {
         let clock = self.host.clock_ms() / 1_000;
         let skewed = self.host.skew.load(Relaxed) != 0;
         self.host.skewed_requests.fetch_add(skewed.into(), Relaxed);
-        let declined = Response {
+        let refusal = Response {
             clock,
             ..Response::default()
         };
         let Some(root) = Hash::from_slice(&head.root) else {
-            return declined;
+            return refusal;
         };
         let proposal = ProposedHead {
             size: TreeSize::new(head.size),
@@ -275,17 +272,17 @@ impl NodeService {
         let unapplied = has_mutant("head-unapplied");
         let mut flushed = self.replica.flushed_watch();
         let mut applied = self.replica.applied_watch();
-        let reached = async {
+        let wait = async {
             if has_mutant("watermark-without-flush") {
-                let reached = applied.wait_for(|progress| progress.tree_size >= head.size);
-                reached.await.is_ok()
+                let wait = applied.wait_for(|progress| progress.tree_size >= head.size);
+                wait.await.is_ok()
             } else {
-                let reached = flushed.wait_for(|flushed| *flushed >= head.size);
-                reached.await.is_ok()
+                let wait = flushed.wait_for(|flushed| *flushed >= head.size);
+                wait.await.is_ok()
             }
         };
-        if timeout(DISK_PATIENCE, reached).await != Ok(true) && !unapplied {
-            return declined;
+        if timeout(DISK_TIMEOUT, wait).await != Ok(true) && !unapplied {
+            return refusal;
         }
         let durable = if unapplied || has_mutant("watermark-without-flush") {
             proposal.size
@@ -301,12 +298,12 @@ impl NodeService {
             }
         };
         let clocks = cosigner::clocks(UnixSeconds::new(clock), self.stage.clocks());
-        let tell = |event: &Event| self.tracer.on_event(event);
+        let trace_event = |event: &Event| self.tracer.on_event(event);
         let answer = self
             .cosigner
-            .sign_if_allowed(proposal, durable, root_at, clocks, tell);
+            .sign_if_allowed(proposal, durable, root_at, clocks, trace_event);
         let Ok(SignOutcome::Signed(line)) = answer else {
-            return declined;
+            return refusal;
         };
         self.check_last_leaf_on_disk(TreeSize::new(head.size));
         self.host
@@ -327,9 +324,11 @@ impl NodeService {
     fn check_last_leaf_on_disk(&self, size: TreeSize) {
         let Some(last) = size.last_leaf() else { return };
         let entry = View::new(&**self.replica.state()).leaf(last).unwrap();
-        let kept = entry.is_some_and(|entry| self.host.disk.would_keep_leaf(last.get(), &entry));
-        self.host
-            .record_disk_check(kept, || format!("cosigns {size} leaves with the last"));
+        let is_durable =
+            entry.is_some_and(|entry| self.host.disk.would_keep_leaf(last.get(), &entry));
+        self.host.record_disk_check(is_durable, || {
+            format!("cosigns {size} leaves with the last")
+        });
     }
 
     /// Stores a published checkpoint. Two checkpoints of one size with different roots are a
@@ -337,20 +336,20 @@ impl NodeService {
     fn store_checkpoint(&self, signed: SignedCheckpoint) {
         let size = signed.checkpoint().size;
         let mut published = self.published.lock().unwrap();
-        let kept = match published.remove(&size) {
+        let merged = match published.remove(&size) {
             None => signed,
-            Some(known) if known.checkpoint() != signed.checkpoint() => {
+            Some(stored) if stored.checkpoint() != signed.checkpoint() => {
                 self.host
                     .record_disk_check(false, || format!("knows two trees of {size} leaves"));
-                known
+                stored
             }
-            Some(known) => signed
+            Some(stored) => signed
                 .lines()
                 .iter()
                 .cloned()
-                .fold(known, SignedCheckpoint::with_line),
+                .fold(stored, SignedCheckpoint::with_line),
         };
-        published.insert(size, kept);
+        published.insert(size, merged);
     }
 
     fn published_size(&self) -> TreeSize {

@@ -32,7 +32,7 @@ pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std:
     let mut is_signed_in = false;
     while !clients.is_over() {
         sleep(Duration::from_millis(generator.below(PAUSE_MS))).await;
-        let Some(assigned) = item else {
+        let Some(assignment) = item else {
             // Answers may be lost, so each of these commands is repeated until it is answered. It may take effect
             // twice.
             if !is_signed_in {
@@ -47,7 +47,7 @@ pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std:
         match ask(
             &clients,
             &act(DeskAction::Keep {
-                item: assigned,
+                item: assignment,
                 cells,
             }),
         )

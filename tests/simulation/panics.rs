@@ -10,14 +10,14 @@ pub struct Panics(Arc<Mutex<Vec<String>>>);
 impl Panics {
     /// Starts recording. The previous panic hook is still called.
     pub fn watch() -> Self {
-        let seen = Arc::new(Mutex::new(Vec::new()));
+        let messages = Arc::new(Mutex::new(Vec::new()));
         let before = panic::take_hook();
-        let noted = Arc::clone(&seen);
+        let hook_messages = Arc::clone(&messages);
         panic::set_hook(Box::new(move |panic| {
-            noted.lock().unwrap().push(panic.to_string());
+            hook_messages.lock().unwrap().push(panic.to_string());
             before(panic);
         }));
-        Self(seen)
+        Self(messages)
     }
 
     /// The panics since the last call.

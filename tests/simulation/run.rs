@@ -52,7 +52,7 @@ pub struct Report {
     /// Number of effects in the cluster, by name.
     pub effects: BTreeMap<String, u64>,
     /// Number of faults with a measurable effect, by kind: broken calls, a failed fsync, a restart.
-    pub felt: BTreeMap<String, u64>,
+    pub effective_faults: BTreeMap<String, u64>,
     /// Time from the end of the faults until every node had applied what was acknowledged
     /// afterwards, in virtual milliseconds.
     pub converged_ms: u64,
@@ -109,8 +109,8 @@ pub fn run(seed: u64) -> Report {
                 ));
                 break;
             }
-            let done = *senders.lock().unwrap() == 0;
-            if done && healing.converged_ms.is_some() && cluster.agrees() {
+            let is_done = *senders.lock().unwrap() == 0;
+            if is_done && healing.converged_ms.is_some() && cluster.agrees() {
                 break;
             }
         }
@@ -263,7 +263,7 @@ struct FinishedRun<'a> {
     schedule: FaultSchedule,
 }
 
-fn conclude(ending: FinishedRun<'_>) -> Report {
+fn conclude(finished_run: FinishedRun<'_>) -> Report {
     let FinishedRun {
         plan,
         stage,
@@ -273,7 +273,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         converged,
         mut invariants,
         schedule,
-    } = ending;
+    } = finished_run;
     let observations = clients.observed.lock().unwrap();
     let mut promises = clients.promises.lock().unwrap();
     let lines = lines.lock().unwrap();
@@ -326,7 +326,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         operations: observations.ops.len() as u64,
         evaluations,
         faults: with_owned_keys(&schedule.counts),
-        felt: with_owned_keys(&schedule.with_effect),
+        effective_faults: with_owned_keys(&schedule.with_effect),
         effects,
         converged_ms: converged,
         violations,
@@ -347,8 +347,9 @@ fn effects(
     lines: &[crate::host_state::TracedEvent],
 ) -> BTreeMap<String, u64> {
     use std::sync::atomic::Ordering::Relaxed;
-    let sum =
-        |of: fn(&crate::host_state::HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
+    let sum = |counter: fn(&crate::host_state::HostState) -> u64| {
+        cluster.hosts.iter().map(counter).sum::<u64>()
+    };
     let events = |name: &str| lines.iter().filter(|line| line.3.name() == name).count() as u64;
     [
         ("leaders", events("leads")),

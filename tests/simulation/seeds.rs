@@ -17,7 +17,7 @@ use crate::run::Report;
 pub const REPORT_PREFIX: &str = "REPORT ";
 
 /// A seed that takes longer than this real time counts as hanging.
-const PATIENCE: Duration = Duration::from_mins(3);
+const WAIT_LIMIT: Duration = Duration::from_mins(3);
 
 /// Number of processes at a time.
 const AT_ONCE: usize = 2;
@@ -43,7 +43,7 @@ pub struct Total {
     /// Number of faults, by kind.
     pub faults: BTreeMap<String, u64>,
     /// Number of faults with a measurable effect, by kind.
-    pub felt: BTreeMap<String, u64>,
+    pub effective_faults: BTreeMap<String, u64>,
     /// Number of effects in the cluster, by name.
     pub effects: BTreeMap<String, u64>,
     /// Time from the end of the faults to the recovery, in virtual milliseconds: median, 99th percentile and maximum.
@@ -115,7 +115,7 @@ impl SeedProcess {
         let seed = self.seed;
         let exit = match self.child.try_wait().unwrap() {
             Some(status) => status,
-            None if self.since.elapsed() > PATIENCE => {
+            None if self.since.elapsed() > WAIT_LIMIT => {
                 self.child.kill().unwrap();
                 self.child.wait().unwrap();
                 return Some(SeedResult {
@@ -146,8 +146,10 @@ impl SeedProcess {
         });
         let violations = report.as_ref().map(|report| report.violations.clone());
         let violation = match violations {
-            Some(none) if none.is_empty() && exit.success() => None,
-            Some(some) if !some.is_empty() => Some(some.join("; ")),
+            Some(no_violations) if no_violations.is_empty() && exit.success() => None,
+            Some(found_violations) if !found_violations.is_empty() => {
+                Some(found_violations.join("; "))
+            }
             _ => Some(panic_in(&err)),
         };
         Some(SeedResult {
@@ -165,12 +167,12 @@ fn panic_in(err: &str) -> String {
     format!("{first} {}", lines.next().unwrap_or_default())
 }
 
-/// Runs seeds until all are done or `enough` returns true. `enough` gets the results in the order in which the
+/// Runs seeds until all are done or `is_enough` returns true. `is_enough` gets the results in the order in which the
 /// processes end.
 pub fn run(
     seeds: impl Iterator<Item = u64>,
     mutant: Option<&str>,
-    mut enough: impl FnMut(&SeedResult) -> bool,
+    mut is_enough: impl FnMut(&SeedResult) -> bool,
 ) {
     let folder = tempfile::tempdir().unwrap();
     let entropy = compile_entropy_library(folder.path());
@@ -189,7 +191,7 @@ pub fn run(
         while at < running.len() {
             if let Some(result) = running[at].try_result() {
                 running.remove(at);
-                if enough(&result) {
+                if is_enough(&result) {
                     for mut other in running {
                         // It may have ended in the meantime.
                         let _ = other.child.kill();
@@ -222,7 +224,7 @@ impl Total {
         }
         for (from, to) in [
             (&report.faults, &mut self.faults),
-            (&report.felt, &mut self.felt),
+            (&report.effective_faults, &mut self.effective_faults),
             (&report.effects, &mut self.effects),
         ] {
             for (name, count) in from {
@@ -281,8 +283,8 @@ pub fn run_all() -> Total {
         .into_iter()
         .chain(first..first + seed_count);
     run(seeds, None, |result| {
-        if let Some(wrong) = &result.violation {
-            println!("seed {}: {wrong}", result.seed);
+        if let Some(violation) = &result.violation {
+            println!("seed {}: {violation}", result.seed);
         }
         total.add(result);
         false
@@ -302,7 +304,7 @@ impl Total {
     pub fn untested(&self) -> Vec<String> {
         let kinds = FaultKind::ALL.iter().map(|kind| kind.name().to_owned());
         let without_effect =
-            kinds.filter(|name| self.felt.get(name).copied().unwrap_or_default() == 0);
+            kinds.filter(|name| self.effective_faults.get(name).copied().unwrap_or_default() == 0);
         let effects = self.effects.iter().filter(|(_, count)| **count == 0);
         without_effect
             .chain(effects.map(|(name, _)| name.clone()))
@@ -321,13 +323,15 @@ impl Total {
             self.evaluations
         );
         for (name, count) in &self.faults {
-            let felt = self.felt.get(name).copied().unwrap_or_default();
-            println!("  {name}: done {count}, felt {felt}");
+            let effective_count = self.effective_faults.get(name).copied().unwrap_or_default();
+            println!("  {name}: done {count}, with an effect {effective_count}");
         }
         for (name, count) in &self.effects {
             println!("  {name}: {count}");
         }
-        let [half, most, all] = self.converged_ms;
-        println!("  healed to converged: half within {half} ms, 99 of 100 {most} ms, all {all} ms");
+        let [median, high_percentile, all] = self.converged_ms;
+        println!(
+            "  healed to converged: half within {median} ms, 99 of 100 {high_percentile} ms, all {all} ms"
+        );
     }
 }

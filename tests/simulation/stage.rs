@@ -56,8 +56,8 @@ impl SimulationStage {
         notes.extend(firsts.iter().cloned());
         for (number, report) in reports.iter().enumerate() {
             let first = leaf_hash(firsts[number].bytes());
-            for (every, seq) in [(2, 2), (5, 3)] {
-                if number % every == 0 {
+            for (interval, seq) in [(2, 2), (5, 3)] {
+                if number % interval == 0 {
                     let sheet = report.worksheet.clone();
                     notes.push(fixture.report(&report.unit, sheet, seq, Some(first)));
                 }

@@ -33,12 +33,12 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
     let newest = position.map(|after| (after, newest));
     let at_entry = replica.side_digest_after(entry);
     let at_entry = at_entry.map(|digest| (entry, digest));
-    let both = newest.into_iter().chain(at_entry);
+    let positions = newest.into_iter().chain(at_entry);
     let digest = |(after, digest): (u64, Hash)| Digest {
         after_entry: after,
         digest: digest.as_bytes().to_vec(),
     };
-    both.map(digest).collect()
+    positions.map(digest).collect()
 }
 
 /// Compares this node's state with the others' as long as the node runs.
@@ -47,26 +47,28 @@ pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
     loop {
         sleep(PERIOD).await;
         for other in (1..=nodes).filter(|other| *other != host.ordinal) {
-            let Some(own) = digests(&replica, 0).into_iter().next() else {
+            let Some(own_digest) = digests(&replica, 0).into_iter().next() else {
                 continue;
             };
             let request = Request {
-                compare_after: Some(own.after_entry),
+                compare_after: Some(own_digest.after_entry),
                 ..Request::default()
             };
             let Ok(answer) = wire::ask(other, &request, PERIOD).await else {
                 continue;
             };
             let mut equal = BTreeMap::new();
-            for theirs in answer.digests {
-                let known = if theirs.after_entry == own.after_entry {
-                    Hash::from_slice(&own.digest)
+            for peer_digest in answer.digests {
+                let local_digest = if peer_digest.after_entry == own_digest.after_entry {
+                    Hash::from_slice(&own_digest.digest)
                 } else {
-                    replica.side_digest_after(theirs.after_entry)
+                    replica.side_digest_after(peer_digest.after_entry)
                 };
-                let digests = known.zip(Hash::from_slice(&theirs.digest));
-                let position = Position::SideState(theirs.after_entry);
-                equal.extend(digests.map(|(own, theirs)| (position, own == theirs)));
+                let digests = local_digest.zip(Hash::from_slice(&peer_digest.digest));
+                let position = Position::SideState(peer_digest.after_entry);
+                equal.extend(
+                    digests.map(|(own_digest, peer_digest)| (position, own_digest == peer_digest)),
+                );
             }
             host.comparisons.fetch_add(equal.len() as u64, Relaxed);
             let now = Duration::from_micros(now_micros());

@@ -172,12 +172,12 @@ fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
     for (kind, is_alone) in mains {
         let main = fault(kind, at, generator);
         let mut group = vec![main];
-        let more = if is_alone {
+        let extra_faults = if is_alone {
             0
         } else {
             [0, 1, 1, 2][generator.below(4) as usize]
         };
-        for _ in 0..more {
+        for _ in 0..extra_faults {
             let kind = any(generator);
             let at = at + generator.below(main.until - at);
             // Beside an emptied disk, three nodes cannot recover from another loss of data.

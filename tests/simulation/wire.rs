@@ -114,14 +114,14 @@ pub async fn read<M: Message + Default>(stream: &mut TcpStream) -> io::Result<M>
     M::decode(&*bytes).map_err(io::Error::other)
 }
 
-/// Sends a request to node `to`, and waits at most `patience` for the answer.
-pub async fn ask(to: u64, request: &Request, patience: Duration) -> Result<Response, NoAnswer> {
-    let asking = async {
+/// Sends a request to node `to`, and waits at most `wait_limit` for the answer.
+pub async fn ask(to: u64, request: &Request, wait_limit: Duration) -> Result<Response, NoAnswer> {
+    let exchange = async {
         let mut stream = TcpStream::connect((host(to), PORT)).await?;
         write(&mut stream, request).await?;
         read(&mut stream).await
     };
-    match tokio::time::timeout(patience, asking).await {
+    match tokio::time::timeout(wait_limit, exchange).await {
         Ok(Ok(answer)) => Ok(answer),
         Ok(Err(_)) => Err(NoAnswer::Broken),
         Err(_) => Err(NoAnswer::TimedOut),

@@ -103,11 +103,11 @@ impl Log {
             let parsed = Leaf::parse_entry(entry);
             let (leaf, _) = parsed.map_err(|error| anyhow::anyhow!("a leaf: {error}"))?;
             let text = tlog::sha256(leaf.text().as_bytes());
-            let mut twice = false;
-            if let Leaf::Submission(one) = leaf {
-                twice = !numbers.insert((one.unit, one.seq));
+            let mut is_duplicate = false;
+            if let Leaf::Submission(submission) = leaf {
+                is_duplicate = !numbers.insert((submission.unit, submission.seq));
             }
-            if !texts.insert(text) || twice {
+            if !texts.insert(text) || is_duplicate {
                 duplicates += 1;
             }
         }
@@ -117,7 +117,7 @@ impl Log {
     /// Computes the results from the leaves and the bundle, without data from a node.
     pub fn recompute(&self, bundle: &Bundle) -> anyhow::Result<Recomputed> {
         let tables = auditor::log::fetch::recompute(bundle, &self.entries)?;
-        ledger::check(&tables).map_err(|broken| anyhow::anyhow!("{broken}"))?;
+        ledger::check(&tables).map_err(|violation| anyhow::anyhow!("{violation}"))?;
         let view = ledger::View::new(&tables);
         let results_on = |basis| view.results(basis)?.context("the log has no manifest");
         Ok(Recomputed {
@@ -142,13 +142,13 @@ pub struct Recomputed {
 }
 
 /// Whether a node shows exactly the recomputed results, in every row of every area and on each basis.
-pub fn same_results(shown: &v1::ResultsSnapshot, computed: &Recomputed) -> anyhow::Result<bool> {
-    same_as_view(shown, &ledger::View::new(&computed.tables))
+pub fn same_results(served: &v1::ResultsSnapshot, computed: &Recomputed) -> anyhow::Result<bool> {
+    same_as_view(served, &ledger::View::new(&computed.tables))
 }
 
 /// The same for a view of the recomputed state, which may be that of one contest.
 pub fn same_as_view(
-    shown: &v1::ResultsSnapshot,
+    served: &v1::ResultsSnapshot,
     view: &ledger::View<'_, ledger::Memory>,
 ) -> anyhow::Result<bool> {
     let results_on = |basis| view.results(basis)?.context("the log has no manifest");
@@ -156,22 +156,22 @@ pub fn same_as_view(
     let recomputed = &results_on(Basis::Recomputed)?;
     let verified = &results_on(Basis::Verified)?;
     let rules = view.rules()?.context("the log has no manifest")?;
-    let same_rows = |shown: &[v1::GroupResult], on_basis: &Results, computed: &[ResultRow]| {
+    let same_rows = |served: &[v1::GroupResult], on_basis: &Results, computed: &[ResultRow]| {
         if on_basis.basis == Basis::Recomputed && rules.award().is_none() {
             // The rules of a count award no delegates.
-            return shown.is_empty();
+            return served.is_empty();
         }
-        let mut rows = shown.iter().zip(computed);
-        shown.len() == computed.len() && rows.all(|(shown, row)| is_same(&rules, shown, row))
+        let mut rows = served.iter().zip(computed);
+        served.len() == computed.len() && rows.all(|(served, row)| is_same(&rules, served, row))
     };
-    let mut same = same_rows(&shown.statewide, reported, &reported.statewide)
-        && same_rows(&shown.recomputed, recomputed, &recomputed.statewide)
-        && same_rows(&shown.verified, verified, &verified.statewide);
-    let areas = shown
+    let mut all_equal = same_rows(&served.statewide, reported, &reported.statewide)
+        && same_rows(&served.recomputed, recomputed, &recomputed.statewide)
+        && same_rows(&served.verified, verified, &verified.statewide);
+    let areas = served
         .counties
         .iter()
-        .chain(&shown.pools)
-        .chain(&shown.districts);
+        .chain(&served.pools)
+        .chain(&served.districts);
     let mut shown_areas = 0;
     for area in areas {
         for (rows, results) in [
@@ -179,16 +179,16 @@ pub fn same_as_view(
             (&area.recomputed, recomputed),
             (&area.verified, verified),
         ] {
-            let known = areas_of(results).find(|(id, _)| *id == area.id);
+            let computed_area = areas_of(results).find(|(id, _)| *id == area.id);
             // An area without counted units has no rows on either side.
-            same &= known.map_or(rows.is_empty(), |(_, known)| {
-                same_rows(rows, results, known)
+            all_equal &= computed_area.map_or(rows.is_empty(), |(_, computed_area)| {
+                same_rows(rows, results, computed_area)
             });
         }
         shown_areas += usize::from(!area.groups.is_empty());
     }
     ensure!(shown_areas > 0, "a node shows no areas");
-    Ok(same && shown_areas == areas_of(reported).count())
+    Ok(all_equal && shown_areas == areas_of(reported).count())
 }
 
 fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> {
@@ -203,12 +203,12 @@ fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> 
         .chain(districts.map(|(id, rows)| (id.as_str(), rows)))
 }
 
-fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) -> bool {
+fn is_same(rules: &SheetRules, served: &v1::GroupResult, computed: &ResultRow) -> bool {
     let group = computed.group.as_ref();
     let mut row = v1::GroupResult {
         group: group.map_or_default(ToString::to_string),
-        name: shown.name.clone(),
-        sde: shown.sde.clone(),
+        name: served.name.clone(),
+        sde: served.sde.clone(),
         ..v1::GroupResult::default()
     };
     let form = rules.form();
@@ -228,7 +228,7 @@ fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) ->
     } else if group.is_some() {
         row.result = result;
     }
-    row == *shown
+    row == *served
 }
 
 /// The number of people in a row at the first and at the final alignment.

@@ -137,13 +137,13 @@ impl ChairClient {
     pub async fn send(&self, note: &SignedNote) -> anyhow::Result<SendResult> {
         let name = name_of(note)?;
         self.outbox.store(&name, note.bytes())?;
-        let sent = self.clock.monotonic();
+        let sent_at = self.clock.monotonic();
         match deliver(&self.inner, &self.outbox, &name, note).await? {
             Delivery::Receipted(delivered) => Ok(SendResult::Receipted(Box::new(ReceiptedNote {
                 effect: delivered.effect,
                 receipt: delivered.receipt,
                 head: delivered.head,
-                sent_at: sent,
+                sent_at,
                 receipted_at: self.clock.monotonic(),
             }))),
             Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
@@ -180,8 +180,8 @@ struct Ids {
 impl Random for Ids {
     fn fill(&mut self, bytes: &mut [u8]) {
         let hash = sha256(format!("{} {} {}", self.seed, self.unit, self.seq).as_bytes());
-        for (byte, drawn) in bytes.iter_mut().zip(hash.as_bytes().iter().cycle()) {
-            *byte = *drawn;
+        for (byte, hash_byte) in bytes.iter_mut().zip(hash.as_bytes().iter().cycle()) {
+            *byte = *hash_byte;
         }
     }
 }

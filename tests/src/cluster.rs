@@ -31,7 +31,7 @@ const START_TIMEOUT: Duration = Duration::from_secs(20);
 const SHORTEST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_millis(200);
 /// How long one node may take for the results of every unit, which take seconds in a debug build on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(10);
+const WAIT_LIMIT: Duration = Duration::from_secs(10);
 
 /// Which nodes have the key that signs the log's checkpoints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -164,14 +164,17 @@ impl Cluster {
         let mut random = SeededRandom::new(spec.seed);
         let mut plan = plan(&spec, now)?;
         change(&mut plan);
-        let keyed = setup::make(plan, &mut random, now)?;
-        let keyed = Arc::new(match spec.log_keys {
-            LogKeys::Shared => keyed,
-            LogKeys::OfEachNode => with_own_log_keys(keyed, &mut random, now)?,
+        let keyed_election = setup::make(plan, &mut random, now)?;
+        let keyed_election = Arc::new(match spec.log_keys {
+            LogKeys::Shared => keyed_election,
+            LogKeys::OfEachNode => with_own_log_keys(keyed_election, &mut random, now)?,
         });
-        let paths = setup::write(&keyed, &spec.folder, None, now)?;
-        let election = Arc::new(Election::open(&keyed.bundle, keyed.fingerprint)?);
-        let addresses: Vec<NodeAddress> = keyed
+        let paths = setup::write(&keyed_election, &spec.folder, None, now)?;
+        let election = Arc::new(Election::open(
+            &keyed_election.bundle,
+            keyed_election.fingerprint,
+        )?);
+        let addresses: Vec<NodeAddress> = keyed_election
             .plan
             .nodes
             .iter()
@@ -188,7 +191,7 @@ impl Cluster {
             })
             .collect();
         Ok(Self {
-            keyed_election: keyed,
+            keyed_election,
             paths,
             election,
             connections,
@@ -203,8 +206,8 @@ impl Cluster {
         self.wait_for_answers().await?;
         let start = self.founding_call()?;
         let clock = SystemClock::start();
-        let starting = start.initialize(&clock);
-        starting.await.context("initialize the cluster")?;
+        let init_future = start.initialize(&clock);
+        init_future.await.context("initialize the cluster")?;
         self.wait("a leader", START_TIMEOUT, async || self.leader().await)
             .await?;
         Ok(())
@@ -315,8 +318,8 @@ impl Cluster {
     /// Waits for a node that is expected to exit by itself. Also returns its output.
     pub async fn wait_for_exit(&self, ordinal: u64) -> anyhow::Result<(ExitStatus, String)> {
         let log = self.folder(ordinal)?.join("node.log");
-        let ended = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.wait_for_exit());
-        let status = ended.await.context("the node still runs")??;
+        let exit = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.wait_for_exit());
+        let status = exit.await.context("the node still runs")??;
         Ok((status, std::fs::read_to_string(log)?))
     }
 
@@ -371,29 +374,29 @@ impl Cluster {
                 self.leader_and_term().await
             })
             .await?;
-        let wanted = tree_of(&self.statuses().await, leader).unwrap_or_default();
+        let leader_tree = tree_of(&self.statuses().await, leader).unwrap_or_default();
         self.wait("a node to catch up", START_TIMEOUT, async || {
             let size = tree_of(&self.statuses().await, ordinal)?;
-            (size >= wanted).then_some(())
+            (size >= leader_tree).then_some(())
         })
         .await
     }
 
     /// Waits until every running node has applied the same tree, of at least `size` leaves.
     pub async fn wait_for_same_tree(&self, size: u64) -> anyhow::Result<Vec<v1::NodeStatus>> {
-        let running = self.running_count();
+        let running_count = self.running_count();
         self.wait(
             "every node to have the same tree",
             START_TIMEOUT,
             async || {
                 let statuses: Vec<_> = self.statuses().await.into_iter().flatten().collect();
                 let first = statuses.first()?;
-                let same = statuses.iter().all(|one| {
-                    one.tree_size == first.tree_size
-                        && one.tree_size >= size
-                        && one.checkpoint_size == first.tree_size
+                let all_equal = statuses.iter().all(|status| {
+                    status.tree_size == first.tree_size
+                        && status.tree_size >= size
+                        && status.checkpoint_size == first.tree_size
                 });
-                (statuses.len() == running && same).then_some(statuses)
+                (statuses.len() == running_count && all_equal).then_some(statuses)
             },
         )
         .await
@@ -443,28 +446,28 @@ impl Cluster {
             .context("ordinals begin at 1")?;
         request.units = true;
         request.unreleased = true;
-        let answer = self.connections.ask_one(index, PATIENCE, &request).await;
-        answer.map_err(|trouble| anyhow::anyhow!("results of node {ordinal}: {trouble}"))
+        let answer = self.connections.ask_one(index, WAIT_LIMIT, &request).await;
+        answer.map_err(|error| anyhow::anyhow!("results of node {ordinal}: {error}"))
     }
 
-    /// Calls `ask` repeatedly until it returns a value. Fails after `patience`.
+    /// Calls `ask` repeatedly until it returns a value. Fails after `wait_limit`.
     pub async fn wait<T>(
         &self,
         what: &str,
-        patience: Duration,
+        wait_limit: Duration,
         mut ask: impl AsyncFnMut() -> Option<T>,
     ) -> anyhow::Result<T> {
-        let begun = Instant::now();
+        let started = Instant::now();
         loop {
             if let Some(answer) = ask().await {
                 return Ok(answer);
             }
-            if begun.elapsed() > patience {
-                let seconds = patience.as_secs();
+            if started.elapsed() > wait_limit {
+                let seconds = wait_limit.as_secs();
                 let logs = self.last_warnings();
                 bail!("waited {seconds} s for {what}{logs}");
             }
-            tokio::time::sleep((begun.elapsed() / 10).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)).await;
+            tokio::time::sleep((started.elapsed() / 10).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)).await;
         }
     }
 
@@ -537,8 +540,8 @@ fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
             return network.addresses(ordinal);
         }
         let rest = ports.split_off(3);
-        let own = std::mem::replace(&mut ports, rest);
-        <[SocketAddr; 3]>::try_from(own).map_err(|_| anyhow::anyhow!("too few ports"))
+        let own_ports = std::mem::replace(&mut ports, rest);
+        <[SocketAddr; 3]>::try_from(own_ports).map_err(|_| anyhow::anyhow!("too few ports"))
     });
     let nodes = (1..=spec.nodes)
         .map(|ordinal| {

@@ -88,8 +88,8 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         let receipt = folder.path.join("last.receipt");
         std::fs::write(&receipt, last.receipt.to_bytes())?;
         keep_running(cluster, watchers, folder, &pages, &receipt, &mut summary)?;
-        if let Some(kept) = &mut summary.kept {
-            kept.headquarters = Some(sign_in_links);
+        if let Some(kept_cluster) = &mut summary.kept {
+            kept_cluster.headquarters = Some(sign_in_links);
         }
     }
     Ok(summary)

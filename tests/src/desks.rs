@@ -133,10 +133,11 @@ impl Headquarters {
             .checked_sub(1)
             .and_then(|index| self.cards.get(index));
         let card = card.context("there is no such card")?;
-        let begun = Session::begin(&self.desks, &self.election, &card.code, "1234", station);
+        let session_future =
+            Session::begin(&self.desks, &self.election, &card.code, "1234", station);
         Ok(Person {
             desks: self.desks.clone(),
-            session: begun.await?,
+            session: session_future.await?,
         })
     }
 
@@ -170,11 +171,11 @@ impl Headquarters {
         &self,
         cluster: &Cluster,
         unit: &UnitId,
-        wish: ChairRequestKind,
+        request: ChairRequestKind,
     ) -> anyhow::Result<Desk> {
         let keys = cluster.keyed_election.units.get(unit);
         let key = &keys.context("a unit without keys")?.a;
-        let desk_request = chair_request(&cluster.election, unit, wish, self.clock.unix(), key)?;
+        let desk_request = chair_request(&cluster.election, unit, request, self.clock.unix(), key)?;
         Ok(self.desks.ask(None, &desk_request).await?)
     }
 

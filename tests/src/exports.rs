@@ -37,14 +37,14 @@ async fn fetch_contest(
 /// Checks all formats of all contests against these tables. Returns the formats that match, or an error that names the
 /// first cell that differs.
 pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<Vec<&'static str>> {
-    let whole = View::new(tables);
+    let whole_view = View::new(tables);
     let mut checked = Vec::new();
     let info = publication_info(&fetch(cluster, Format::Json).await?)?;
     for format in Format::ALL {
         let views = if Download::Data(format).has_all_contests() {
             vec![View::new(tables)]
         } else {
-            whole.contests()?
+            whole_view.contests()?
         };
         for view in views {
             let file = fetch_contest(cluster, format, view.contest()).await?;

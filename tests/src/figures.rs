@@ -59,8 +59,8 @@ impl TestMeasurements {
     }
 }
 
-/// How often a test repeats something: `few` times in the normal test run, `many` if
+/// How often a test repeats something: `usual` times in the normal test run, `nightly` if
 /// `TALLY_NIGHTLY` is set.
-pub fn usual_or_nightly(few: usize, many: usize) -> usize {
-    if is_nightly() { many } else { few }
+pub fn usual_or_nightly(usual: usize, nightly: usize) -> usize {
+    if is_nightly() { nightly } else { usual }
 }

@@ -30,8 +30,8 @@ impl Help {
 
     /// The first words of the rows below a heading, such as `Commands` or `Exit codes`.
     pub fn names_below(&self, heading: &str) -> BTreeSet<String> {
-        let below = self.0.split_once(&format!("\n{heading}:\n"));
-        let lines = below.map_or("", |(_, rest)| rest).lines();
+        let section = self.0.split_once(&format!("\n{heading}:\n"));
+        let lines = section.map_or("", |(_, rest)| rest).lines();
         lines
             .take_while(|line| line.is_empty() || line.starts_with(' '))
             .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())

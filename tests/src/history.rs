@@ -83,8 +83,8 @@ pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
             Err(verdict) => return verdict,
         }
     }
-    if let Some(twice) = repeated(&log.leaves) {
-        return Verdict::Violated(format!("note {twice} is two leaves"));
+    if let Some(duplicate) = repeated(&log.leaves) {
+        return Verdict::Violated(format!("note {duplicate} is two leaves"));
     }
     let first_sent_at = first_writes(&points);
     let unwritten = log
@@ -100,13 +100,13 @@ pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
 
 /// Why the history cannot be checked, or `None` if it can.
 fn why_uncheckable(ops: &[Op]) -> Option<String> {
-    let shown = ops.iter().any(|op| match &op.kind {
+    let has_seen_leaves = ops.iter().any(|op| match &op.kind {
         OperationKind::Read { size, .. } => *size > 0,
         OperationKind::Write {
             outcome: written, ..
         } => matches!(written, WriteOutcome::At(_)),
     });
-    if !shown {
+    if !has_seen_leaves {
         return Some("no client was shown a leaf".to_owned());
     }
     let backwards = ops
@@ -134,28 +134,31 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
         written_note: writes,
     };
     match &op.kind {
-        OperationKind::Read { size: seen, root } => {
-            if *seen > size {
+        OperationKind::Read {
+            size: read_size,
+            root,
+        } => {
+            if *read_size > size {
                 return Err(Verdict::Unknown(format!(
-                    "a read saw {seen} leaves, but this log has {size}"
+                    "a read saw {read_size} leaves, but this log has {size}"
                 )));
             }
-            match usize::try_from(*seen)
+            match usize::try_from(*read_size)
                 .ok()
-                .and_then(|seen| log.roots.get(seen))
+                .and_then(|read_size| log.roots.get(read_size))
             {
-                Some(known) if known == root => {}
+                Some(log_root) if log_root == root => {}
                 Some(_) => {
                     return Err(Verdict::Violated(format!(
-                        "a read saw another root over {seen} leaves"
+                        "a read saw another root over {read_size} leaves"
                     )));
                 }
                 None => {
-                    return Err(Verdict::Unknown(format!("no root is known at {seen}")));
+                    return Err(Verdict::Unknown(format!("no root is known at {read_size}")));
                 }
             }
             // A read comes after the last leaf that it saw and before the next one.
-            Ok(Some(point(seen.saturating_mul(2), None, op.returned)))
+            Ok(Some(point(read_size.saturating_mul(2), None, op.returned)))
         }
         OperationKind::Write {
             id,
@@ -163,11 +166,11 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
         } => {
             let leaf = leaves.get(id).copied();
             match (written, leaf) {
-                (WriteOutcome::At(named), None) if *named >= size => Err(Verdict::Unknown(
-                    format!("note {id} was acknowledged as leaf {named}, but this log has {size}"),
+                (WriteOutcome::At(index), None) if *index >= size => Err(Verdict::Unknown(
+                    format!("note {id} was acknowledged as leaf {index}, but this log has {size}"),
                 )),
-                (WriteOutcome::At(named), leaf) if leaf != Some(*named) => Err(Verdict::Violated(
-                    format!("note {id} was acknowledged as leaf {named} and is {leaf:?}"),
+                (WriteOutcome::At(index), leaf) if leaf != Some(*index) => Err(Verdict::Violated(
+                    format!("note {id} was acknowledged as leaf {index} and is {leaf:?}"),
                 )),
                 (WriteOutcome::At(_) | WriteOutcome::Unknown, Some(leaf)) => Ok(Some(point(
                     leaf.saturating_mul(2).saturating_add(1),
@@ -189,24 +192,24 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
 }
 
 fn repeated(leaves: &[Option<u64>]) -> Option<u64> {
-    let mut seen = BTreeSet::new();
+    let mut unique_notes = BTreeSet::new();
     leaves
         .iter()
         .flatten()
-        .find(|id| !seen.insert(**id))
+        .find(|id| !unique_notes.insert(**id))
         .copied()
 }
 
 /// When each note was first sent.
 fn first_writes(points: &[Point]) -> BTreeMap<u64, u64> {
-    let mut firsts = BTreeMap::new();
+    let mut first_times = BTreeMap::new();
     for point in points {
         if let Some(id) = point.written_note {
-            let first = firsts.entry(id).or_insert(point.invoked);
+            let first = first_times.entry(id).or_insert(point.invoked);
             *first = point.invoked.min(*first);
         }
     }
-    firsts
+    first_times
 }
 
 /// Checks that no operation returned before an earlier one in this order was invoked.
@@ -226,12 +229,12 @@ fn check_order(mut points: Vec<Point>, first_sent_at: &BTreeMap<u64, u64>) -> Ve
             // A note that was sent several times counts at the index where it was first recorded.
             // Only its first request restricts later operations. Each of its responses is
             // restricted by the operations before it.
-            let begun = match point.written_note {
+            let start_time = match point.written_note {
                 Some(id) => first_sent_at.get(&id).copied().unwrap_or(point.invoked),
                 None => point.invoked,
             };
             let earliest = if point.written_note.is_some() {
-                begun.max(latest)
+                start_time.max(latest)
             } else {
                 latest
             };
@@ -242,11 +245,11 @@ fn check_order(mut points: Vec<Point>, first_sent_at: &BTreeMap<u64, u64>) -> Ve
                 ));
             }
         }
-        let begun = class.iter().map(|point| match point.written_note {
+        let start_time = class.iter().map(|point| match point.written_note {
             Some(id) => first_sent_at.get(&id).copied().unwrap_or(point.invoked),
             None => point.invoked,
         });
-        latest = latest.max(begun.max().unwrap_or(0));
+        latest = latest.max(start_time.max().unwrap_or(0));
     }
     Verdict::Ok(count)
 }

@@ -77,11 +77,11 @@ impl LoadProgress {
         longest_gap(&self.receipts(), from, to)
     }
 
-    /// Waits for `more` further receipts. Returns false if they take longer than `patience`.
-    pub async fn wait_for_receipts(&self, more: usize, patience: Duration) -> bool {
-        let wanted = self.count() + more;
-        let deadline = tokio::time::Instant::now() + patience;
-        while self.count() < wanted {
+    /// Waits for `extra_count` further receipts. Returns false if they take longer than `wait_limit`.
+    pub async fn wait_for_receipts(&self, extra_count: usize, wait_limit: Duration) -> bool {
+        let target_count = self.count() + extra_count;
+        let deadline = tokio::time::Instant::now() + wait_limit;
+        while self.count() < target_count {
             if tokio::time::Instant::now() > deadline {
                 return false;
             }
@@ -108,10 +108,10 @@ impl LoadProgress {
 
 /// The longest time between `from` and `to` without one of these ascending times.
 pub fn longest_gap(receipts: &[Duration], from: Duration, to: Duration) -> Duration {
-    let within = receipts.iter().filter(|at| (from..=to).contains(*at));
+    let receipts_in_range = receipts.iter().filter(|at| (from..=to).contains(*at));
     let mut longest = Duration::ZERO;
     let mut last = from;
-    for at in within.chain([&to]) {
+    for at in receipts_in_range.chain([&to]) {
         longest = longest.max(at.saturating_sub(last));
         last = *at;
     }
@@ -131,22 +131,22 @@ impl Load {
             let mut working: FuturesUnordered<_> = (0..self.chairs)
                 .map(|number| self.chair(stage, &progress, number))
                 .collect();
-            while let Some(ended) = working.next().await {
-                ended?;
+            while let Some(chair_result) = working.next().await {
+                chair_result?;
             }
             anyhow::Ok(())
         };
-        let acting = async {
-            let done = work(&progress).await;
+        let work_future = async {
+            let result = work(&progress).await;
             progress.stop.store(true, Ordering::Relaxed);
-            done
+            result
         };
-        let (done, chairs) = tokio::join!(acting, chairs);
-        let done = done?;
+        let (result, chairs) = tokio::join!(work_future, chairs);
+        let result = result?;
         chairs?;
         let receipts = std::mem::take(&mut *progress.receipts());
         Ok((
-            done,
+            result,
             LoadReceipts {
                 receipt_times: receipts,
             },

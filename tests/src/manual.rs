@@ -66,12 +66,14 @@ pub fn steps(page: &str) -> Vec<Step> {
             let text = block.text;
             return vec![Step::File { path, text }];
         }
-        let typed = block
+        let commands = block
             .text
             .lines()
             .filter_map(|line| line.strip_prefix("$ "));
-        let typed = typed.filter(|_| block.info == "console");
-        typed.map(|typed| Step::Command(typed.to_owned())).collect()
+        let commands = commands.filter(|_| block.info == "console");
+        commands
+            .map(|line| Step::Command(line.to_owned()))
+            .collect()
     });
     steps.collect()
 }

@@ -46,8 +46,10 @@ impl Network {
         static OPENED: AtomicU32 = AtomicU32::new(0);
         // Tests run at the same time, in one process or in several. Each network therefore has its own name, and its
         // own subnet in 10.64.0.0/10.
-        let opened = OPENED.fetch_add(1, Ordering::Relaxed);
-        let number = std::process::id().wrapping_mul(16).wrapping_add(opened);
+        let network_number = OPENED.fetch_add(1, Ordering::Relaxed);
+        let number = std::process::id()
+            .wrapping_mul(16)
+            .wrapping_add(network_number);
         let [.., high, low] = number.to_be_bytes();
         let subnet = [10, 64 | (high & 63), low];
         let name = format!("{:02x}{low:02x}", high & 63);

@@ -34,7 +34,9 @@ pub fn build() -> anyhow::Result<PathBuf> {
     lock.lock()?;
     for file in fs::read_dir(&folder)? {
         let package = file?.path();
-        if package.extension().is_some_and(|ending| ending == "deb")
+        if package
+            .extension()
+            .is_some_and(|extension| extension == "deb")
             && !is_outdated(&package, programs)?
         {
             return Ok(package);

@@ -19,8 +19,8 @@ pub fn path(name: &str) -> anyhow::Result<PathBuf> {
 /// The folder with programs of the current sources. `./ops/test` builds them once, and names it in `TALLY_BIN`.
 pub fn folder() -> anyhow::Result<&'static Path> {
     static FOLDER: LazyLock<anyhow::Result<PathBuf>> = LazyLock::new(|| {
-        let named = std::env::var_os("TALLY_BIN");
-        named.map_or_else(build, |folder| Ok(folder.into()))
+        let override_folder = std::env::var_os("TALLY_BIN");
+        override_folder.map_or_else(build, |folder| Ok(folder.into()))
     });
     let folder = FOLDER.as_deref();
     folder.map_err(|error| anyhow!("build the programs: {error:#}"))
@@ -37,13 +37,13 @@ fn build() -> anyhow::Result<PathBuf> {
     cargo.args(["--message-format=json-render-diagnostics", "--quiet"]);
     let messages = run(cargo.current_dir(root))?;
     let messages = serde_json::Deserializer::from_slice(&messages).into_iter();
-    let built = messages.flatten().find_map(|message: serde_json::Value| {
+    let built_path = messages.flatten().find_map(|message: serde_json::Value| {
         let program = Path::new(message.get("executable")?.as_str()?);
         program
             .ends_with("tally")
             .then(|| program.with_file_name(""))
     });
-    built.context("Cargo has not built `tally`")
+    built_path.context("Cargo has not built `tally`")
 }
 
 fn run(command: &mut Command) -> anyhow::Result<Vec<u8>> {

@@ -53,11 +53,11 @@ pub fn thread_switches(process: u32) -> anyhow::Result<BTreeMap<String, u64>> {
 fn switches_of(status: &str) -> Option<(&str, u64)> {
     let field = |name| status.lines().find_map(|line| line.strip_prefix(name));
     let count = |name| field(name)?.trim().parse::<u64>().ok();
-    let waited = count("voluntary_ctxt_switches:")?;
+    let voluntary_switches = count("voluntary_ctxt_switches:")?;
     let name = field("Name:")?.trim();
     Some((
         name,
-        waited.checked_add(count("nonvoluntary_ctxt_switches:")?)?,
+        voluntary_switches.checked_add(count("nonvoluntary_ctxt_switches:")?)?,
     ))
 }
 

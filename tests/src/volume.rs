@@ -67,19 +67,19 @@ impl Volume {
             .create(true)
             .append(true)
             .open(path.join("ballast"))?;
-        let mut most = u64::MAX;
-        while most >= BLOCK {
+        let mut max_bytes = u64::MAX;
+        while max_bytes >= BLOCK {
             let free = statvfs(&path)?;
             let excess = (free.f_bavail * free.f_frsize).saturating_sub(leave);
-            let wanted = excess.min(most);
-            if wanted < BLOCK {
+            let chunk_bytes = excess.min(max_bytes);
+            if chunk_bytes < BLOCK {
                 break;
             }
             let end = ballast.metadata()?.len();
             // The file system needs some space itself, for the metadata of the file.
-            match fallocate(&ballast, FallocateFlags::empty(), end, wanted) {
+            match fallocate(&ballast, FallocateFlags::empty(), end, chunk_bytes) {
                 Ok(()) => {}
-                Err(rustix::io::Errno::NOSPC) => most = wanted / 2,
+                Err(rustix::io::Errno::NOSPC) => max_bytes = chunk_bytes / 2,
                 Err(error) => return Err(error).context("allocate space"),
             }
         }
@@ -93,22 +93,22 @@ impl Volume {
 
     /// Makes all further writes fail, as after a disk error.
     pub fn fail_writes(&self) -> anyhow::Result<()> {
-        self.inside(&["mount", "-o", "remount,abort"], &self.folder)
+        self.run_inside(&["mount", "-o", "remount,abort"], &self.folder)
     }
 
     /// Repairs the file system and mounts it again, as an operator does after replacing the disk. No process may be
     /// using it.
     pub fn repair(&self) -> anyhow::Result<()> {
-        self.inside(&["umount"], &self.folder)?;
-        let examined = self.command(&["e2fsck", "-fy"]).arg(&self.image).output()?;
+        self.run_inside(&["umount"], &self.folder)?;
+        let fsck_output = self.command(&["e2fsck", "-fy"]).arg(&self.image).output()?;
         // Exit code 1 means that errors were corrected.
         ensure!(
-            matches!(examined.status.code(), Some(0 | 1)),
+            matches!(fsck_output.status.code(), Some(0 | 1)),
             "e2fsck: {}",
-            String::from_utf8_lossy(&examined.stdout)
+            String::from_utf8_lossy(&fsck_output.stdout)
         );
         let image = self.image.display().to_string();
-        self.inside(&["mount", "-o", "loop", &image], &self.folder)
+        self.run_inside(&["mount", "-o", "loop", &image], &self.folder)
     }
 
     /// The path of the mounted folder for this program, which is outside the namespace.
@@ -118,7 +118,7 @@ impl Volume {
         PathBuf::from(path)
     }
 
-    fn inside(&self, words: &[&str], path: &Path) -> anyhow::Result<()> {
+    fn run_inside(&self, words: &[&str], path: &Path) -> anyhow::Result<()> {
         run(self.command(words).arg(path))
     }
 

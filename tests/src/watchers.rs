@@ -139,8 +139,8 @@ impl Watchers {
 
     /// The watchers that run, each with the address of its health page.
     pub fn running(&self) -> impl Iterator<Item = (&Monitoring, SocketAddr)> {
-        let running = self.canaries.keys();
-        running.filter_map(|node| Some((self.machines.get(node)?, *self.pages.get(node)?)))
+        let running_nodes = self.canaries.keys();
+        running_nodes.filter_map(|node| Some((self.machines.get(node)?, *self.pages.get(node)?)))
     }
 
     /// Lets all programs continue after this one ends, and returns their ids.

@@ -116,7 +116,7 @@ impl Monitoring {
         config: &str,
     ) -> anyhow::Result<Self> {
         let clock = Arc::clone(&inbox.clock);
-        let heard = inbox.notifications.subscribe();
+        let notifications = inbox.notifications.subscribe();
         let (address, server) = listen(inbox).await?;
         let [prometheus, alertmanager] = ports::reserve(2)?
             .try_into()
@@ -127,7 +127,7 @@ impl Monitoring {
             prometheus,
             client: Client::builder().build()?,
             clock,
-            notifications: heard,
+            notifications,
             folder: folder.to_owned(),
             alertmanager,
             processes: Vec::new(),
@@ -197,22 +197,23 @@ impl Monitoring {
     pub async fn wait_for_alert(
         &self,
         what: &str,
-        patience: Duration,
+        wait_limit: Duration,
         is_expected: impl Fn(&Notification) -> bool,
     ) -> anyhow::Result<Notification> {
-        let mut heard = self.notifications.clone();
-        let arrived = heard.wait_for(|heard| heard.iter().any(&is_expected));
-        let arrived = timeout(patience, arrived).await;
-        let arrived = arrived.with_context(|| format!("waited {patience:?} for {what}"))??;
-        let first = arrived.iter().find(|heard| is_expected(heard)).cloned();
+        let mut notifications = self.notifications.clone();
+        let arrival =
+            notifications.wait_for(|notifications| notifications.iter().any(&is_expected));
+        let arrival = timeout(wait_limit, arrival).await;
+        let arrival = arrival.with_context(|| format!("waited {wait_limit:?} for {what}"))??;
+        let first = arrival.iter().find(|it| is_expected(it)).cloned();
         first.context("the alert has disappeared")
     }
 
     /// Waits until Prometheus reaches this many nodes and no alert is active.
-    pub async fn wait_until_quiet(&self, nodes: usize, patience: Duration) -> anyhow::Result<()> {
+    pub async fn wait_until_quiet(&self, nodes: usize, wait_limit: Duration) -> anyhow::Result<()> {
         let all_up = format!("count(up{{job=\"tally\"}} == 1) == {nodes}");
         let active_alerts = "ALERTS{alertname!=\"Watchdog\"}";
-        let quiet = async {
+        let quiet_wait = async {
             loop {
                 if let (Ok(up), Ok(active_alerts)) =
                     (self.query(&all_up).await, self.query(active_alerts).await)
@@ -224,8 +225,8 @@ impl Monitoring {
                 sleep(POLL_INTERVAL).await;
             }
         };
-        let waited = timeout(patience, quiet).await;
-        waited.with_context(|| format!("after {patience:?} something is still wrong"))
+        let wait = timeout(wait_limit, quiet_wait).await;
+        wait.with_context(|| format!("after {wait_limit:?} something is still wrong"))
     }
 
     /// The current result of a Prometheus query.
@@ -256,11 +257,11 @@ async fn listen(inbox: AlertInbox) -> anyhow::Result<(SocketAddr, AbortOnDropHan
     let routes = axum::Router::new()
         .route("/{receiver}", post(receive_webhook))
         .with_state(inbox);
-    let serving = tokio::spawn(async move {
+    let server = tokio::spawn(async move {
         // The task ends when its handle is dropped.
         let _ = axum::serve(listener, routes).await;
     });
-    Ok((address, AbortOnDropHandle::new(serving)))
+    Ok((address, AbortOnDropHandle::new(server)))
 }
 
 async fn receive_webhook(
@@ -282,7 +283,7 @@ async fn receive_webhook(
     });
     inbox
         .notifications
-        .send_modify(|heard| heard.extend(alerts));
+        .send_modify(|notifications| notifications.extend(alerts));
 }
 
 /// Writes Prometheus's configuration: the files of `ops/`, with the addresses of this cluster.
@@ -298,19 +299,19 @@ fn configure_prometheus(
         let rules = rules?;
         fs::copy(rules.path(), folder.join("rules").join(rules.file_name()))?;
     }
-    let mut shipped = fs::read_to_string(ops.join(config))?;
-    let here = folder.display().to_string();
-    for (placeholder, here) in [
-        (TARGETS_FOLDER, here),
+    let mut config_text = fs::read_to_string(ops.join(config))?;
+    let local_value = folder.display().to_string();
+    for (placeholder, local_value) in [
+        (TARGETS_FOLDER, local_value),
         (ALERTMANAGER_ADDRESS, alertmanager.to_string()),
     ] {
         ensure!(
-            shipped.contains(placeholder),
+            config_text.contains(placeholder),
             "{config} lacks `{placeholder}`"
         );
-        shipped = shipped.replace(placeholder, &here);
+        config_text = config_text.replace(placeholder, &local_value);
     }
-    fs::write(folder.join("prometheus.yml"), shipped)?;
+    fs::write(folder.join("prometheus.yml"), config_text)?;
     let targets = cluster.ordinals().into_iter().zip(&cluster.keyed_election.plan.nodes).map(|(node, plan)| {
         let address = cluster.operations_address(node)?.to_string();
         Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))

@@ -333,23 +333,32 @@ impl NewElection {
     }
 }
 
-fn print_result(output: Output, created: &KeyedElection, written: &WrittenPaths) -> CliResult {
+fn print_result(
+    output: Output,
+    keyed_election: &KeyedElection,
+    written: &WrittenPaths,
+) -> CliResult {
     let folder = written.folder.display();
-    let nodes = created.plan.nodes.iter().map(|node| node.api.to_string());
+    let nodes = keyed_election
+        .plan
+        .nodes
+        .iter()
+        .map(|node| node.api.to_string());
     let facts = Facts::default()
-        .with("election", created.plan.election.as_str())
-        .with("kind", created.plan.kind.to_string())
-        .with("fingerprint", created.fingerprint.to_string())
-        .with("genesis", b64::encode_hash(&created.genesis))
-        .with("units", created.units.len())
+        .with("election", keyed_election.plan.election.as_str())
+        .with("kind", keyed_election.plan.kind.to_string())
+        .with("fingerprint", keyed_election.fingerprint.to_string())
+        .with("genesis", b64::encode_hash(&keyed_election.genesis))
+        .with("units", keyed_election.units.len())
         .with("folder", &written.folder)
         .with("nodes", nodes.collect::<Vec<_>>())
         .with("node_configs", &written.node_configs);
     output.result("tally.election/v1", &facts, || {
-        let Plan { election, kind, .. } = &created.plan;
-        let precincts = caucus::counted(created.plan.roster.real_units().count(), "precinct");
-        let nodes = created.plan.nodes.len();
-        let fingerprint = &created.fingerprint;
+        let Plan { election, kind, .. } = &keyed_election.plan;
+        let precincts =
+            caucus::counted(keyed_election.plan.roster.real_units().count(), "precinct");
+        let nodes = keyed_election.plan.nodes.len();
+        let fingerprint = &keyed_election.fingerprint;
         format!("{election} ({kind}), {precincts}, {nodes} nodes\nfingerprint {fingerprint}")
     })?;
     output.say(&format!(
@@ -359,7 +368,7 @@ fn print_result(output: Output, created: &KeyedElection, written: &WrittenPaths)
         shell::path(format!("{folder}/tally.env")),
         shell::path(format!("{folder}/keys/admin/admin-1.key")),
     ));
-    if created.plan.rules.has_embargo() {
+    if keyed_election.plan.rules.has_embargo() {
         let key = shell::path(format!("{folder}/keys/reader/reader-1.key"));
         output.say(&format!(
             "  to read unpublished figures: export TALLY_READ_KEY={key}"
@@ -398,8 +407,8 @@ fn fetch_failure(error: &FetchError) -> CliError {
 
 impl ShowFingerprint {
     fn run(self, output: Output) -> CliResult {
-        let opened = trust::open_bundle(&self.trust)?;
-        let genesis = opened.election.genesis();
+        let verified_election = trust::open_bundle(&self.trust)?;
+        let genesis = verified_election.election.genesis();
         let fingerprint = Fingerprint::of(*genesis);
         let facts = Facts::default()
             .with("fingerprint", fingerprint.to_string())

@@ -155,8 +155,10 @@ mod tests {
     #[test]
     fn groups_list_every_command_once() {
         for command in Cli::command().get_subcommands() {
-            let listed = SECTIONS.iter().flat_map(|(_, names)| names.split(' '));
-            let times = listed.filter(|name| *name == command.get_name()).count();
+            let listed_commands = SECTIONS.iter().flat_map(|(_, names)| names.split(' '));
+            let times = listed_commands
+                .filter(|name| *name == command.get_name())
+                .count();
             assert_eq!(times, 1, "{command}");
         }
     }

@@ -197,22 +197,22 @@ impl Generator<'_, '_> {
     fn merge_precincts(&mut self) -> Result<(), Error> {
         let from = self.next_precinct()?;
         let county = self.county_of(&from);
-        let into = loop {
-            let into = self.next_precinct()?;
-            if self.county_of(&into) == county {
-                break into;
+        let target_unit = loop {
+            let target_unit = self.next_precinct()?;
+            if self.county_of(&target_unit) == county {
+                break target_unit;
             }
         };
         let delegates_of = |unit: &UnitId| {
             let size = self.roster.unit(unit).and_then(Unit::size);
             size.map_or(Delegates::ZERO, Delegates::of_sum)
         };
-        let delegates = delegates_of(&from).checked_add(delegates_of(&into));
+        let delegates = delegates_of(&from).checked_add(delegates_of(&target_unit));
         let delegates = delegates.ok_or(Error::UnsuitableNight)?;
         self.void("met with another precinct", &from)?;
         let merge = RosterEdit::Merge {
             from,
-            into,
+            into: target_unit,
             delegates,
         };
         self.edit_roster("two precincts merged", merge)

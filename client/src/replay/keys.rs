@@ -24,12 +24,12 @@ pub struct Keys {
 }
 
 impl From<KeyedElection> for Keys {
-    fn from(keyed: KeyedElection) -> Keys {
+    fn from(keyed_election: KeyedElection) -> Keys {
         Keys {
-            election: keyed.plan.election,
-            genesis: keyed.genesis,
-            people: keyed.people,
-            units: keyed.units,
+            election: keyed_election.plan.election,
+            genesis: keyed_election.genesis,
+            people: keyed_election.people,
+            units: keyed_election.units,
         }
     }
 }

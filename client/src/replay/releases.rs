@@ -36,9 +36,9 @@ fn compare(
     snapshot: &Snapshot,
 ) -> Result<Vec<String>, Error> {
     let mut mismatches = Vec::new();
-    let mut check = |area: &str, group: &GroupId, published: String, ours: String| {
-        if published != ours {
-            let figures = format!("published {published}, here {ours}");
+    let mut check = |area: &str, group: &GroupId, published: String, computed: String| {
+        if published != computed {
+            let figures = format!("published {published}, here {computed}");
             mismatches.push(format!("{area} {group}: {figures}"));
         }
     };
@@ -46,22 +46,22 @@ fn compare(
     for (id, published) in &snapshot.units {
         let (Some(unit), Some(sheet)) = (roster.unit(id), replayer.sheet(id)?) else {
             for group in published.cells.keys() {
-                let ours = caucus::Standing::NotReported.in_words().to_owned();
-                check(id.as_str(), group, "reported".to_owned(), ours);
+                let computed = caucus::Standing::NotReported.in_words().to_owned();
+                check(id.as_str(), group, "reported".to_owned(), computed);
             }
             continue;
         };
         let sdes = unit_sdes(unit, &sheet, &totals, roster, rules);
         for (group, cell) in &published.cells {
             let sde = sdes.get(group).map(|sde| sde.decimal(4));
-            let ours = format!(
+            let computed = format!(
                 "{}/{}/{}",
                 sheet.number(ColumnId::FIRST, Some(group)),
                 sheet.number(ColumnId::FINAL, Some(group)),
                 sde.unwrap_or_default()
             );
-            let theirs = format!("{}/{}/{}", cell.first, cell.last, cell.sde);
-            check(id.as_str(), group, theirs, ours);
+            let published_text = format!("{}/{}/{}", cell.first, cell.last, cell.sde);
+            check(id.as_str(), group, published_text, computed);
         }
     }
     let rows = replayer.results()?.map(|results| results.statewide);
@@ -78,8 +78,8 @@ fn compare(
         let counts =
             alignments.map(|it| (row.sum_of(rules, &it.first), row.sum_of(rules, &it.last)));
         let (own_first, own_last) = counts.unwrap_or_default();
-        let ours = format!("{own_first}/{own_last}");
-        check("statewide", group, format!("{first}/{last}"), ours);
+        let computed = format!("{own_first}/{own_last}");
+        check("statewide", group, format!("{first}/{last}"), computed);
     }
     Ok(mismatches)
 }

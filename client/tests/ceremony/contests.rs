@@ -100,8 +100,8 @@ fn amend_and_roster_name_contests_and_sheets() {
     stage.tally(
         "election new --development night --roster caucus/roster.txt --rules caucus/rules.txt",
     );
-    let shown = stage.tally("election show --bundle night/bundle");
-    assert_eq!(shown[0]["sheets"][1], "mayor (2 precincts): gov, mayor");
+    let summary = stage.tally("election show --bundle night/bundle");
+    assert_eq!(summary[0]["sheets"][1], "mayor (2 precincts): gov, mayor");
     let amend = "election amend";
     let add = "roster add east --name East --county alder";
     let cases = [

@@ -70,10 +70,10 @@ fn one_command_sets_up_a_nodes_folder_and_never_twice() {
         full_fingerprint.as_str()
     );
 
-    let again = stage.refusal_of(&install);
+    let second_refusal = stage.refusal_of(&install);
     assert!(
-        again.contains("exists") && again.contains("nothing was changed"),
-        "{again}"
+        second_refusal.contains("exists") && second_refusal.contains("nothing was changed"),
+        "{second_refusal}"
     );
 }
 
@@ -101,14 +101,14 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
 
     std::fs::copy(stage.path("n3/cosigner.key"), stage.path("n2/cosigner.key")).unwrap();
     std::fs::copy(stage.path("n2/api.key"), stage.path("n2/peer.key")).unwrap();
-    let both = stage.refusal_of(&install);
+    let refusal = stage.refusal_of(&install);
     assert!(
-        both.contains("`cosigner.key` is not the key on the manifest's line of n2"),
-        "{both}"
+        refusal.contains("`cosigner.key` is not the key on the manifest's line of n2"),
+        "{refusal}"
     );
     assert!(
-        both.contains("`peer.crt` cannot be used: the key belongs to another"),
-        "{both}"
+        refusal.contains("`peer.crt` cannot be used: the key belongs to another"),
+        "{refusal}"
     );
 
     stage.write("other", "another passphrase\n");
@@ -130,8 +130,8 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
             .refusal_of(&stranger)
             .contains("the manifest has no node `n7`")
     );
-    let left = std::fs::read_dir(stage.path("root/etc/tally")).unwrap();
-    assert_eq!(left.count(), 0);
+    let remaining_files = std::fs::read_dir(stage.path("root/etc/tally")).unwrap();
+    assert_eq!(remaining_files.count(), 0);
 }
 
 /// Certbot runs its deploy hook with the folder of the new files in an environment variable.
@@ -190,8 +190,8 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
         );
         assert_eq!(mode(&path), 0o640);
     }
-    let left = std::fs::read_dir(stage.path("root/etc/tally/n2")).unwrap();
-    assert_eq!(left.count(), 9);
+    let remaining_files = std::fs::read_dir(stage.path("root/etc/tally/n2")).unwrap();
+    assert_eq!(remaining_files.count(), 9);
 }
 
 /// If the second pair of files is not valid, the first one is not installed either.

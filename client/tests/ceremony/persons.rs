@@ -506,7 +506,7 @@ fn search_powers(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&
     let first = start.public_state();
     let mut powers = BTreeSet::new();
     let mut queue = VecDeque::from([(start.clone(), 0)]);
-    let mut known = BTreeSet::new();
+    let mut visited = BTreeSet::new();
     while let Some((night, depth)) = queue.pop_front() {
         let before = night.public_state();
         for next in night.next_states(keys, None) {
@@ -537,7 +537,7 @@ fn search_powers(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&
                     .into_iter()
                     .filter_map(|(power, is_found)| is_found.then_some(power)),
             );
-            if depth + 1 < max_depth && known.insert(next.state_key()) {
+            if depth + 1 < max_depth && visited.insert(next.state_key()) {
                 queue.push_back((next, depth + 1));
             }
         }
@@ -573,10 +573,10 @@ fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
         assert_eq!(powers, stated_powers(person), "{person}");
     }
     assert_eq!(election.powers_of(&election.observer), BTreeSet::new());
-    let both = election.powers_of(&[&organiser[..], holder].concat());
+    let joint_powers = election.powers_of(&[&organiser[..], holder].concat());
     assert!(
-        both.is_disjoint(&certifying_powers),
-        "a key holder who prints: {both:?}"
+        joint_powers.is_disjoint(&certifying_powers),
+        "a key holder who prints: {joint_powers:?}"
     );
     let two_holders = election.powers_of(&election.holders[..2].concat());
     assert!(
@@ -604,11 +604,13 @@ fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
     assert!(election.night.after_leaf(&call, &operators).is_none());
 
     // A stranger has called first, and has fooled two reviewers. The chair's phone has not seen that.
-    let fooled = election.night.after_act(cards, "call");
+    let after_false_call = election.night.after_act(cards, "call");
     let (_, kind, lines) = election.night.acts().swap_remove(0);
-    let agreed = fooled.after_act(&election.holders[0], "false entry");
-    let accepted = fooled.after_act(cards, "hold").after_act(cards, "accept");
-    for night in [&fooled, &agreed, &accepted] {
+    let after_false_entry = after_false_call.after_act(&election.holders[0], "false entry");
+    let after_acceptance = after_false_call
+        .after_act(cards, "hold")
+        .after_act(cards, "accept");
+    for night in [&after_false_call, &after_false_entry, &after_acceptance] {
         assert_eq!(night.public_state().standing, Standing::ReportedOnce);
         let reported = night
             .after_leaf(&night.leaf(kind, &lines), &[&chair[0].1])

@@ -27,8 +27,8 @@ fn stage(passphrases: &[&str]) -> CeremonyStage {
 }
 
 fn run_json(stage: &CeremonyStage, line: &str) -> Value {
-    let [only] = stage.tally(line).try_into().unwrap();
-    only
+    let [answer] = stage.tally(line).try_into().unwrap();
+    answer
 }
 
 fn shell(stage: &CeremonyStage, script: &str) -> String {
@@ -51,9 +51,12 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     assert_eq!(plain, "live/backup-reader.key\nlive/canary.key\n");
     let sheets = shell(&stage, "pdftotext live/print/sheets.pdf -");
     assert!(sheets.contains("Reporting sheet") && !sheets.contains("REHEARSAL"));
-    let shown = run_json(&stage, "election show --bundle live/bundle");
-    assert_eq!(shown["kind"], "live");
-    assert_eq!(shown["versions"][0]["opens"], "2099-02-01T01:00:00Z");
+    let election_json = run_json(&stage, "election show --bundle live/bundle");
+    assert_eq!(election_json["kind"], "live");
+    assert_eq!(
+        election_json["versions"][0]["opens"],
+        "2099-02-01T01:00:00Z"
+    );
 
     let install = "node install n1 --host 127.0.9.1 --from live/machines/n1 --bundle live/machines/n1/bundle --root root";
     let issue = "cert issue n5 --ca live/ca --election poll --id n5 --ordinal 5";
@@ -90,19 +93,19 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
 #[test]
 fn setup_refuses_a_release_before_the_opening_and_gives_backups_a_reader() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
-    let early = format!("{SETUP} --first-results 2099-01-31T18:00-06:00");
+    let early_command = format!("{SETUP} --first-results 2099-01-31T18:00-06:00");
     assert!(
         stage
-            .refusal_of(&early)
+            .refusal_of(&early_command)
             .contains("before the election opens")
     );
-    let later = format!("{SETUP_AGAIN} --first-results 9pm");
-    assert_eq!(run_json(&stage, &later)["next"], "machines");
+    let later_command = format!("{SETUP_AGAIN} --first-results 9pm");
+    assert_eq!(run_json(&stage, &later_command)["next"], "machines");
     assert_eq!(run_json(&stage, SETUP)["next"], "machines");
-    let shown = run_json(&stage, "election show --bundle live/bundle").to_string();
+    let election_json = run_json(&stage, "election show --bundle live/bundle").to_string();
     assert!(
-        shown.contains("January 31, 2099, 9:00 PM") && shown.contains("1 reader"),
-        "{shown}"
+        election_json.contains("January 31, 2099, 9:00 PM") && election_json.contains("1 reader"),
+        "{election_json}"
     );
     assert!(
         stage
@@ -150,15 +153,15 @@ fn setup_protects_older_rules_and_keeps_what_options_chose() {
     };
     assert_eq!(header_after(&setup), "embargo,safeguards,level 5");
     let time = "first-results 2099-01-31T21:00-06:00";
-    let timed = format!("{time},embargo,safeguards,level 5");
+    let timed_flags = format!("{time},embargo,safeguards,level 5");
     assert_eq!(
         header_after(&format!("{SETUP_AGAIN} --first-results 9pm")),
-        timed
+        timed_flags
     );
-    assert_eq!(header_after(&setup), timed);
+    assert_eq!(header_after(&setup), timed_flags);
     let older = stage.text("live/rules.txt").replace("level 5\n", "");
     stage.write("live/rules.txt", &older);
-    assert_eq!(header_after(SETUP_AGAIN), timed);
+    assert_eq!(header_after(SETUP_AGAIN), timed_flags);
     assert_eq!(
         header_after(&format!("{setup} --no-embargo --no-safeguards")),
         time
@@ -243,16 +246,16 @@ fn signers_read_that_there_is_no_embargo() {
 #[test]
 fn setup_takes_keys_and_signatures_from_another_computer() {
     let stage = stage(&["here/ana", "here/machines", "home/ben"]);
-    let waiting = run_json(&stage, SETUP);
-    assert_eq!([&waiting["next"], &waiting["who"]], ["holder-keys", "Ben"]);
+    let answer = run_json(&stage, SETUP);
+    assert_eq!([&answer["next"], &answer["who"]], ["holder-keys", "Ben"]);
     shell(&stage, "mv live/holders/ben ben");
     stage.tally(SETUP_AT_HOME);
-    let waiting = run_json(
+    let answer = run_json(
         &stage,
         &format!("{SETUP_AGAIN} --hand-in ben/public-ben.txt"),
     );
     assert_eq!(
-        [&waiting["next"], &waiting["who"]],
+        [&answer["next"], &answer["who"]],
         ["signatures", "1 of Ben"]
     );
     let sign_at_home = || {
@@ -296,9 +299,11 @@ fn setup_refuses_unusable_answers_before_it_writes() {
 #[test]
 fn rehearse_says_how_to_install_a_missing_node() {
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
-    let alone = folder.path().join("tally");
-    fs::hard_link(env!("CARGO_BIN_EXE_tally"), &alone).unwrap();
-    let tally = Program::new(alone).without_variables().folder(&folder);
+    let lone_program = folder.path().join("tally");
+    fs::hard_link(env!("CARGO_BIN_EXE_tally"), &lone_program).unwrap();
+    let tally = Program::new(lone_program)
+        .without_variables()
+        .folder(&folder);
     let answer = tally.arg("rehearse").run().exits(2);
     assert!(answer.stderr.contains("cargo install"));
     assert!(!folder.path().join("rehearsal").exists());
@@ -399,8 +404,13 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
 #[test]
 fn setup_prints_the_number_for_reports_only_on_cards_and_its_folder_can_move() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
-    let same = format!("{SETUP} --telephone +15155550199 --report-telephone 515-555-0199");
-    assert!(stage.refusal_of(&same).contains("also the public number"));
+    let command_with_same_number =
+        format!("{SETUP} --telephone +15155550199 --report-telephone 515-555-0199");
+    assert!(
+        stage
+            .refusal_of(&command_with_same_number)
+            .contains("also the public number")
+    );
     run_json(
         &stage,
         &format!("{SETUP} --telephone 515-555-0100 --report-telephone 515-555-0199"),

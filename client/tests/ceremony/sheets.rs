@@ -17,7 +17,7 @@ const A4: (pdf::Paper, f32, f32) = (pdf::Paper::A4, 37.5, 63.0);
 type Edges = [f32; 4];
 
 /// The code and the four marks, with the white around them.
-const KEPT_CLEAR: [Edges; 5] = [
+const RESERVED_AREAS: [Edges; 5] = [
     [360.0, -16.0, 508.0, 132.0],
     [-21.0, -21.0, 21.0, 21.0],
     [499.0, -21.0, 541.0, 21.0],
@@ -78,12 +78,12 @@ fn scan_qr_code(stage: &CeremonyStage, page: usize) -> Vec<String> {
 
 /// The words of a page from left to right. None leaves the sheet or touches another word, a mark or the code.
 fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Edges, String)> {
-    let listed = poppler(
+    let tsv = poppler(
         stage,
         &format!("pdftotext -tsv -f {page} -l {page} s.pdf -"),
     );
     let mut words: Vec<(Edges, String)> = Vec::new();
-    for line in String::from_utf8(listed)
+    for line in String::from_utf8(tsv)
         .unwrap()
         .lines()
         .filter(|line| line.starts_with("5\t"))
@@ -98,8 +98,8 @@ fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Ed
             x >= 0.0 && y >= -9.0 && edges[2] <= 520.0 && edges[3] <= 725.0,
             "{line}"
         );
-        let mut taken = words.iter().map(|word| word.0).chain(KEPT_CLEAR);
-        assert!(!taken.any(|other| overlap(edges, other)), "{line}");
+        let mut occupied_areas = words.iter().map(|word| word.0).chain(RESERVED_AREAS);
+        assert!(!occupied_areas.any(|other| overlap(edges, other)), "{line}");
         words.push((edges, fields[11].to_owned()));
     }
     words.sort_by(|one, other| one.0[0].total_cmp(&other.0[0]));
@@ -183,8 +183,8 @@ fn check_sheet(
         );
         assert!(code[2].starts_with(&format!("{page:02}{:02}", printed.page_count)));
         let text_in = |edges| -> String {
-            let inside = words.iter().filter(|word| overlap(word.0, edges));
-            inside.map(|word| word.1.as_str()).collect()
+            let words_inside = words.iter().filter(|word| overlap(word.0, edges));
+            words_inside.map(|word| word.1.as_str()).collect()
         };
         for (cell, edges) in cells(rules, &code[2]) {
             if let Some(group) = &cell.group {
@@ -227,14 +227,14 @@ fn sheet_with_64_groups_continues_on_further_pages() {
 
 #[test]
 fn sheet_fits_the_largest_form_with_the_longest_names() {
-    let long = "Wm. Howard-Muñoz ".repeat(6);
+    let long_name = "Wm. Howard-Muñoz ".repeat(6);
     let lines = |count, line: &dyn Fn(usize) -> String| (0..count).map(line).collect::<String>();
     let text = format!(
-        "precinct-tally/rules/v1\ntitle {long}x\n{}{}result c0\n{}{}",
-        lines(16, &|n| format!("room r{n} {long}r{n}\n")),
-        lines(8, &|n| format!("column c{n} {long}c{n}\n")),
+        "precinct-tally/rules/v1\ntitle {long_name}x\n{}{}result c0\n{}{}",
+        lines(16, &|n| format!("room r{n} {long_name}r{n}\n")),
+        lines(8, &|n| format!("column c{n} {long_name}c{n}\n")),
         lines(16, &|n| format!("must c0 + c1 <= r{n}\n")),
-        lines(12, &|n| format!("group g{n:02} {long}g{n}\n")),
+        lines(12, &|n| format!("group g{n:02} {long_name}g{n}\n")),
     );
     check_sheet(
         &ElectionRules::parse(&text).unwrap(),
@@ -292,7 +292,7 @@ fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
     let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let all = contest_rows(rules);
-    let mut rows_seen = 0;
+    let mut row_count = 0;
     let mut first_rows = Vec::new();
     for page in 1..=printed.page_count {
         let code = scan_qr_code(&stage, page);
@@ -300,15 +300,15 @@ fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
         assert_eq!(code[0], "TALLY2");
         let [first, rows, top, pitch, width] = [12..15, 15..17, 17..20, 20..22, 22..25]
             .map(|digits| code[2].get(digits).unwrap().parse::<u16>().unwrap());
-        assert_eq!(first, rows_seen);
-        rows_seen += rows;
+        assert_eq!(first, row_count);
+        row_count += rows;
         first_rows.push(all[usize::from(first)].0.clone());
         for (row, (name, cells)) in (0..rows).zip(&all[first.into()..]) {
             let text_in = |left: u16, right: u16| -> String {
                 let edges =
                     [left, top + row * pitch, right, top + (row + 1) * pitch].map(f32::from);
-                let inside = words.iter().filter(|word| overlap(word.0, edges));
-                inside.map(|word| word.1.as_str()).collect()
+                let words_inside = words.iter().filter(|word| overlap(word.0, edges));
+                words_inside.map(|word| word.1.as_str()).collect()
             };
             assert!(
                 name.split(' ').all(|word| text_in(0, 520).contains(word)),
@@ -323,7 +323,7 @@ fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
             }
         }
     }
-    assert_eq!(usize::from(rows_seen), all.len());
+    assert_eq!(usize::from(row_count), all.len());
     first_rows
 }
 
@@ -354,10 +354,10 @@ fn sheet_with_contests_divides_only_a_contest_that_is_longer_than_a_page() {
         check_contests(&contests_of(form, "", &[9, 9]), "c"),
         ["K0", "K1"]
     );
-    let long = "Wm. Howard-Muñoz ".repeat(6);
-    let first_rows = check_contests(&contests_of(form, &long, &[30, 2]), "c");
+    let long_name = "Wm. Howard-Muñoz ".repeat(6);
+    let first_rows = check_contests(&contests_of(form, &long_name, &[30, 2]), "c");
     assert!(
-        first_rows[1].starts_with(&format!("{long}G")),
+        first_rows[1].starts_with(&format!("{long_name}G")),
         "{first_rows:?}"
     );
 }

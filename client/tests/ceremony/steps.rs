@@ -179,11 +179,14 @@ fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
     }
     assert_eq!(stage.open(fingerprint).genesis(), election.genesis());
     // The same key cannot sign twice.
-    let again = stage.refusal_of(
+    let second_refusal = stage.refusal_of(
         "election sign one/manifest.authority-1.note --key authority-1.key \
          --passphrase-file passphrase --yes --out x.note",
     );
-    assert!(again.contains("has already signed it"), "{again}");
+    assert!(
+        second_refusal.contains("has already signed it"),
+        "{second_refusal}"
+    );
     let stranger = stage.refusal_of(
         "election sign one/manifest.txt --key admin-1.key --passphrase-file passphrase --yes \
          --out x.note",
@@ -208,11 +211,11 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
         line.split(' ').nth(3).unwrap().to_owned()
     };
     let first = stage.tally(&keygen("n1", "--passphrase-file passphrase"));
-    let carried = "--log-key n1/log.key --passphrase-file second";
-    let refusal = stage.refusal_of(&keygen("n2", carried));
+    let log_key_flags = "--log-key n1/log.key --passphrase-file second";
+    let refusal = stage.refusal_of(&keygen("n2", log_key_flags));
     assert!(refusal.contains("was not opened"), "{refusal}");
-    let opened = format!("{carried} --passphrase-file passphrase");
-    let second = stage.tally(&keygen("n2", &opened));
+    let flags_with_passphrase = format!("{log_key_flags} --passphrase-file passphrase");
+    let second = stage.tally(&keygen("n2", &flags_with_passphrase));
     assert_eq!(log_key(&first), log_key(&second));
     for (file, passphrase) in [("n2/log.key", "second"), ("n2/cosigner.key", "second")] {
         let key = keyfile::read(&stage.path(file)).unwrap();
@@ -227,14 +230,15 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
 
     let stage = CeremonyStage::new();
     stage.prepare();
-    let own = stage.tally("node keygen --id n7 --origin tally.example/caucus --out n7 --plain");
+    let own_keys =
+        stage.tally("node keygen --id n7 --origin tally.example/caucus --out n7 --plain");
     let machines = stage.text("machines.txt");
-    let line = own[0]["line"].as_str().unwrap();
+    let line = own_keys[0]["line"].as_str().unwrap();
     let nodes = machines.lines().filter(|line| line.starts_with("node 1 "));
     let nodes: Vec<&str> = nodes.chain([line]).collect();
     stage.write("machines.txt", &format!("{}\n", nodes.join("\n")));
-    let drafted = stage.run("election new --plan election.toml --out own");
-    let errors = drafted.exits(0).stderr;
+    let draft_output = stage.run("election new --plan election.toml --out own");
+    let errors = draft_output.exits(0).stderr;
     assert!(errors.contains("--log-key FILE"), "{errors}");
 }
 
@@ -299,8 +303,8 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
             .collect::<Vec<_>>()
             .join(" ")
     };
-    for who in [1, 2] {
-        stage.sign(&list("manifest.txt"), who, "--bundle bundle");
+    for signer in [1, 2] {
+        stage.sign(&list("manifest.txt"), signer, "--bundle bundle");
     }
     stage.tally(&format!(
         "election assemble {} {} --bundle bundle --out-bundle bundle",
@@ -323,16 +327,16 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
 fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
     let stage = CeremonyStage::new();
     let fingerprint = stage.create_election();
-    let same = stage.refusal_of("election next --plan election.toml --bundle bundle --out two");
-    assert!(same.contains("changes nothing"), "{same}");
+    let refusal = stage.refusal_of("election next --plan election.toml --bundle bundle --out two");
+    assert!(refusal.contains("changes nothing"), "{refusal}");
     let plan = stage.text("election.toml");
     stage.write("election.toml", &plan.replace("1:00 AM", "2:00 AM"));
     let printed = stage.tally("election next --plan election.toml --bundle bundle --out two");
     let changes = printed[0]["differences"].as_array().unwrap();
     assert_eq!(changes.len(), 1, "{changes:?}");
     assert!(changes[0].as_str().unwrap().starts_with("closes: "));
-    for who in [2, 3] {
-        stage.sign("two/manifest.txt", who, "--bundle bundle");
+    for signer in [2, 3] {
+        stage.sign("two/manifest.txt", signer, "--bundle bundle");
     }
     stage.tally(
         "election assemble two/manifest.authority-2.note two/manifest.authority-3.note \
@@ -349,12 +353,12 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
         "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes --out read.note",
     );
     let content = signed[0]["says"].to_string();
-    for shown in [
+    for expected_text in [
         "Iowa Democratic caucuses 2020",
         "telephone   none",
         "Joe Biden (biden)",
     ] {
-        assert!(content.contains(shown), "{content}");
+        assert!(content.contains(expected_text), "{content}");
     }
     for (file, remedy) in [
         ("roster.txt", "`tally roster` adds"),
@@ -420,10 +424,10 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
             .collect::<Vec<_>>()
     };
     assert_eq!(addresses("rehearsal"), addresses("live"));
-    let again = stage.refusal_of(
+    let second_refusal = stage.refusal_of(
         "election promote live --opens 100 --closes 200 --election next --origin tally.example/next --out next",
     );
-    assert!(again.contains("live already"), "{again}");
+    assert!(second_refusal.contains("live already"), "{second_refusal}");
 }
 
 /// With a printer that prints on both sides, the only sheet with two secrets has the chair's card and her own codes.

@@ -55,7 +55,7 @@ pub(super) fn cells(counts: &ClaimedFigures) -> Vec<String> {
 fn counts_need_the_contest_of_a_shared_name() {
     let (rules, roster) = election();
     let text = "id,Ash,Yes,Library levy: Yes,dues no\np1,1,2,3,4\np2,5,6,7,\n";
-    let (counts, unread) = read(&rules, &roster, text, None).unwrap();
+    let (counts, unread_rows) = read(&rules, &roster, text, None).unwrap();
     let expected = [
         "p1 votes dues.no 4",
         "p1 votes governor.ash 1",
@@ -63,7 +63,7 @@ fn counts_need_the_contest_of_a_shared_name() {
         "p2 votes levy.yes 7",
     ];
     assert_eq!(cells(&counts), expected);
-    assert_eq!(unread, ["Yes"]);
+    assert_eq!(unread_rows, ["Yes"]);
     assert!(
         counts.left_out[0]
             .why
@@ -110,8 +110,11 @@ fn template_has_the_cells_of_each_sheet() {
             .replace(",,", ",1,")
             .replace(",,", ",1,")
             .replace(",\n", ",1\n");
-        let (counts, unread) = read(&rules, &roster, &text, None).unwrap();
-        assert!(unread.is_empty() && counts.left_out.is_empty(), "{text}");
+        let (counts, unread_rows) = read(&rules, &roster, &text, None).unwrap();
+        assert!(
+            unread_rows.is_empty() && counts.left_out.is_empty(),
+            "{text}"
+        );
         counts
             .units
             .values()

@@ -43,9 +43,12 @@ fn comparison_orders_by_the_worth_of_moved_delegates() {
     let sheets = "a1,100,75,75,3,25,25,1\np1,100,55,63,3,30,37,1\np2,100,50,50,1,50,50,3\np3,80,40,49,2,20,31,2\n";
     let rows = results(&rules, &roster, &format!("{HEADER}{sheets}"));
     let published = PublishedSheets::of(&rules, &roster, Vec::new(), &rows).unwrap();
-    let own = "a1,,,,1,,,3\np1,,,62,,,38,\np2,,30,,,,,\np3,,,50,,,30,\n";
-    let comparison =
-        Comparison::of(&counts(&published, &format!("{HEADER}{own}")), &published).unwrap();
+    let own_rows = "a1,,,,1,,,3\np1,,,62,,,38,\np2,,30,,,,,\np3,,,50,,,30,\n";
+    let comparison = Comparison::of(
+        &counts(&published, &format!("{HEADER}{own_rows}")),
+        &published,
+    )
+    .unwrap();
     assert_eq!(
         effects(&comparison),
         [
@@ -71,11 +74,11 @@ fn comparison_completes_or_questions_one_candidates_delegates() {
         &format!("{HEADER}p1,100,55,63,3,30,37,1\n"),
     );
     let published = PublishedSheets::of(&rules, &roster, Vec::new(), &rows).unwrap();
-    for (own, effect, sums) in [
+    for (own_rows, effect, sums) in [
         ("p1,,,60,,,40,2\n", "p1: biden -0.50 yang +0.50", None),
         ("p1,,,,,,,2\n", "p1: yang +0.50", Some((4, 5))),
     ] {
-        let counts = counts(&published, &format!("{HEADER}{own}"));
+        let counts = counts(&published, &format!("{HEADER}{own_rows}"));
         let comparison = Comparison::of(&counts, &published).unwrap();
         assert_eq!(effects(&comparison), [effect]);
         assert_eq!(comparison.differing[0].effect.delegate_sums, sums);

@@ -38,8 +38,8 @@ fn counts_add_ways_and_party_lines_but_no_totals() {
 #[test]
 fn counts_leave_out_a_figure_that_lacks_a_usual_part() {
     let missing = "{4} the part `mail`, which most figures have, is missing";
-    for rest in ["Ash,Early,5", "Ash,Early,5;Ash,Mail,"] {
-        let rows = format!("Best,Early,30;Best,Mail,30;{rest}");
+    for other_rows in ["Ash,Early,5", "Ash,Early,5;Ash,Mail,"] {
+        let rows = format!("Best,Early,30;Best,Mail,30;{other_rows}");
         check(
             "candidate,mode,votes",
             &rows,
@@ -102,8 +102,8 @@ fn counts_keep_repeats_and_contradictions() {
 fn counts_leave_out_what_may_be_parts_or_not() {
     let header = "candidate,room,votes";
     let rows = "Best,East,30;Best,West,30";
-    let unclear = "{2, 3} rows for one figure differ in `room`";
-    check(header, rows, &[unclear, "room"]);
+    let ambiguity_message = "{2, 3} rows for one figure differ in `room`";
+    check(header, rows, &[ambiguity_message, "room"]);
     let namesakes = "{2, 3} rows for one figure differ in `candidate`";
     let rows = "Ann Ash,Blue,30;Ed Ash,Green,2";
     check("candidate,party,votes", rows, &[namesakes]);

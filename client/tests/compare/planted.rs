@@ -10,7 +10,7 @@ use testkit::{Night, NightKind, NightSize, Random};
 use super::{counts, unit_result};
 
 /// Cells with the published figure and the campaign's.
-type Slips = BTreeSet<(UnitId, Cell, u64, u64)>;
+type Mistakes = BTreeSet<(UnitId, Cell, u64, u64)>;
 
 #[test]
 fn comparison_lists_exactly_the_planted_cells_in_iowa() {
@@ -36,9 +36,9 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
         .collect();
     let published = PublishedSheets::of(&night.rules, &night.roster, Vec::new(), &rows).unwrap();
     for &seed in seeds {
-        let (file, planted) = copy_with_slips(&night, seed);
+        let (file, planted_mistakes) = copy_with_slips(&night, seed);
         let comparison = Comparison::of(&counts(&published, &file), &published).unwrap();
-        let listed = comparison.differing.iter().flat_map(|unit| {
+        let listed_mistakes = comparison.differing.iter().flat_map(|unit| {
             unit.cells.iter().map(|it| {
                 (
                     unit.unit.id.clone(),
@@ -48,21 +48,23 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
                 )
             })
         });
-        let listed: Slips = listed.collect();
+        let listed_mistakes: Mistakes = listed_mistakes.collect();
         assert_eq!(
-            listed.symmetric_difference(&planted).next(),
+            listed_mistakes
+                .symmetric_difference(&planted_mistakes)
+                .next(),
             None,
             "file {seed}"
         );
         assert_eq!(comparison.unit_count, 1765);
-        assert!(planted.len() * 25 > comparison.cell_count);
+        assert!(planted_mistakes.len() * 25 > comparison.cell_count);
     }
 }
 
 /// Each file has its own order of columns. Every second one has names instead of ids.
-fn copy_with_slips(night: &Night, seed: u64) -> (String, Slips) {
+fn copy_with_slips(night: &Night, seed: u64) -> (String, Mistakes) {
     let mut random = Random::new(seed);
-    let mut slips = Slips::new();
+    let mut mistakes = Mistakes::new();
     let has_ids = seed.is_multiple_of(2);
     let mut cells: Vec<Cell> = night.rules.cells().collect();
     random.shuffle(&mut cells);
@@ -102,13 +104,13 @@ fn copy_with_slips(night: &Night, seed: u64) -> (String, Slips) {
                 return right.to_string();
             }
             let wrong = right ^ random.between(1, 15);
-            slips.insert((unit.id.clone(), cell.clone(), right, wrong));
+            mistakes.insert((unit.id.clone(), cell.clone(), right, wrong));
             wrong.to_string()
         });
         table.write_record(figures).unwrap();
     }
     (
         String::from_utf8(table.into_inner().unwrap()).unwrap(),
-        slips,
+        mistakes,
     )
 }

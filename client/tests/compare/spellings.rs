@@ -75,7 +75,7 @@ Alder,Mill,School Board,,,Di Ash,70,6
 Alder,Mill,School Board (Vote for two),NA,,Al Elm,80,7
 Alder,Mill,School Board,,,Ballots Cast,100,9
 ";
-    let (counts, unread) = read(&rules, &roster, text, None).unwrap();
+    let (counts, unread_rows) = read(&rules, &roster, text, None).unwrap();
     let expected = [
         "p1 ballots - 100",
         "p1 votes board.ash 70",
@@ -85,7 +85,7 @@ Alder,Mill,School Board,,,Ballots Cast,100,9
         "p1 votes h13.oak 30",
     ];
     assert_eq!(cells(&counts), expected);
-    assert_eq!(unread, ["absentee"]);
+    assert_eq!(unread_rows, ["absentee"]);
     let causes = counts.left_out.iter().map(|it| it.why.as_str());
     let expected = [
         "the sheet has no line `Registered Voters`",

@@ -11,7 +11,7 @@ pub(super) fn read_as_lines(
     text: &str,
     sheet_column: Option<&str>,
 ) -> Vec<String> {
-    let (counts, unread) =
+    let (counts, unread_rows) =
         read(rules, &roster(), text, sheet_column).unwrap_or_else(|why| panic!("{text}: {why}"));
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
         cells
@@ -22,7 +22,7 @@ pub(super) fn read_as_lines(
         .left_out
         .iter()
         .map(|it| format!("{:?} {}", it.lines, it.why));
-    cells.chain(left_out).chain(unread).collect()
+    cells.chain(left_out).chain(unread_rows).collect()
 }
 
 #[test]

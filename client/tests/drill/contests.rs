@@ -42,12 +42,13 @@ fn plan_with_contests_has_every_kind_of_mistake_and_each_in_one_contest() {
         };
         assert!(typed.lists_cells_of(rules.of_unit(&unit.unit)), "{unit:?}");
         if mistake != Mistake::WrongPrecinct {
-            let wrong = rules
+            let wrong_contests = rules
                 .parts()
                 .filter(|it| typed.part(it) != unit.paper.part(it));
-            let wrong: Vec<_> = wrong.map(|it| it.contest().unwrap().id).collect();
-            assert_eq!(wrong.len(), 1, "{unit:?}");
-            with_mistakes.extend(wrong);
+            let wrong_contests: Vec<_> =
+                wrong_contests.map(|it| it.contest().unwrap().id).collect();
+            assert_eq!(wrong_contests.len(), 1, "{unit:?}");
+            with_mistakes.extend(wrong_contests);
         }
     }
     assert!(with_mistakes.len() >= 3, "{with_mistakes:?}");
@@ -117,10 +118,10 @@ fn generate_deals_several_marks_and_makes_seat_and_threshold_close() {
     board.sort_unstable();
     let ballots = sums[""];
     let yes = sums["bylaw.yes"];
-    let no = sums["bylaw.no"];
+    let no_votes = sums["bylaw.no"];
     assert!(board.iter().sum::<u64>() > ballots * 5 / 4, "{sums:?}");
     assert!(board[2] - board[1] < ballots / 100, "{sums:?}");
-    assert!(yes.abs_diff(2 * no) < ballots / 50, "{sums:?}");
+    assert!(yes.abs_diff(2 * no_votes) < ballots / 50, "{sums:?}");
     assert!(
         sums["house.best"] + sums["house.wu"] <= ballots / 2,
         "{sums:?}"

@@ -172,17 +172,17 @@ fn score_without_headquarters_has_all_contradictions_flagged_and_only_correction
 
 #[test]
 fn score_fails_the_system_for_an_unflagged_contradiction() {
-    let mut played = PlayedDrill::of(NightKind::Count);
-    let wrong = played
+    let mut drill = PlayedDrill::of(NightKind::Count);
+    let wrong_unit = drill
         .plan
         .units
         .iter()
         .find(|it| it.mistake == Some(Mistake::Contradiction));
-    let unit = &wrong.unwrap().unit.id;
-    for version in &mut played.records.units.get_mut(unit).unwrap().versions {
+    let unit = &wrong_unit.unwrap().unit.id;
+    for version in &mut drill.records.units.get_mut(unit).unwrap().versions {
         version.standing = Standing::ReportedOnce;
     }
-    let score = played.score();
+    let score = drill.score();
     assert_eq!(score.system, Verdict::Failed);
     assert_eq!(score.unflagged_contradictions, [unit.as_str()]);
     assert!(
@@ -195,9 +195,9 @@ fn score_fails_the_system_for_an_unflagged_contradiction() {
 
 #[test]
 fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
-    let mut played = PlayedDrill::of(NightKind::Count);
-    played.journal.0.truncate(1);
-    let score = played.score();
+    let mut drill = PlayedDrill::of(NightKind::Count);
+    drill.journal.0.truncate(1);
+    let score = drill.score();
     assert_eq!(
         (score.system, score.headquarters, score.units),
         (Verdict::Unfinished, Verdict::Unfinished, 1)
@@ -206,47 +206,47 @@ fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
         score
             .misses
             .iter()
-            .all(|miss| miss.unit == played.plan.units[0].unit.id.as_str())
+            .all(|miss| miss.unit == drill.plan.units[0].unit.id.as_str())
     );
 }
 
 #[test]
 fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
     for night_kind in NIGHT_KINDS {
-        let mut played = PlayedDrill::of(night_kind);
-        let export = played.export(None);
+        let mut drill = PlayedDrill::of(night_kind);
+        let export = drill.export(None);
         let differences = |records: &Records, csv: &str| {
             TotalsCheck::for_contest(records, None, csv.as_bytes()).differences
         };
-        assert_eq!(differences(&played.records, &export), [""; 0]);
+        assert_eq!(differences(&drill.records, &export), [""; 0]);
         for level in [",state,", ",county,"] {
-            assert!(!differences(&played.records, &export.replace(level, ",other,")).is_empty());
+            assert!(!differences(&drill.records, &export.replace(level, ",other,")).is_empty());
         }
-        assert!(!differences(&played.records, "").is_empty());
-        let shown = played
+        assert!(!differences(&drill.records, "").is_empty());
+        let shown_record = drill
             .records
             .units
             .values_mut()
             .find(|unit| unit.is_published && unit.current_figures().is_some());
-        shown.unwrap().is_published = false;
-        assert!(!differences(&played.records, &export).is_empty());
+        shown_record.unwrap().is_published = false;
+        assert!(!differences(&drill.records, &export).is_empty());
     }
 }
 
 #[test]
 fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
-    let mut played = PlayedDrill::of_night(super::contests::night());
-    assert_eq!(played.score().system, Verdict::Passed);
+    let mut drill = PlayedDrill::of_night(super::contests::night());
+    assert_eq!(drill.score().system, Verdict::Passed);
     let ids = ["governor", "house12", "house13", "levy"].map(ContestId::parse);
-    let exports = ids.map(|id| played.export(id));
+    let exports = ids.map(|id| drill.export(id));
     let wrong_totals = |records: &Records| {
         let checks = ids.iter().zip(&exports);
         let checks = checks.map(|(id, csv)| TotalsCheck::for_contest(records, *id, csv.as_bytes()));
         checks.reduce(TotalsCheck::merge).unwrap().differences
     };
-    assert_eq!(wrong_totals(&played.records), [""; 0]);
+    assert_eq!(wrong_totals(&drill.records), [""; 0]);
 
-    let before = played.score().contests;
+    let before = drill.score().contests;
     let loser = if before[3].current_leaders == ["No"] {
         "Yes"
     } else {
@@ -254,15 +254,15 @@ fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
     };
     let row = format!("levy.{}", loser.to_lowercase()).parse().unwrap();
     let cell = caucus::Cell::of(caucus::ColumnId::parse("votes").unwrap(), &row);
-    let mut units = played.records.units.values_mut();
+    let mut units = drill.records.units.values_mut();
     let unit = units.find(|it| it.is_published && it.current_figures().is_some());
     let figures = &mut unit.unwrap().versions.last_mut().unwrap().figures;
     *figures = figures.take().map(|sheet| sheet.with([(cell, 900_000)]));
-    let after = played.score().contests;
+    let after = drill.score().contests;
     assert_eq!(after[..3], before[..3]);
     assert_eq!(after[3].current_leaders, [loser]);
     assert_eq!(after[3].true_leaders, before[3].true_leaders);
-    let wrong = wrong_totals(&played.records);
+    let wrong = wrong_totals(&drill.records);
     assert_eq!(wrong.len(), 2, "{wrong:?}");
     assert!(
         wrong

@@ -95,10 +95,10 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
     }
     // Except for the partial tiles, the archive has exactly the last published files.
     let published = contents(last.path());
-    let mut kept = contents(copy.path());
-    kept.retain(|file| !published.contains(file));
-    let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).collect();
-    assert_eq!(kept, ["tile/1/000.p/1"]);
+    let mut kept_files = contents(copy.path());
+    kept_files.retain(|file| !published.contains(file));
+    let kept_files: Vec<&str> = kept_files.iter().map(|(path, _)| path.as_str()).collect();
+    assert_eq!(kept_files, ["tile/1/000.p/1"]);
     verify_folder(copy.path(), &fixture);
 }
 
@@ -134,11 +134,14 @@ async fn a_source_that_is_behind_shows_the_same_log() {
     write_log(&fixture, 300, new.path());
     let mut archive = open(new.path());
     let before = contents(new.path());
-    let behind = serve(old.path()).await;
-    let followed = archive.follow(&behind.source(), &election).await.unwrap();
+    let lagging_server = serve(old.path()).await;
+    let follow_result = archive
+        .follow(&lagging_server.source(), &election)
+        .await
+        .unwrap();
     assert!(
-        matches!(followed, ArchiveUpdate::Same { size } if size == TreeSize::new(100)),
-        "{followed:?}"
+        matches!(follow_result, ArchiveUpdate::Same { size } if size == TreeSize::new(100)),
+        "{follow_result:?}"
     );
     assert_eq!(contents(new.path()), before);
 }
@@ -149,9 +152,9 @@ async fn a_source_that_is_behind_shows_the_same_log() {
 async fn another_log_is_never_written_over_the_one_in_the_folder() {
     let fixture = fixture(20);
     let election = election(&fixture);
-    let ours = tempfile::tempdir().unwrap();
+    let own_folder = tempfile::tempdir().unwrap();
     let other = tempfile::tempdir().unwrap();
-    write_log(&fixture, 100, ours.path());
+    write_log(&fixture, 100, own_folder.path());
     for count in [301, 101, 61] {
         let mut writer = Writer::at(other.path());
         let mut index = 0;
@@ -163,8 +166,8 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
         });
         writer.finish(&fixture);
         let server = serve(other.path()).await;
-        let checkpoint = std::fs::read(ours.path().join(CHECKPOINT)).unwrap();
-        let error = open(ours.path())
+        let checkpoint = std::fs::read(own_folder.path().join(CHECKPOINT)).unwrap();
+        let error = open(own_folder.path())
             .follow(&server.source(), &election)
             .await
             .unwrap_err();
@@ -174,10 +177,10 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
         assert_eq!(fork.ours.to_bytes(), checkpoint);
         assert_eq!(fork.theirs.checkpoint().size, TreeSize::new(count - 1));
         assert_eq!(
-            std::fs::read(ours.path().join(CHECKPOINT)).unwrap(),
+            std::fs::read(own_folder.path().join(CHECKPOINT)).unwrap(),
             checkpoint
         );
-        verify_folder(ours.path(), &fixture);
+        verify_folder(own_folder.path(), &fixture);
     }
 }
 
@@ -188,8 +191,8 @@ async fn a_checkpoint_without_a_majority_is_not_followed() {
     let election = election(&fixture);
     let source_dir = tempfile::tempdir().unwrap();
     let signed = write_log(&fixture, 100, source_dir.path());
-    let stated = signed.checkpoint();
-    let cosigned_by_one = fixture.checkpoint(stated.size, stated.root, &[1]);
+    let checkpoint = signed.checkpoint();
+    let cosigned_by_one = fixture.checkpoint(checkpoint.size, checkpoint.root, &[1]);
     std::fs::write(
         source_dir.path().join(CHECKPOINT),
         cosigned_by_one.to_bytes(),

@@ -94,8 +94,8 @@ fn one_that_was_compressed_since_is_what_was_saved() {
     let fixture = fixture(20);
     let (_folder, file, inventory) = log_with_backup(&fixture, 300);
     let gzip = |file: &Path| {
-        let done = std::process::Command::new("gzip").arg(file).status();
-        assert!(done.unwrap().success());
+        let status = std::process::Command::new("gzip").arg(file).status();
+        assert!(status.unwrap().success());
         PathBuf::from(format!("{}.gz", file.display()))
     };
     let compressed = gzip(&file);
@@ -104,10 +104,10 @@ fn one_that_was_compressed_since_is_what_was_saved() {
         inventory
     );
     // A truncated or changed compressed file is refused as well.
-    let whole = std::fs::read(&compressed).unwrap();
-    std::fs::write(&file, &whole[..whole.len() / 2]).unwrap();
+    let original_bytes = std::fs::read(&compressed).unwrap();
+    std::fs::write(&file, &original_bytes[..original_bytes.len() / 2]).unwrap();
     assert_eq!(damage_of(&file).1, Damage::Truncated);
-    let mut flipped = whole;
+    let mut flipped = original_bytes;
     let middle = flipped.len() / 2;
     flipped[middle] ^= 1;
     std::fs::write(&file, flipped).unwrap();
@@ -119,7 +119,7 @@ fn one_that_was_compressed_since_is_what_was_saved() {
 fn a_flipped_bit_anywhere_is_refused_by_name() {
     let fixture = fixture(8);
     let (folder, file, inventory) = log_with_backup(&fixture, 300);
-    let whole = std::fs::read(&file).unwrap();
+    let original_bytes = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     let names: Vec<String> = std::iter::once("inventory".to_owned())
         .chain(inventory.files.iter().map(|item| item.path.clone()))
@@ -127,12 +127,12 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
         .map(|name| format!("`{name}`"))
         .collect();
     let sample = (0..1536)
-        .chain((1536..whole.len()).step_by(397))
-        .chain(whole.len() - 1024..whole.len());
+        .chain((1536..original_bytes.len()).step_by(397))
+        .chain(original_bytes.len() - 1024..original_bytes.len());
     let mut parts_hit = std::collections::BTreeSet::new();
     let mut flips = 0;
     for byte in sample {
-        let mut flipped = whole.clone();
+        let mut flipped = original_bytes.clone();
         flipped[byte] ^= 1 << (byte % 8);
         std::fs::write(&bad, &flipped).unwrap();
         let (part, _) = damage_of(&bad);
@@ -146,7 +146,7 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
     );
     println!(
         "{{\"backup_bytes\":{},\"flips\":{flips},\"parts_hit\":{}}}",
-        whole.len(),
+        original_bytes.len(),
         parts_hit.len()
     );
 }
@@ -155,16 +155,19 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
 fn a_cut_anywhere_is_refused_and_so_is_a_tail() {
     let fixture = fixture(8);
     let (folder, file, _) = log_with_backup(&fixture, 12);
-    let whole = std::fs::read(&file).unwrap();
+    let original_bytes = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
-    for length in (0..whole.len()).step_by(211).chain([whole.len() - 1]) {
-        std::fs::write(&bad, &whole[..length]).unwrap();
+    for length in (0..original_bytes.len())
+        .step_by(211)
+        .chain([original_bytes.len() - 1])
+    {
+        std::fs::write(&bad, &original_bytes[..length]).unwrap();
         let (part, damage) = damage_of(&bad);
         assert_eq!(damage, Damage::Truncated, "{length} bytes: {part}");
     }
-    let mut longer = whole;
-    longer.push(0);
-    std::fs::write(&bad, longer).unwrap();
+    let mut longer_bytes = original_bytes;
+    longer_bytes.push(0);
+    std::fs::write(&bad, longer_bytes).unwrap();
     assert_eq!(damage_of(&bad), ("`end`".to_owned(), Damage::TrailingBytes));
 }
 
@@ -173,7 +176,7 @@ fn a_cut_anywhere_is_refused_and_so_is_a_tail() {
 fn the_damage_is_said_as_what_it_is() {
     let fixture = fixture(8);
     let (folder, file, inventory) = log_with_backup(&fixture, 12);
-    let whole = std::fs::read(&file).unwrap();
+    let original_bytes = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     let inventory_blocks = inventory.text().len().div_ceil(512) + 1;
     let header_start = inventory_blocks * 512;
@@ -184,7 +187,7 @@ fn the_damage_is_said_as_what_it_is() {
         (header_start + 512, Damage::Contents),
         (padding_start, Damage::Padding),
     ] {
-        let mut flipped = whole.clone();
+        let mut flipped = original_bytes.clone();
         flipped[byte] ^= 1;
         std::fs::write(&bad, &flipped).unwrap();
         assert_eq!(damage_of(&bad), (name.clone(), damage));
@@ -196,8 +199,8 @@ fn a_file_that_is_there_is_not_written_over() {
     let fixture = fixture(8);
     let (folder, file, _) = log_with_backup(&fixture, 9);
     let before = std::fs::read(&file).unwrap();
-    let again = save(&fixture, &folder.path().join("log"), &file);
-    assert!(again.unwrap_err().to_string().contains("exists"));
+    let second_save = save(&fixture, &folder.path().join("log"), &file);
+    assert!(second_save.unwrap_err().to_string().contains("exists"));
     assert_eq!(std::fs::read(&file).unwrap(), before);
 }
 

@@ -42,8 +42,8 @@ fn verify_names_what_a_valid_log_does_not_prove() {
     assert!(text.contains("not checked: the pages and files"), "{text}");
     assert!(text.contains("the archive is unfinished"), "{text}");
 
-    let elsewhere = tempfile::tempdir().unwrap();
-    let bundle = elsewhere.path().join("bundle");
+    let other_folder = tempfile::tempdir().unwrap();
+    let bundle = other_folder.path().join("bundle");
     fs::rename(folder.path().join("bundle"), &bundle).unwrap();
     let command = tally().arg_line("log verify --from").arg(path);
     let text = command.arg("--bundle").arg(bundle).run().printed();
@@ -117,12 +117,12 @@ async fn verify_refuses_changed_content_in_such_a_copy() {
         ("tile/entries/001.p/44", "\nvotes ", "\nvoted "),
     ] {
         let file = folder.path().join(name);
-        let sound = fs::read(&file).unwrap();
+        let original_bytes = fs::read(&file).unwrap();
         replace_in(&file, old.as_bytes(), new.as_bytes());
         let text = verify(folder.path().to_str().unwrap(), &fixture, 10);
         assert!(text.contains(&format!("`{name}`")), "{text}");
         verify(&server.url, &fixture, 10);
-        fs::write(file, sound).unwrap();
+        fs::write(file, original_bytes).unwrap();
     }
 }
 
@@ -160,15 +160,15 @@ async fn verify_does_not_call_a_missing_or_short_file_invalid() {
         ("tile/entries/000", 20_000),
     ] {
         let file = folder.path().join(name);
-        let sound = fs::read(&file).unwrap();
-        fs::write(&file, &sound[..length]).unwrap();
+        let original_bytes = fs::read(&file).unwrap();
+        fs::write(&file, &original_bytes[..length]).unwrap();
         let text = verify(path, &fixture, 11);
         assert!(text.contains(&format!("`{name}` is cut short")), "{text}");
         verify(&server.url, &fixture, 3);
         fs::remove_file(&file).unwrap();
         let text = verify(path, &fixture, 11);
         assert!(text.contains(name) && !text.contains("try again"), "{text}");
-        fs::write(file, sound).unwrap();
+        fs::write(file, original_bytes).unwrap();
     }
     let text = verify(&format!("{path}/nowhere"), &fixture, 2);
     assert!(text.contains("cannot read"), "{text}");
@@ -183,11 +183,11 @@ fn verify_refuses_a_changed_size_and_a_longer_entry() {
         ("tile/entries/001.p/44", "\nvotes ", "\nvotes 1"),
     ] {
         let file = folder.path().join(name);
-        let sound = fs::read(&file).unwrap();
+        let original_bytes = fs::read(&file).unwrap();
         replace_in(&file, old.as_bytes(), new.as_bytes());
         let text = verify(folder.path().to_str().unwrap(), &fixture, 10);
         assert!(text.contains(&format!("`{name}`")), "{text}");
-        fs::write(file, sound).unwrap();
+        fs::write(file, original_bytes).unwrap();
     }
 }
 

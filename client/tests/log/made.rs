@@ -24,10 +24,10 @@ pub(crate) fn election(fixture: &Fixture) -> Election {
     Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap()
 }
 
-/// Calls `each` with `count` leaves in order: the manifest, every unit's report, and then repeated
+/// Calls `visit` with `count` leaves in order: the manifest, every unit's report, and then repeated
 /// corrections of every unit.
-pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut each: impl FnMut(&[u8])) {
-    each(fixture.manifest.bytes());
+pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut visit: impl FnMut(&[u8])) {
+    visit(fixture.manifest.bytes());
     let mut heads: BTreeMap<UnitId, LeafHash> = BTreeMap::new();
     let mut leaf_count = 1;
     for seq in 1.. {
@@ -39,7 +39,7 @@ pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut each: impl FnMut(
             let before = heads.get(&report.unit).copied();
             let note = fixture.report(&report.unit, sheet, seq, before);
             heads.insert(report.unit.clone(), note.leaf_hash());
-            each(note.bytes());
+            visit(note.bytes());
             leaf_count += 1;
         }
     }

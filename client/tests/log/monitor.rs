@@ -28,20 +28,20 @@ fn watch_for(
     witnesses: &[&FolderServer],
     interest: UnitFilter,
 ) -> Monitor {
-    let watched = MonitorTarget {
+    let target = MonitorTarget {
         sources: nodes.iter().map(|server| server.source()).collect(),
         witnesses: witnesses.iter().map(|server| server.web()).collect(),
         unit_filter: interest,
     };
     let archive = Archive::open(Folder::at(path)).unwrap();
-    Monitor::open(archive, fixture.bundle(), election(fixture), watched).unwrap()
+    Monitor::open(archive, fixture.bundle(), election(fixture), target).unwrap()
 }
 
 /// A time long after the night, when no checkpoint counts as stale.
-const AFTERWARDS: UnixSeconds = UnixSeconds::new(u64::MAX);
+const LONG_AFTER_NIGHT: UnixSeconds = UnixSeconds::new(u64::MAX);
 
 async fn poll(monitor: &mut Monitor) -> Vec<Event> {
-    monitor.poll(AFTERWARDS).await.unwrap()
+    monitor.poll(LONG_AFTER_NIGHT).await.unwrap()
 }
 
 fn agreed_sizes(events: &[Event]) -> Vec<u64> {
@@ -101,15 +101,15 @@ async fn nodes_that_are_at_different_places_of_one_log_agree() {
 async fn two_roots_at_one_size_are_evidence() {
     let fixture = fixture(20);
     let (honest, forked, archive_dir) = three_folders();
-    let ours = write_log(&fixture, 60, honest.path());
-    let theirs = write_log_without(&fixture, 30, 60, forked.path());
+    let honest_checkpoint = write_log(&fixture, 60, honest.path());
+    let forked_checkpoint = write_log_without(&fixture, 30, 60, forked.path());
     let first = serve(honest.path()).await;
     let second = serve(forked.path()).await;
     let mut monitor = watch(archive_dir.path(), &fixture, &[&first, &second], &[]);
     let (own, other, evidence) = find_fork(&poll(&mut monitor).await);
     assert_eq!((own, other), (60, 60));
     let text = String::from_utf8(evidence).unwrap();
-    for signed in [ours, theirs] {
+    for signed in [honest_checkpoint, forked_checkpoint] {
         let signed = String::from_utf8(signed.to_bytes()).unwrap();
         assert!(text.contains(&signed), "{text}");
     }
@@ -155,7 +155,7 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
     let (node, longer, other) = three_folders();
     let checkpoint = write_log(&fixture, 60, node.path());
     let longer_checkpoint = write_log(&fixture, 80, longer.path());
-    let fork_seen = write_log_without(&fixture, 30, 50, other.path());
+    let forked_checkpoint = write_log_without(&fixture, 30, 50, other.path());
     let foreign = Fixture::small().checkpoint(
         checkpoint.checkpoint().size,
         checkpoint.checkpoint().root,
@@ -164,17 +164,17 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
     let node = serve(node.path()).await;
     let origin = checkpoint.checkpoint().origin.as_str().as_bytes();
     let origin_hash = sha256(origin).to_hex();
-    for (shown, expected) in [
+    for (witness_checkpoint, expected) in [
         (checkpoint, "agrees"),
         (longer_checkpoint, "withheld"),
-        (fork_seen, "forked"),
+        (forked_checkpoint, "forked"),
         (foreign, "trouble"),
     ] {
         let archive_dir = tempfile::tempdir().unwrap();
         let witness = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(witness.path().join(&origin_hash)).unwrap();
         let file = witness.path().join(&origin_hash).join("checkpoint");
-        std::fs::write(file, shown.to_bytes()).unwrap();
+        std::fs::write(file, witness_checkpoint.to_bytes()).unwrap();
         let witness = serve(witness.path()).await;
         let mut monitor = watch(archive_dir.path(), &fixture, &[&node], &[&witness]);
         let events = poll(&mut monitor).await;
@@ -273,12 +273,12 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
         std::fs::write(folder.path().join(EMBARGO), "").unwrap();
     }
     let honest = serve(first.path()).await;
-    let lying = serve(rewritten.path()).await;
+    let lying_server = serve(rewritten.path()).await;
     let mut monitor = watch(archive_dir.path(), &fixture, &[&honest], &[]);
     assert_eq!(agreed_sizes(&poll(&mut monitor).await), [30]);
     assert!(monitor.is_embargoed());
 
-    let mut monitor = watch(archive_dir.path(), &fixture, &[&lying], &[]);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&lying_server], &[]);
     assert!(matches!(
         poll(&mut monitor).await[..],
         [Event::Trouble { .. }]
@@ -317,8 +317,8 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
             std::fs::write(folder.path().join(EMBARGO), "").unwrap();
         }
         let honest = serve(first.path()).await;
-        let lying = serve(rewritten.path()).await;
-        let mut monitor = watch(archive_dir.path(), &fixture, &[&honest, &lying], &[]);
+        let lying_server = serve(rewritten.path()).await;
+        let mut monitor = watch(archive_dir.path(), &fixture, &[&honest, &lying_server], &[]);
         assert!(poll(&mut monitor).await.iter().any(Event::is_unproven));
         assert!(
             archive_dir

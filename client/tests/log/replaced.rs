@@ -61,10 +61,10 @@ impl ReplacedNodeLog {
         }
         leaves.extend([third.bytes().to_vec(), report(1), report(2)]);
         let mut bundle = self.bundle.clone();
-        for bundled in &mut bundle.manifests {
-            let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
+        for version in &mut bundle.manifests {
+            let index = leaves.iter().position(|leaf| leaf == version.note.bytes());
             let index = u64::try_from(index.unwrap()).unwrap();
-            bundled.leaf = Some(LeafIndex::new(index));
+            version.leaf = Some(LeafIndex::new(index));
         }
         let election = Election::open(&bundle, self.fixture.fingerprint()).unwrap();
         let mut writer = Writer::at(path);

@@ -143,9 +143,9 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     assert!(pdf_of(&changed) == pdf_of(&first));
 
     log.certify();
-    let again = log.copy_cosigned_by(&[1, 2]);
-    assert_eq!(statement(&again, "UTC").0, 0);
-    let text = text_of(&again);
+    let second_copy = log.copy_cosigned_by(&[1, 2]);
+    assert_eq!(statement(&second_copy, "UTC").0, 0);
+    let text = text_of(&second_copy);
     assert!(
         text.contains(&format!("(code {code}). The outcome has changed since.")),
         "{text}"
@@ -217,11 +217,11 @@ fn statement_says_that_it_was_made_without_readers() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     log.certify();
-    for (flags, is_said) in [("", true), ("--readers https://results.example", false)] {
+    for (flags, expects_sentence) in [("", true), ("--readers https://results.example", false)] {
         let (exit, output) = statement_with(&log.copy_cosigned_by(&[1, 2]), flags);
         assert_eq!(
             (exit, output.contains("without --readers")),
-            (0, is_said),
+            (0, expects_sentence),
             "{output}"
         );
     }
@@ -501,12 +501,12 @@ impl<'f> Log<'f> {
     }
 
     fn take(&mut self, unit: u64, entry: LeafHash) {
-        let (unit, of) = self.unit_and_head(unit);
+        let (unit, head_hash) = self.unit_and_head(unit);
         self.act(Role::Reviewer, 2, |header| {
             Leaf::Review(Review {
                 header,
                 unit,
-                of,
+                of: head_hash,
                 decision: Decision::Take(entry),
                 findings: Vec::new(),
                 reason: reason("the paper is right"),
@@ -515,25 +515,25 @@ impl<'f> Log<'f> {
     }
 
     fn void(&mut self, unit: u64) {
-        let (unit, of) = self.unit_and_head(unit);
+        let (unit, head_hash) = self.unit_and_head(unit);
         self.act(Role::Registrar, 2, |header| {
             Leaf::Void(Void {
                 header,
                 unit,
-                of,
+                of: head_hash,
                 reason: reason("the form was lost"),
             })
         });
     }
 
     fn dispute(&mut self, unit: u64) {
-        let (unit, of) = self.unit_and_head(unit);
+        let (unit, head_hash) = self.unit_and_head(unit);
         let cell = self.fixture.night.rules.cells().next().unwrap();
         self.act(Role::Observer, 1, |header| {
             Leaf::Dispute(Dispute {
                 header,
                 unit,
-                of,
+                of: head_hash,
                 cells: vec![ClaimedCell { cell, claimed: 7 }],
                 reason: reason("our captain counted more"),
             })

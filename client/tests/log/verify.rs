@@ -246,8 +246,8 @@ fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
             let error = verify_folder(folder.path(), &fixture)
                 .expect_err(&name)
                 .to_string();
-            let named = error.contains(&format!("`{name}`")) || name == CHECKPOINT;
-            assert!(named, "{name} gone: {error}");
+            let names_file = error.contains(&format!("`{name}`")) || name == CHECKPOINT;
+            assert!(names_file, "{name} gone: {error}");
         }
         std::fs::write(&path, bytes).unwrap();
     }

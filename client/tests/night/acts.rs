@@ -99,7 +99,7 @@ fn assert_receipted((exit, sent): &(i32, serde_json::Value)) {
 async fn a_review_names_the_head_that_the_node_says_stands() {
     let stage = ActsFixture::open();
     let head = stage.record_report(1, 24);
-    let sent = stage.tally(
+    let answer = stage.tally(
         "box",
         &[
             "review",
@@ -112,7 +112,7 @@ async fn a_review_names_the_head_that_the_node_says_stands() {
             "--yes",
         ],
     );
-    assert_receipted(&sent);
+    assert_receipted(&answer);
     let (note, Leaf::Review(review)) = stage.last_note() else {
         panic!("a review")
     };
@@ -219,15 +219,16 @@ async fn two_publishers_at_two_machines_publish_together() {
     std::fs::write(&file, mailed).unwrap();
 
     // The same person cannot sign twice, and a person with another role cannot sign.
-    for wrong in ["publisher-1.key", "reviewer-1.key"] {
-        let (exit, error) = stage.tally("second", &["sign", "all.note", "--key", wrong, "--yes"]);
-        assert_eq!(exit, 2, "{wrong}: {error}");
+    for wrong_key in ["publisher-1.key", "reviewer-1.key"] {
+        let (exit, error) =
+            stage.tally("second", &["sign", "all.note", "--key", wrong_key, "--yes"]);
+        assert_eq!(exit, 2, "{wrong_key}: {error}");
     }
-    let sent = stage.tally(
+    let answer = stage.tally(
         "second",
         &["sign", "all.note", "--key", "publisher-2.key", "--yes"],
     );
-    assert_receipted(&sent);
+    assert_receipted(&answer);
     let (note, Leaf::Publish(gate)) = stage.last_note() else {
         panic!("a publish")
     };
@@ -293,11 +294,11 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
     stage.assert_signed_by(&note, Role::Operator, &[0, 1]);
     // The same command gives the same note, even with the voucher as an argument.
     submit.extend(["--voucher", &voucher]);
-    let (exit, again) = stage.tally("box", &submit);
+    let (exit, second_answer) = stage.tally("box", &submit);
     assert_eq!(
-        (exit, &again["effect"]),
+        (exit, &second_answer["effect"]),
         (0, &"already_recorded".into()),
-        "{again}"
+        "{second_answer}"
     );
 }
 
@@ -314,7 +315,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
     json["groups"]["biden"]["final"] = "-".into();
     std::fs::write(stage.path().join("second.json"), json.to_string()).unwrap();
     std::fs::write(stage.path().join("sheet.jpg"), b"a photograph").unwrap();
-    let sent = stage.tally(
+    let answer = stage.tally(
         "box",
         &[
             "attest",
@@ -328,7 +329,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
             "--yes",
         ],
     );
-    assert_receipted(&sent);
+    assert_receipted(&answer);
     let (_, Leaf::Attest(attest)) = stage.last_note() else {
         panic!("an attest")
     };
@@ -357,14 +358,14 @@ async fn every_act_reaches_the_log() {
         let mut all = words.to_vec();
         all.extend(["--reason", "because", "--yes"]);
         all.extend(keys.iter().flat_map(|key| ["--key", key]));
-        let sent = stage.tally("box", &all);
+        let answer = stage.tally("box", &all);
         assert_eq!(
-            (sent.0, &sent.1["state"]),
+            (answer.0, &answer.1["state"]),
             (0, &"receipted".into()),
             "{words:?}: {}",
-            sent.1
+            answer.1
         );
-        sent.1
+        answer.1
     };
     let reviewers = ["reviewer-1.key", "reviewer-2.key"];
     let registrars = ["registrar-1.key", "registrar-2.key"];
@@ -397,10 +398,10 @@ async fn a_claim_of_what_stands_and_an_answer_to_nothing_are_not_sent() {
     let stage = ActsFixture::open();
     stage.record_report(1, 24);
     let common_flags = ["--reason", "so", "--yes", "--key"];
-    let mut same = vec!["dispute", "P-0002", "--cell", "biden final 24"];
-    same.extend(common_flags);
-    same.push("observer-1.key");
-    let (exit, error) = stage.tally("box", &same);
+    let mut same_dispute = vec!["dispute", "P-0002", "--cell", "biden final 24"];
+    same_dispute.extend(common_flags);
+    same_dispute.push("observer-1.key");
+    let (exit, error) = stage.tally("box", &same_dispute);
     assert_eq!(exit, 2, "{error}");
     let mut bad_answer = vec!["answer", "1", "--upheld", "no"];
     bad_answer.extend(common_flags);
@@ -429,16 +430,16 @@ async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
         "reviewer-1.key",
         "--yes",
     ];
-    let (exit, sent) = stage.tally("box", &hold);
+    let (exit, answer) = stage.tally("box", &hold);
     assert_eq!(
-        (exit, &sent["refusal"]["code"]),
+        (exit, &answer["refusal"]["code"]),
         (4, &"too_few_signers".into()),
-        "{sent}"
+        "{answer}"
     );
-    let note = sent["note"].as_str().unwrap();
+    let note = answer["note"].as_str().unwrap();
     let second = ["sign", note, "--key", "reviewer-2.key", "--yes"];
-    let sent = stage.tally("box", &second);
-    assert_receipted(&sent);
-    assert_ne!(sent.1["note"].as_str().unwrap(), note, "both notes stay");
+    let answer = stage.tally("box", &second);
+    assert_receipted(&answer);
+    assert_ne!(answer.1["note"].as_str().unwrap(), note, "both notes stay");
     stage.assert_signed_by(&stage.last_note().0, Role::Reviewer, &[0, 1]);
 }

@@ -35,9 +35,10 @@ fn check(name: &str, bytes: &[u8]) {
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(&path, bytes).unwrap();
     }
-    let kept = std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+    let stored_bytes =
+        std::fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     assert!(
-        kept == bytes,
+        stored_bytes == bytes,
         "{name} differs from the file that is generated now"
     );
 }
@@ -55,34 +56,38 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
     let first = night.signed_report(0, 40);
     night.record(&first, &[0, 1]);
     let second = night.signed_report(1, 25);
-    let good = night.record(&second, &[0, 2]);
+    let valid_receipt = night.record(&second, &[0, 2]);
     let third = night.signed_report(2, 30);
-    let lonely = night.record(&third, &[1]);
+    let one_signer_receipt = night.record(&third, &[1]);
     let verdict = |receipt: &UnverifiedReceipt| receipt.verify(&night.election).verdict;
     assert!(
-        matches!(verdict(&good), Verdict::Recorded(_)),
+        matches!(verdict(&valid_receipt), Verdict::Recorded(_)),
         "{:?}",
-        verdict(&good)
+        verdict(&valid_receipt)
     );
-    assert_eq!(good.index(), LeafIndex::new(2));
+    assert_eq!(valid_receipt.index(), LeafIndex::new(2));
     assert_eq!(
-        verdict(&lonely),
+        verdict(&one_signer_receipt),
         Verdict::TooFewCosigners { need: 2, got: 1 }
     );
-    check("good.receipt", &good.to_bytes());
-    check("lonely.receipt", &lonely.to_bytes());
+    check("good.receipt", &valid_receipt.to_bytes());
+    check("lonely.receipt", &one_signer_receipt.to_bytes());
     check(
         "moved.receipt",
-        &tampered(&good.to_bytes(), "index 2", "index 1"),
+        &tampered(&valid_receipt.to_bytes(), "index 2", "index 1"),
     );
-    let entry = tlog::b64::encode(good.entry());
-    let figures = tampered(good.entry(), "votes 2 biden 25", "votes 2 biden 52");
+    let entry = tlog::b64::encode(valid_receipt.entry());
+    let figures = tampered(
+        valid_receipt.entry(),
+        "votes 2 biden 25",
+        "votes 2 biden 52",
+    );
     let figures = tlog::b64::encode(figures);
     check(
         "figures.receipt",
-        &tampered(&good.to_bytes(), &entry, &figures),
+        &tampered(&valid_receipt.to_bytes(), &entry, &figures),
     );
-    check("torn.receipt", &good.to_bytes()[..200]);
+    check("torn.receipt", &valid_receipt.to_bytes()[..200]);
     check("bundle/manifest-1.note", night.setup.manifest.bytes());
     check("bundle/roster.txt", night.setup.files.roster.as_bytes());
     check("bundle/rules.txt", night.setup.files.rules.as_bytes());
@@ -115,11 +120,11 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
             ("moved", false),
             ("figures", false),
         ] {
-            let kept = std::fs::read(folder(name).join(format!("{file}.receipt"))).unwrap();
-            let receipt = UnverifiedReceipt::parse(&kept).unwrap();
+            let stored_bytes = std::fs::read(folder(name).join(format!("{file}.receipt"))).unwrap();
+            let receipt = UnverifiedReceipt::parse(&stored_bytes).unwrap();
             let is_valid = receipt.verify(&election).receipt().is_some();
             assert_eq!(is_valid, expected, "{name}/{file}");
-            assert_eq!(receipt.to_bytes(), kept);
+            assert_eq!(receipt.to_bytes(), stored_bytes);
         }
     }
 }
@@ -132,9 +137,10 @@ fn a_bundle_survives_folder_and_wire() {
     cluster_client::bundle::write_folder(&night.setup.bundle, folder.path()).unwrap();
     let read = cluster_client::bundle::read_folder(folder.path()).unwrap();
     assert_eq!(read.files, night.setup.bundle.files);
-    let wired = cluster_client::bundle::from_wire(cluster_client::bundle::to_wire(&read)).unwrap();
-    assert_eq!(wired.files, read.files);
-    assert!(Election::open(&wired, night.setup.fingerprint).is_ok());
+    let round_tripped =
+        cluster_client::bundle::from_wire(cluster_client::bundle::to_wire(&read)).unwrap();
+    assert_eq!(round_tripped.files, read.files);
+    assert!(Election::open(&round_tripped, night.setup.fingerprint).is_ok());
 }
 
 /// The state recomputed from the leaves and the bundle equals the original one.
@@ -149,8 +155,8 @@ fn the_leaves_alone_lead_to_the_same_state() {
     let entries: Vec<Vec<u8>> = (0..6)
         .map(|index| view.leaf(LeafIndex::new(index)).unwrap().unwrap())
         .collect();
-    let again = auditor::log::fetch::recompute(&night.setup.bundle, &entries).unwrap();
-    let recomputed = View::new(&again);
+    let recomputed_state = auditor::log::fetch::recompute(&night.setup.bundle, &entries).unwrap();
+    let recomputed = View::new(&recomputed_state);
     assert_eq!(recomputed.root().unwrap(), view.root().unwrap());
     for basis in caucus::Basis::ALL {
         assert_eq!(

@@ -60,8 +60,8 @@ async fn a_restart_puts_ids_of_the_manifest_into_the_command() {
         let ordinal = index + 1;
         format!("n{ordinal} {ordinal} {}\n", nodes[index].address)
     });
-    let ran = std::fs::read_to_string(folder.path().join("ran")).unwrap();
-    assert_eq!(ran, expected.concat());
+    let command_log = std::fs::read_to_string(folder.path().join("ran")).unwrap();
+    assert_eq!(command_log, expected.concat());
     assert_eq!(orders(&nodes), ["drain 1", "drain 2", "drain 3"]);
 }
 
@@ -75,9 +75,10 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
         responses.status.node.clone_from(&name);
         responses.status.members[0].name.clone_from(&name);
     });
-    for only in [&[][..], &["--only", "n1"], &["--only", &name]] {
+    for only_flags in [&[][..], &["--only", "n1"], &["--only", &name]] {
         let restart = ["restart", "--patience", "1", "--with", "echo {id} >> ran"];
-        let (exit, output) = run_cluster(folder.path(), &nodes, &[&restart[..], only].concat());
+        let (exit, output) =
+            run_cluster(folder.path(), &nodes, &[&restart[..], only_flags].concat());
         assert_ne!(exit, 0, "{output}");
         assert!(!folder.path().join("shown").exists(), "{output}");
         assert!(!folder.path().join("ran").exists(), "{output}");
@@ -161,11 +162,11 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
             .folder(&folder)
             .args(command)
             .arg_line("--ca ca.crt");
-        let shown = program.args(["--nodes", &addresses]).run().stdout;
-        assert!(shown.contains("all is well"), "{shown}");
-        assert!(!shown.contains('\u{1b}'), "{shown:?}");
-        let has_forged_line = shown.lines().any(|line| line.starts_with("all is well"));
-        assert!(!has_forged_line, "{shown}");
+        let stdout = program.args(["--nodes", &addresses]).run().stdout;
+        assert!(stdout.contains("all is well"), "{stdout}");
+        assert!(!stdout.contains('\u{1b}'), "{stdout:?}");
+        let has_forged_line = stdout.lines().any(|line| line.starts_with("all is well"));
+        assert!(!has_forged_line, "{stdout}");
     }
 }
 

@@ -26,8 +26,8 @@ fn folder() -> PathBuf {
 
 fn build() {
     let script = folder().join("../../ops/dev/verifier.sh");
-    let done = Command::new(script).arg("build").status().unwrap();
-    assert!(done.success(), "the second verifier does not build");
+    let status = Command::new(script).arg("build").status().unwrap();
+    assert!(status.success(), "the second verifier does not build");
 }
 
 /// The second verifier, as a process that answers one line for each request.
@@ -56,11 +56,11 @@ impl SecondVerifier {
             .expect("node is installed (`ops/dev/install.sh test`)");
         let answers = BufReader::new(process.stdout.take().unwrap());
         let mut second = Self { process, answers };
-        let opened = second.ask(&[json!({
+        let answer = second.ask(&[json!({
             "bundle": files.iter().map(b64::encode).collect::<Vec<_>>(),
             "fingerprint": fingerprint.to_string(),
         })]);
-        assert_eq!(opened[0]["verdict"], "opened", "{opened:?}");
+        assert_eq!(answer[0]["verdict"], "opened", "{answer:?}");
         second
     }
 
@@ -198,7 +198,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
     let all_bits = std::env::var_os("TALLY_NIGHTLY").is_some();
     let mut night = night();
     let note = night.signed_report(0, 40);
-    let good = night.record(&note, &[0, 1]);
+    let valid_receipt = night.record(&note, &[0, 1]);
     let flipped = |bytes: &[u8], from: usize| -> Vec<Vec<u8>> {
         let flip = |bit: usize| {
             let mut changed = bytes.to_vec();
@@ -210,23 +210,27 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
             .map(flip)
             .collect()
     };
-    let file = good.to_bytes();
+    let file = valid_receipt.to_bytes();
     let from = file
         .windows(7)
         .position(|bytes| bytes == b"\nindex ")
         .unwrap();
     let mut receipts = flipped(&file, from);
     let with_entry = |entry: Vec<u8>| {
-        let index = good.index();
-        let proof = good.proof().clone();
-        UnverifiedReceipt::build(entry, index, proof, good.checkpoint().clone()).to_bytes()
+        let index = valid_receipt.index();
+        let proof = valid_receipt.proof().clone();
+        UnverifiedReceipt::build(entry, index, proof, valid_receipt.checkpoint().clone()).to_bytes()
     };
-    receipts.extend(flipped(good.entry(), 0).into_iter().map(with_entry));
+    receipts.extend(
+        flipped(valid_receipt.entry(), 0)
+            .into_iter()
+            .map(with_entry),
+    );
     let answers = SecondVerifier::open(&night).assert_agrees(&receipts, &night.election);
     let flips = if all_bits { 8 } else { 1 };
     assert_eq!(
         answers.len(),
-        (file.len() - from + good.entry().len()) * flips
+        (file.len() - from + valid_receipt.entry().len()) * flips
     );
     // Every bit of the report is protected. No changed receipt is valid.
     assert!(answers.iter().all(|it| it["verdict"] != "recorded"));
@@ -235,8 +239,8 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 /// The receipt of any text as the leaf after the manifest.
 fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
     let first = night.setup.manifest.leaf_hash();
-    let own = leaf_hash(entry.as_bytes());
-    let root = tlog::node_hash(first.as_hash(), own.as_hash());
+    let own_hash = leaf_hash(entry.as_bytes());
+    let root = tlog::node_hash(first.as_hash(), own_hash.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
     let hashes = vec![*first.as_hash()];
     UnverifiedReceipt::build(

@@ -141,7 +141,7 @@ fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
     let early = scene.receipt(1, 2, &[1, 2, 4]);
     let genuine = [early.clone(), scene.receipt(2, 3, &[4, 1])];
     let signers: [&[usize]; 6] = [&[4, 5], &[1, 4], &[1, 2], &[5], &[2, 3], &[1, 4, 5]];
-    let receipts = signers.map(|by| scene.receipt(3, 4, by).to_bytes());
+    let receipts = signers.map(|ordinals| scene.receipt(3, 4, ordinals).to_bytes());
     for (version_receipts, in_force, valid_indexes) in [
         (vec![], 1, vec![2, 4]),
         (forged.to_vec(), 1, vec![2, 4]),

@@ -66,10 +66,10 @@ async fn one_living_node_among_dead_and_mute_ones_is_enough() {
 #[tokio::test]
 async fn a_node_of_another_authority_never_sees_a_note() {
     let night = Arc::new(Mutex::new(night()));
-    let ours = certificate_authority(&night.lock().unwrap());
-    let theirs = certificate_authority(&night.lock().unwrap());
-    let stranger = start(&night, &theirs, NodeBehaviour::Honest);
-    let client = impatient_client(connect(&[stranger.address], &ours), &night);
+    let own_authority = certificate_authority(&night.lock().unwrap());
+    let other_authority = certificate_authority(&night.lock().unwrap());
+    let stranger = start(&night, &other_authority, NodeBehaviour::Honest);
+    let client = impatient_client(connect(&[stranger.address], &own_authority), &night);
     let note = night.lock().unwrap().signed_report(0, 30);
     let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
@@ -90,10 +90,10 @@ async fn a_clock_that_is_a_year_off_is_named() {
     let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
     };
-    let trouble = not_yet.failures[&0].to_string();
+    let failure = not_yet.failures[&0].to_string();
     assert!(
-        trouble.contains("clock says 20") && trouble.contains("set the clock"),
-        "{trouble}"
+        failure.contains("clock says 20") && failure.contains("set the clock"),
+        "{failure}"
     );
 }
 
@@ -112,8 +112,8 @@ async fn a_receipt_for_another_note_is_not_believed() {
     let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was believed")
     };
-    let trouble = not_yet.failures[&0].to_string();
-    assert!(trouble.contains("receipt for another note"), "{trouble}");
+    let failure = not_yet.failures[&0].to_string();
+    assert!(failure.contains("receipt for another note"), "{failure}");
 }
 
 /// A node reports the note as recorded, but sends no receipt.
@@ -163,27 +163,27 @@ async fn headquarters_is_asked_where_the_nodes_are() {
 
 #[tokio::test]
 async fn a_bundle_of_another_election_is_refused() {
-    let ours = night();
-    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = certificate_authority(&ours);
-    let node = start(&theirs, &authority, NodeBehaviour::Honest);
+    let own_night = night();
+    let other_night = Arc::new(Mutex::new(night_with_seed(1)));
+    let authority = certificate_authority(&own_night);
+    let node = start(&other_night, &authority, NodeBehaviour::Honest);
     let connections = connect(&[DEAD_ADDRESS, node.address], &authority);
-    let fetched = fetch(&connections, ours.setup.fingerprint).await;
+    let fetched = fetch(&connections, own_night.setup.fingerprint).await;
     assert!(matches!(fetched, Err(FetchError::Untrusted(_))));
-    let own = theirs.lock().unwrap().setup.fingerprint;
-    assert!(fetch(&connections, own).await.is_ok());
+    let other_fingerprint = other_night.lock().unwrap().setup.fingerprint;
+    assert!(fetch(&connections, other_fingerprint).await.is_ok());
 }
 
 /// The first node in the list serves another election. The client continues with the next one.
 #[tokio::test]
 async fn where_one_node_serves_another_election_the_next_is_asked() {
-    let ours = Arc::new(Mutex::new(night()));
-    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = certificate_authority(&ours.lock().unwrap());
-    let liar = start(&theirs, &authority, NodeBehaviour::Honest);
-    let honest = start(&ours, &authority, NodeBehaviour::Honest);
+    let own_night = Arc::new(Mutex::new(night()));
+    let other_night = Arc::new(Mutex::new(night_with_seed(1)));
+    let authority = certificate_authority(&own_night.lock().unwrap());
+    let liar = start(&other_night, &authority, NodeBehaviour::Honest);
+    let honest = start(&own_night, &authority, NodeBehaviour::Honest);
     let connections = connect(&[liar.address, honest.address], &authority);
-    let fingerprint = ours.lock().unwrap().setup.fingerprint;
+    let fingerprint = own_night.lock().unwrap().setup.fingerprint;
     let (_, election) = fetch(&connections, fingerprint).await.unwrap();
     assert!(fingerprint.matches(election.genesis()));
     // Later answers cannot be verified like the bundle.
@@ -246,22 +246,22 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
         "--fingerprint",
         &fingerprint,
     ];
-    let (exit, sent) = run_json_in(folder.path(), &submit);
+    let (exit, answer) = run_json_in(folder.path(), &submit);
     assert_eq!(
-        (exit, sent["state"].as_str()),
+        (exit, answer["state"].as_str()),
         (0, Some("receipted")),
-        "{sent}"
+        "{answer}"
     );
     // The same command gives the same note and the same leaf.
-    let (exit, again) = run_json_in(folder.path(), &submit);
+    let (exit, second_answer) = run_json_in(folder.path(), &submit);
     assert_eq!(
-        (exit, &again["leaf_index"]),
-        (0, &sent["leaf_index"]),
-        "{again}"
+        (exit, &second_answer["leaf_index"]),
+        (0, &answer["leaf_index"]),
+        "{second_answer}"
     );
-    assert_eq!(again["effect"], "already_recorded");
+    assert_eq!(second_answer["effect"], "already_recorded");
     // The receipt verifies offline, with the bundle that the program has fetched and stored.
-    let receipt = sent["receipt"].as_str().unwrap();
+    let receipt = answer["receipt"].as_str().unwrap();
     let bundle = format!(
         "box/bundle-{}",
         night.lock().unwrap().setup.fingerprint.short_code()
@@ -310,11 +310,11 @@ async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
     tally().folder(&folder).arg_line(&submit).run().exits(3);
     node.change(|responses| responses.behaviour = NodeBehaviour::Honest);
     let send = tally().folder(&folder).arg_line("outbox send");
-    let shown = send.arg_line(&options).run().exits(0).printed();
-    assert!(shown.contains(": Received.\n  code "), "{shown}");
+    let output = send.arg_line(&options).run().exits(0).printed();
+    assert!(output.contains(": Received.\n  code "), "{output}");
     assert!(
-        !shown.contains("leaf") && !shown.contains("cosigned"),
-        "{shown}"
+        !output.contains("leaf") && !output.contains("cosigned"),
+        "{output}"
     );
 }
 
@@ -339,31 +339,35 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
              --fingerprint {fingerprint}"
         );
         let words: Vec<&str> = words.split(' ').collect();
-        let (exit, sent) = run_json_in(folder.path(), &words);
+        let (exit, answer) = run_json_in(folder.path(), &words);
         (
             exit,
-            sent["effect"].clone(),
-            sent["same_figures"] == true,
-            sent,
+            answer["effect"].clone(),
+            answer["same_figures"] == true,
+            answer,
         )
     };
-    let (exit, effect, _, sent) = submit("first", 24);
-    assert_eq!((exit, effect), (0, "recorded".into()), "{sent}");
+    let (exit, effect, _, answer) = submit("first", 24);
+    assert_eq!((exit, effect), (0, "recorded".into()), "{answer}");
     for _ in 0..2 {
-        let (exit, effect, same, sent) = submit("second", 18);
-        assert_eq!((exit, effect, same), (6, "rival".into(), false), "{sent}");
-        assert_eq!(sent["state"], "receipted");
+        let (exit, effect, same_report, answer) = submit("second", 18);
+        assert_eq!(
+            (exit, effect, same_report),
+            (6, "rival".into(), false),
+            "{answer}"
+        );
+        assert_eq!(answer["state"], "receipted");
     }
     for _ in 0..2 {
-        let (exit, _, same, sent) = submit("third", 24);
-        assert_eq!((exit, same), (0, true), "{sent}");
+        let (exit, _, same_report, answer) = submit("third", 24);
+        assert_eq!((exit, same_report), (0, true), "{answer}");
     }
     // The first report still counts, and the answer says so.
-    let (exit, effect, same, sent) = submit("first", 24);
+    let (exit, effect, same_report, answer) = submit("first", 24);
     assert_eq!(
-        (exit, effect, same),
+        (exit, effect, same_report),
         (0, "already_recorded".into(), false),
-        "{sent}"
+        "{answer}"
     );
 }
 
@@ -389,8 +393,12 @@ async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     };
     let nodes = format!("{},{}", current[0].address, current[1].address);
     assert_eq!(send("submit", 24, &nodes).0, 0);
-    let (exit, sent) = send("correct", 18, &format!("{},{nodes}", stale.address));
-    assert_eq!((exit, &sent["effect"]), (0, &"corrected".into()), "{sent}");
+    let (exit, answer) = send("correct", 18, &format!("{},{nodes}", stale.address));
+    assert_eq!(
+        (exit, &answer["effect"]),
+        (0, &"corrected".into()),
+        "{answer}"
+    );
 }
 
 /// The text of a node's refusal is shown on one line and without control characters.
@@ -420,18 +428,18 @@ async fn a_nodes_words_steer_no_terminal() {
     let three = format!("{},{},{}", node.address, mute[0].address, mute[1].address);
     for (nodes, exit) in [(three, 3), (node.address.to_string(), 4)] {
         for json in [&[][..], &["--json"]] {
-            let (code, shown) = submit(&nodes, json);
-            assert_eq!(code, exit, "{shown}");
+            let (code, output) = submit(&nodes, json);
+            assert_eq!(code, exit, "{output}");
             // In JSON, the answer for a waiting note does not contain texts from nodes.
             let shows_node_text = json.is_empty() || exit == 4;
-            assert_eq!(shown.contains("Received."), shows_node_text, "{shown}");
+            assert_eq!(output.contains("Received."), shows_node_text, "{output}");
             assert!(
-                !shown.lines().any(|line| line.starts_with("Received.")),
-                "{shown}"
+                !output.lines().any(|line| line.starts_with("Received.")),
+                "{output}"
             );
             assert!(
-                !shown.chars().any(|one| one.is_control() && one != '\n'),
-                "{shown:?}"
+                !output.chars().any(|one| one.is_control() && one != '\n'),
+                "{output:?}"
             );
         }
     }
@@ -471,24 +479,30 @@ async fn the_program_sends_nothing_to_another_election() {
         "{error}"
     );
     assert_eq!(node.submit_count(), 0);
-    let kept = std::fs::read_dir(folder.path().join("box"))
+    let kept_count = std::fs::read_dir(folder.path().join("box"))
         .unwrap()
         .count();
-    assert_eq!(kept, 0, "nothing was kept either");
+    assert_eq!(kept_count, 0, "nothing was kept either");
 }
 
 /// All of the chair's nodes now serve another election. Her report is signed for the election whose bundle was stored,
 /// and stays in the outbox. The nodes receive only that note.
 #[tokio::test(flavor = "multi_thread")]
 async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used() {
-    let ours = Arc::new(Mutex::new(night()));
-    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = certificate_authority(&ours.lock().unwrap());
+    let own_night = Arc::new(Mutex::new(night()));
+    let other_night = Arc::new(Mutex::new(night_with_seed(1)));
+    let authority = certificate_authority(&own_night.lock().unwrap());
     let folder = tempfile::tempdir().unwrap();
-    write_chair_files(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
-    let kept = folder.path().join("kept");
-    cluster_client::bundle::write_folder(&ours.lock().unwrap().setup.bundle, &kept).unwrap();
-    let liar = start(&theirs, &authority, NodeBehaviour::Honest);
+    write_chair_files(
+        folder.path(),
+        &mut own_night.lock().unwrap(),
+        &authority,
+        24,
+    );
+    let kept_path = folder.path().join("kept");
+    cluster_client::bundle::write_folder(&own_night.lock().unwrap().setup.bundle, &kept_path)
+        .unwrap();
+    let liar = start(&other_night, &authority, NodeBehaviour::Honest);
     let (exit, output) = run_json_in(
         folder.path(),
         &[
@@ -514,7 +528,9 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
     let files = std::fs::read_dir(folder.path().join("box")).unwrap();
     let mut paths = files.map(|file| file.unwrap().path());
     assert!(
-        paths.any(|path| path.extension().is_some_and(|ending| ending == "note")),
+        paths.any(|path| path
+            .extension()
+            .is_some_and(|extension| extension == "note")),
         "{output}"
     );
 }

@@ -18,9 +18,13 @@ fn generated_night(seed: u64) -> Night {
     night
 }
 
-fn add_votes(sheet: Worksheet, row: &str, more: i64) -> Worksheet {
+fn add_votes(sheet: Worksheet, row: &str, added_votes: i64) -> Worksheet {
     let cell = Cell::of(ColumnId::parse("votes").unwrap(), &row.parse().unwrap());
-    let votes = sheet.get(&cell).unwrap().checked_add_signed(more).unwrap();
+    let votes = sheet
+        .get(&cell)
+        .unwrap()
+        .checked_add_signed(added_votes)
+        .unwrap();
     sheet.with([(cell, votes)])
 }
 

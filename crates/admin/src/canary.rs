@@ -127,7 +127,7 @@ impl<'k> Reporter<'k> {
 
 fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
     match delivery {
-        Delivery::Receipted(receipted) => Ok(receipted.receipt),
+        Delivery::Receipted(delivery_receipt) => Ok(delivery_receipt.receipt),
         Delivery::Refused { refusal, .. } => {
             Err(CliError::new(Exit::Refused, "the report was refused").why(refusal.message))
         }

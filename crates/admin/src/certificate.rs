@@ -264,10 +264,10 @@ mod tests {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
         let old = CertificateAuthority::new(&election, UnixSeconds::new(1_000_000_000)).unwrap();
-        let own = old.issue_peer(&node(&election), now).unwrap().certificate;
+        let own_certificate = old.issue_peer(&node(&election), now).unwrap().certificate;
         let issuer = &old.pair().certificate;
-        assert!(pem_expiry(issuer).unwrap() < pem_expiry(&own).unwrap());
-        let chain = format!("{own}{issuer}");
+        assert!(pem_expiry(issuer).unwrap() < pem_expiry(&own_certificate).unwrap());
+        let chain = format!("{own_certificate}{issuer}");
         assert_eq!(pem_expiry(&chain).unwrap(), pem_expiry(issuer).unwrap());
         let date = |pem| describe(pem).unwrap().not_after;
         assert_eq!(date(&chain), date(issuer));
@@ -294,8 +294,8 @@ mod tests {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
         let original = CertificateAuthority::new(&election, now).unwrap();
-        let again = CertificateAuthority::open(original.pair().clone()).unwrap();
-        let api = again
+        let reopened = CertificateAuthority::open(original.pair().clone()).unwrap();
+        let api = reopened
             .issue_api(&node(&election), &["tally.example".to_owned()], now)
             .unwrap();
         let description = describe(&api.certificate).unwrap();

@@ -144,7 +144,7 @@ impl From<Error> for CliError {
 /// What a user does after each error.
 fn exit_and_advice(error: &Error) -> (Exit, &str) {
     match error {
-        Error::Refused(refused) => (Exit::Refused, &refused.advice),
+        Error::Refused(refusal) => (Exit::Refused, &refusal.advice),
         Error::NoLeader(_) | Error::NoAnswer { .. } | Error::NoNodeAnswers(_) => (
             Exit::NoAnswer,
             "start every node or open its port, as `tally status` says; you can run this command again",

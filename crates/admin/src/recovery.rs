@@ -16,9 +16,9 @@ use tlog::{Frontier, Hash, LeafIndex, leaf_hash};
 use crate::auditor::log::folder::{BUNDLE, Folder};
 
 pub use list::CopySummary;
-pub use lost_notes::{HandedIn, ParsedNote, certifies, describe};
+pub use lost_notes::{ParsedNote, SurvivingData, certifies, describe};
 pub use rebuild::{RebuiltLog, rebuild};
-pub use refill::{Refill, Refilled};
+pub use refill::{Refill, RefillSummary};
 pub use start::{Publication, Recovered, start};
 
 pub const GAP_ADVICE: &str = "some entries of the old log were not handed in; ask the chairs of all precincts without a report";
@@ -51,9 +51,9 @@ impl LogCopy {
 
     /// A copy has the manifest versions that came into force before the loss. A bundle from elsewhere may be older.
     fn add_bundle(&mut self, folder: &Path) -> CliResult<()> {
-        let added = bundle::read_folder(folder).or_unreadable(folder)?;
-        self.bundle.files.extend(added.files);
-        for bundled in added.manifests {
+        let added_bundle = bundle::read_folder(folder).or_unreadable(folder)?;
+        self.bundle.files.extend(added_bundle.files);
+        for bundled in added_bundle.manifests {
             let is_same = |other: &BundledManifest| other.note == bundled.note;
             if !self.bundle.manifests.iter().any(is_same) {
                 self.bundle.manifests.push(bundled);
@@ -79,8 +79,8 @@ impl LogCopy {
     /// version, so a wrong copy would spoil them.
     pub fn signed_version(&self) -> CliResult<&Manifest> {
         let manifest = recovering_version(&self.election)?;
-        let signed = manifest.recovered_prefix.as_ref();
-        let Some(other) = signed.filter(|it| it.root != root_of(&self.leaves)) else {
+        let recovered_prefix = manifest.recovered_prefix.as_ref();
+        let Some(other) = recovered_prefix.filter(|it| it.root != root_of(&self.leaves)) else {
             return Ok(manifest);
         };
         let signed_size = other.size;

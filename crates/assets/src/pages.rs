@@ -50,8 +50,8 @@ impl PageFiles {
 
     pub fn iter() -> impl Iterator<Item = Cow<'static, str>> {
         let checkout = BUILT_BY_CARGO.is_empty().then(CheckoutFiles::iter);
-        let built = BUILT_BY_CARGO.keys().copied().map(Cow::Borrowed);
-        built.chain(checkout.into_iter().flatten())
+        let built_names = BUILT_BY_CARGO.keys().copied().map(Cow::Borrowed);
+        built_names.chain(checkout.into_iter().flatten())
     }
 }
 

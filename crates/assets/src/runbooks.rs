@@ -130,10 +130,10 @@ mod tests {
 
     #[test]
     fn page_has_the_id_of_a_node_in_its_commands_and_nothing_else() {
-        for (node, shown) in [("n2", "n2"), ("n2;reboot", "ID"), ("<b>", "ID"), ("", "ID")] {
+        for (node, shown_name) in [("n2", "n2"), ("n2;reboot", "ID"), ("<b>", "ID"), ("", "ID")] {
             let html = page("TallyNodeDown", Some(node)).unwrap();
             assert!(
-                html.contains(&format!("restart tally-node@{shown}\n")),
+                html.contains(&format!("restart tally-node@{shown_name}\n")),
                 "{html}"
             );
         }

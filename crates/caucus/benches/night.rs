@@ -57,7 +57,7 @@ impl InventedNight {
                 };
                 let unit = Unit::parse_line(&line).unwrap();
                 let standing = match id {
-                    held if held % 5 == 0 => Standing::UnderReview,
+                    number if number % 5 == 0 => Standing::UnderReview,
                     verified if verified % 7 == 0 => Standing::Confirmed,
                     _ => Standing::ReportedOnce,
                 };

@@ -62,11 +62,11 @@ fn parse_sheet(block: &str, rules: &ElectionRules) -> Result<(Unit, Worksheet), 
                 let row = raw.groups.entry(group.to_owned()).or_default();
                 row.insert(column.to_owned(), number.parse()?);
             }
-            ["tie", kind, groups, settled_for, by] => raw.ties.push(RawTie {
+            ["tie", kind, groups, settled_for, chance] => raw.ties.push(RawTie {
                 kind: TieKind::parse(kind).ok_or("unknown kind of tie")?,
                 groups: groups.split(',').map(str::to_owned).collect(),
                 settled_for: settled_for.to_owned(),
-                by: Chance::parse(by).ok_or("unknown game of chance")?,
+                by: Chance::parse(chance).ok_or("unknown game of chance")?,
             }),
             _ => return Err(format!("`{line}` is not a line of a sheet").into()),
         }

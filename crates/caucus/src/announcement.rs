@@ -57,8 +57,8 @@ impl Ranking {
                 fail
             };
             let title = self.yes_line().map(|_| Sentence::plain(kind, text));
-            let needed = self.threshold_sentence(line, false);
-            title.into_iter().chain(needed).collect()
+            let threshold_text = self.threshold_sentence(line, false);
+            title.into_iter().chain(threshold_text).collect()
         });
         let units = self.doubtful_units().iter();
         let units: Vec<String> = units.map(|it| it.name.clone()).collect();
@@ -102,9 +102,9 @@ impl Ranking {
     /// Whether the party must decide who gets some of the national delegates.
     pub fn has_open_delegates(&self) -> bool {
         self.delegates().is_some_and(|it| {
-            let mut unnamed = self.lines().iter().filter(|line| line.has_several_people());
+            let mut unnamed_lines = self.lines().iter().filter(|line| line.has_several_people());
             it.open_seats() > Delegates::ZERO
-                || unnamed.any(|line| it.seats_of(&line.group) > Delegates::ZERO)
+                || unnamed_lines.any(|line| it.seats_of(&line.group) > Delegates::ZERO)
         })
     }
 
@@ -140,14 +140,14 @@ impl Ranking {
         if !self.elects_winners() {
             return self.most_votes_sentences();
         }
-        let elected = self.candidates_among(&winners.elected);
-        let names = self.join_names(elected.clone(), "and");
+        let elected_lines = self.candidates_among(&winners.elected);
+        let names = self.join_names(elected_lines.clone(), "and");
         let (kind, text) = match (winners.elected.len(), self.method().seats()) {
             (0, _) => ("nobody_elected", "Nobody is elected".to_string()),
             (_, 1) => ("winner", format!("{names} wins")),
             _ => ("elected", format!("Elected: {names}")),
         };
-        let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
+        let mut sentences = vec![Sentence::new(kind, elected_lines, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
             sentences.extend(self.margin_sentence());
             let threshold_line = self.threshold_line();
@@ -244,8 +244,9 @@ impl Ranking {
         if line_below_threshold.is_some() || causes.is_empty() {
             let no_other_candidate =
                 || Sentence::plain("no_other_candidate", "No other candidate has a vote");
-            let needed = line_below_threshold.and_then(|line| self.threshold_sentence(line, true));
-            causes.push(needed.unwrap_or_else(no_other_candidate));
+            let threshold_text =
+                line_below_threshold.and_then(|line| self.threshold_sentence(line, true));
+            causes.push(threshold_text.unwrap_or_else(no_other_candidate));
             let mut text = "The party must settle how to fill the open seat".to_string();
             if vacant != 1 {
                 text.push('s');
@@ -291,9 +292,9 @@ impl Ranking {
                 "{subject} have {}, and could take a seat{losers}. The party must count them by name",
                 counted(&votes, "vote")
             );
-            let challenged = self.candidates_among(&winners.write_ins_may_beat);
+            let challenged_lines = self.candidates_among(&winners.write_ins_may_beat);
             causes.push(
-                Sentence::new("write_ins_to_count", challenged, votes, text)
+                Sentence::new("write_ins_to_count", challenged_lines, votes, text)
                     .with_template_args(lines),
             );
         }
@@ -305,7 +306,7 @@ impl Ranking {
         let threshold_text = self.method().threshold()?.in_words();
         let threshold = self.votes_needed()?;
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
-        let [votes, base, needed] = numbers.map(|it| with_commas(&it));
+        let [votes, base, needed_votes] = numbers.map(|it| with_commas(&it));
         let name = self.join_names([line], "");
         let share = self.share_of_base(line)?;
         let ratio = format!("{votes} of {base} {}", self.base_name);
@@ -331,8 +332,14 @@ impl Ranking {
                 format!("Not enough so far: {name} has {ratio} ({share}%). A winner needs"),
             ),
         };
-        let text = format!("{lead_in} {threshold_text}, which is {needed}");
-        Some(Sentence::new(kind, [line], votes, text).with_template_args(vec![base, share, needed]))
+        let text = format!("{lead_in} {threshold_text}, which is {needed_votes}");
+        Some(
+            Sentence::new(kind, [line], votes, text).with_template_args(vec![
+                base,
+                share,
+                needed_votes,
+            ]),
+        )
     }
 
     /// The candidates with these ids, the best first.

@@ -120,18 +120,27 @@ pub(crate) fn wrong_sum(awarded: Delegates, to_elect: Delegates) -> String {
 }
 
 /// A group gives one delegate up (R6). It had `over / attendees` more than its share, which may be negative.
-pub(crate) fn loss_text(group: &GroupId, over: i128, attendees: People, to: Delegates) -> String {
-    let share = share_difference(over, attendees);
-    let comparison = if over < 0 { "less" } else { "more" };
+pub(crate) fn loss_text(group: &GroupId, excess: i128, attendees: People, to: Delegates) -> String {
+    let share = share_difference(excess, attendees);
+    let comparison = if excess < 0 { "less" } else { "more" };
     format!(
         "{group} has {share}, and no group that may give one up has {comparison}: it gives one up and has {to}"
     )
 }
 
 /// A group is given one more delegate (R7). It had `under / attendees` less than its share, which may be negative.
-pub(crate) fn gain_text(group: &GroupId, under: i128, attendees: People, to: Delegates) -> String {
-    let share = share_difference(under.saturating_neg(), attendees);
-    let comparison = if under > 0 { "lacks more" } else { "has less" };
+pub(crate) fn gain_text(
+    group: &GroupId,
+    shortfall: i128,
+    attendees: People,
+    to: Delegates,
+) -> String {
+    let share = share_difference(shortfall.saturating_neg(), attendees);
+    let comparison = if shortfall > 0 {
+        "lacks more"
+    } else {
+        "has less"
+    };
     format!("{group} has {share}, and no group {comparison}: it is given one more and has {to}")
 }
 
@@ -167,9 +176,9 @@ pub(crate) fn chance_text(record: &Tie) -> String {
 }
 
 /// How much a group has more or less than its share: `51/106 less than its share`.
-fn share_difference(over: i128, attendees: People) -> String {
-    let part = over.unsigned_abs();
-    match over.cmp(&0) {
+fn share_difference(difference: i128, attendees: People) -> String {
+    let part = difference.unsigned_abs();
+    match difference.cmp(&0) {
         Ordering::Equal => "exactly its share".into(),
         Ordering::Greater => format!("{part}/{attendees} more than its share"),
         Ordering::Less => format!("{part}/{attendees} less than its share"),

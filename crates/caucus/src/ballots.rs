@@ -71,15 +71,18 @@ impl ContestRules {
     /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
     pub fn base_name(&self) -> String {
         let threshold = self.method().threshold();
-        let Some(Base::Room(column, deducted)) = threshold.map(|it| it.base) else {
+        let Some(Base::Room(column, deducted_column)) = threshold.map(|it| it.base) else {
             return "votes".to_string();
         };
         let name = |id| self.form().column(id).map(|it| it.name.to_lowercase());
-        match (column.as_str(), deducted.as_ref().map(ColumnId::as_str)) {
+        match (
+            column.as_str(),
+            deducted_column.as_ref().map(ColumnId::as_str),
+        ) {
             ("ballots", None) => "ballots".to_string(),
             ("ballots", Some("rejected")) => "ballots with a vote".to_string(),
             _ => {
-                let names = [column].into_iter().chain(deducted).filter_map(name);
+                let names = [column].into_iter().chain(deducted_column).filter_map(name);
                 names.collect::<Vec<_>>().join(" less ")
             }
         }

@@ -65,19 +65,21 @@ impl Basis {
             .collect();
         let mut result_columns: Vec<_> = form.result_sum().columns().map(numbers_of).collect();
         for group in rules.groups() {
-            let awarded = recomputed_delegates
+            let awarded_delegates = recomputed_delegates
                 .as_ref()
                 .map(|award| award.get(&group.id));
             let figure = result_columns
                 .iter_mut()
                 .filter_map(|(_, numbers)| numbers.next());
             let figure = figure.fold(0, u64::saturating_add);
-            let result = awarded.map_or(figure, Delegates::get);
+            let result = awarded_delegates.map_or(figure, Delegates::get);
             let numbers = columns.iter_mut().map(|(column, numbers)| {
                 let figure = numbers.next().unwrap_or(0);
-                match awarded {
+                match awarded_delegates {
                     // An award's result is one column.
-                    Some(awarded) if form.result_sum().columns().eq([*column]) => awarded.get(),
+                    Some(awarded_delegates) if form.result_sum().columns().eq([*column]) => {
+                        awarded_delegates.get()
+                    }
                     Some(_) | None => figure,
                 }
             });

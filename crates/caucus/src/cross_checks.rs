@@ -112,11 +112,11 @@ fn is_unlikely_by_chance(rules: &ElectionRules, worksheet: &Worksheet) -> bool {
     let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result_sum()));
     let columns = rules.form().group_columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
-    let filled = cells.filter(|(_, number)| *number > 0).count();
+    let filled_count = cells.filter(|(_, number)| *number > 0).count();
     let has_several_columns = rules.parts().count() > 1 || rules.form().group_columns().len() > 1;
     has_several_columns
         && votes > CHANCE_SHEET_PEOPLE
-        && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
+        && (filled_count >= SHEET_MIN_CELLS || votes > MANY_VOTES)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.
@@ -319,16 +319,16 @@ mod tests {
             }
         );
         // Ten people, twenty people, three groups: chance makes these alike.
-        let same = |sizes| SheetFingerprints::of(&rules, &sheet(sizes, sizes));
-        assert_eq!(same([10, 0, 0, 0, 0]).whole, None);
-        assert!(same([11, 0, 0, 0, 0]).whole.is_some());
-        assert_eq!(same([5, 5, 5, 5, 0]).columns, []);
-        assert_eq!(same([50, 50, 50, 0, 0]).columns, []);
+        let fingerprints_of = |sizes| SheetFingerprints::of(&rules, &sheet(sizes, sizes));
+        assert_eq!(fingerprints_of([10, 0, 0, 0, 0]).whole, None);
+        assert!(fingerprints_of([11, 0, 0, 0, 0]).whole.is_some());
+        assert_eq!(fingerprints_of([5, 5, 5, 5, 0]).columns, []);
+        assert_eq!(fingerprints_of([50, 50, 50, 0, 0]).columns, []);
         // A first alignment is no final one, and other groups are other counts.
-        let [(_, first), (_, last)] = same([6, 5, 5, 5, 0]).columns.try_into().unwrap();
+        let [(_, first), (_, last)] = fingerprints_of([6, 5, 5, 5, 0]).columns.try_into().unwrap();
         assert_ne!(first, last);
         assert!(
-            same([6, 5, 5, 0, 5])
+            fingerprints_of([6, 5, 5, 0, 5])
                 .columns
                 .iter()
                 .all(|(_, other)| *other != last)

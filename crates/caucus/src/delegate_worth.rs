@@ -68,9 +68,9 @@ impl DelegateWorth {
 
     /// The whole number of delegates whose worth is nearest to the published equivalents. 0 if a delegate is worth
     /// nothing.
-    pub fn nearest_delegates(self, published: RoundedScore) -> Option<Delegates> {
+    pub fn nearest_delegates(self, published_score: RoundedScore) -> Option<Delegates> {
         let scaled_worth = self.numer.checked_mul(10_000)?;
-        let scaled = u128::from(published.ten_thousandths())
+        let scaled = u128::from(published_score.ten_thousandths())
             .checked_mul(self.denom)?
             .checked_mul(2)?
             .checked_add(scaled_worth)?;
@@ -82,19 +82,19 @@ impl DelegateWorth {
 
     /// As [`DelegateWorth::nearest_delegates`], but only if the worth of this number rounds to exactly the published decimals.
     /// Halves are rounded up, as everywhere.
-    pub fn exact_delegates(self, published: RoundedScore) -> Option<Delegates> {
-        let count = self.nearest_delegates(published)?;
+    pub fn exact_delegates(self, published_score: RoundedScore) -> Option<Delegates> {
+        let count = self.nearest_delegates(published_score)?;
         let scaled = self.numer.checked_mul(u128::from(count.get()))?;
-        (RoundedScore::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
+        (RoundedScore::of_fraction(scaled, self.denom) == Some(published_score)).then_some(count)
     }
 
     /// As [`DelegateWorth::nearest_delegates`], but only if the worth of this number is within a hundredth of a delegate of what
     /// was published.
-    pub(crate) fn nearest_if_close(self, published: RoundedScore) -> Option<Delegates> {
-        let count = self.nearest_delegates(published)?;
+    pub(crate) fn nearest_if_close(self, published_score: RoundedScore) -> Option<Delegates> {
+        let count = self.nearest_delegates(published_score)?;
         let scaled_worth = self.numer.checked_mul(10_000)?;
         let actual = u128::from(count.get()).checked_mul(scaled_worth)?;
-        let target = u128::from(published.ten_thousandths()).checked_mul(self.denom)?;
+        let target = u128::from(published_score.ten_thousandths()).checked_mul(self.denom)?;
         let deviation = target.abs_diff(actual).checked_mul(100)?;
         (deviation <= scaled_worth).then_some(count)
     }
@@ -104,11 +104,11 @@ impl DelegateWorth {
 mod tests {
     use super::*;
 
-    fn nearest(numer: u64, denom: u64, published: &str) -> (u64, bool) {
+    fn nearest(numer: u64, denom: u64, published_score: &str) -> (u64, bool) {
         let worth = DelegateWorth::new([numer, 1], [denom, 1]).unwrap();
-        let published = RoundedScore::parse(published).unwrap();
-        let nearest = worth.nearest_delegates(published).unwrap().get();
-        (nearest, worth.exact_delegates(published).is_some())
+        let published_score = RoundedScore::parse(published_score).unwrap();
+        let nearest = worth.nearest_delegates(published_score).unwrap().get();
+        (nearest, worth.exact_delegates(published_score).is_some())
     }
 
     #[test]

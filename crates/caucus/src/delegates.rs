@@ -104,9 +104,9 @@ impl Award {
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         match self {
             Self::Settled { by_group: awards } => {
-                let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
+                let delegates_of = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
                 let mut groups = awards.keys().chain(reported.groups());
-                groups.all(|group| awarded(group) == reported.get(group))
+                groups.all(|group| delegates_of(group) == reported.get(group))
             }
             Self::TieToBreak(tie) => tie.permits(reported),
             Self::OneDelegate { .. } => reported.total().get() == 1,
@@ -156,10 +156,10 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments, log: &mut StepLog) 
     };
     let initial_groups = tie.groups.clone();
     for record in &counts.ties {
-        let fits = record.kind() == tie.kind
+        let matches_tie = record.kind() == tie.kind
             && (record.groups() == tie.groups || record.groups() == initial_groups)
             && tie.groups.contains(record.settled_for());
-        if !fits {
+        if !matches_tie {
             continue;
         }
         let group = record.settled_for().clone();
@@ -242,9 +242,9 @@ fn merge_smallest(
     loop {
         let smallest = remaining.iter().map(|(_, size)| *size).min();
         let is_smallest = |(_, size): &&(&GroupId, People)| Some(*size) == smallest;
-        let tied = remaining.iter().filter(is_smallest).count();
-        let count = u64::try_from(tied).unwrap_or(u64::MAX);
-        if to_merge == 0 || count > to_merge || tied == 0 {
+        let tied_count = remaining.iter().filter(is_smallest).count();
+        let count = u64::try_from(tied_count).unwrap_or(u64::MAX);
+        if to_merge == 0 || count > to_merge || tied_count == 0 {
             let groups = remaining.iter().filter(is_smallest);
             let groups = groups.map(|(group, _)| (*group).clone()).collect();
             let so_far = remaining.iter().map(|(group, _)| ((*group).clone(), one));

@@ -122,9 +122,13 @@ impl Edit {
         let group = self.subject.group()?;
         let folded = fold(&self.text);
         let current = sibling_names(rules, group);
-        let former = earlier
-            .iter()
-            .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
+        let former = earlier.iter().filter_map(|applied_edit| {
+            applied_edit
+                .edit
+                .subject
+                .group()
+                .zip(applied_edit.before.as_ref())
+        });
         let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
         let mut names = current.iter().copied().chain(former);
         names.find_map(|(id, name)| (id != group && fold(name) == folded).then_some(id))

@@ -32,9 +32,9 @@ pub fn findings(unit: &Unit, rules: &ElectionRules, worksheet: &Worksheet) -> Ve
     }
     let unit_rules = rules.of_unit(unit);
     let parts = unit_rules.parts();
-    let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
+    let findings = parts.flat_map(|part| part_findings(unit, part, worksheet));
     let across_parts = split_contests::split_findings(unit, unit_rules, worksheet);
-    found.chain(across_parts).collect()
+    findings.chain(across_parts).collect()
 }
 
 /// As [`findings`], for the sheet of one contest.
@@ -62,17 +62,20 @@ fn part_findings(unit: &Unit, part: &ContestRules, sheet: &Worksheet) -> Vec<Fin
 }
 
 fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<Finding> {
-    let planned = delegates_to_elect(rules, unit, counts.attendees);
+    let planned_delegates = delegates_to_elect(rules, unit, counts.attendees);
     let computed_award = award_before_ties(rules, unit, counts);
-    let threshold = threshold(rules, planned, counts.attendees);
+    let threshold = threshold(rules, planned_delegates, counts.attendees);
     let each_gets_one = rules.guarantees_one_delegate();
     let rows = group_rows(rules, counts);
     let seats = match threshold {
-        Threshold::AtLeast { people: needed, .. } if each_gets_one => {
-            let viable = count_viable(&rows, needed, |row| row.final_size);
-            planned.max(Delegates::of_sum(viable))
+        Threshold::AtLeast {
+            people: needed_people,
+            ..
+        } if each_gets_one => {
+            let viable = count_viable(&rows, needed_people, |row| row.final_size);
+            planned_delegates.max(Delegates::of_sum(viable))
         }
-        Threshold::AtLeast { .. } | Threshold::WholeRoom => planned,
+        Threshold::AtLeast { .. } | Threshold::WholeRoom => planned_delegates,
     };
     let facts = SheetFacts {
         unit,
@@ -89,12 +92,16 @@ fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<F
     let mut findings = Vec::new();
     facts.check_missing(&mut findings);
     facts.check_totals(&mut findings);
-    if let Threshold::AtLeast { people: needed, .. } = facts.threshold {
-        facts.check_swaps(needed, &mut findings);
-        facts.check_alignment(needed, &mut findings);
+    if let Threshold::AtLeast {
+        people: needed_people,
+        ..
+    } = facts.threshold
+    {
+        facts.check_swaps(needed_people, &mut findings);
+        facts.check_alignment(needed_people, &mut findings);
         if facts.reported_total > Delegates::ZERO {
             facts.check_delegate_total(&mut findings);
-            facts.check_distribution(needed, &mut findings);
+            facts.check_distribution(needed_people, &mut findings);
         }
     } else {
         facts.check_single_delegate(&mut findings);
@@ -128,8 +135,8 @@ struct Row<'a> {
     reported: Delegates,
 }
 
-fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
-    let count = rows.iter().filter(|row| size(row) >= needed).count();
+fn count_viable(rows: &[Row<'_>], needed_people: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
+    let count = rows.iter().filter(|row| size(row) >= needed_people).count();
     u64::try_from(count).unwrap_or(u64::MAX)
 }
 
@@ -137,12 +144,12 @@ fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> Peo
 fn group_rows<'a>(rules: &'a SheetRules, counts: &Alignments) -> Vec<Row<'a>> {
     let mut first = counts.first.iter().peekable();
     let mut last = counts.last.iter().peekable();
-    let mut reported = counts.reported_delegates.iter().peekable();
+    let mut reported_delegates = counts.reported_delegates.iter().peekable();
     let row = |id| Row {
         group: id,
         first_size: advance_to(&mut first, id),
         final_size: advance_to(&mut last, id),
-        reported: advance_to(&mut reported, id),
+        reported: advance_to(&mut reported_delegates, id),
     };
     rules.groups().iter().map(|it| &it.id).map(row).collect()
 }
@@ -234,13 +241,14 @@ impl SheetFacts<'_> {
 
     /// One group's people are in another group's row: a viable group vanishes, and a group that had nobody has at least
     /// as many people.
-    fn check_swaps(&self, needed: People, findings: &mut Vec<Finding>) {
-        let vanished = |row: &&Row<'_>| row.first_size >= needed && row.final_size == People::ZERO;
-        for source in self.rows.iter().filter(vanished) {
-            let appeared = |row: &&Row<'_>| {
+    fn check_swaps(&self, needed_people: People, findings: &mut Vec<Finding>) {
+        let has_vanished =
+            |row: &&Row<'_>| row.first_size >= needed_people && row.final_size == People::ZERO;
+        for source in self.rows.iter().filter(has_vanished) {
+            let has_appeared = |row: &&Row<'_>| {
                 row.first_size == People::ZERO && row.final_size >= source.first_size
             };
-            let Some(target) = self.rows.iter().find(appeared) else {
+            let Some(target) = self.rows.iter().find(has_appeared) else {
                 continue;
             };
             let mut cells = alignment_cells(source.group);
@@ -256,37 +264,37 @@ impl SheetFacts<'_> {
         }
     }
 
-    fn check_alignment(&self, needed: People, findings: &mut Vec<Finding>) {
+    fn check_alignment(&self, needed_people: People, findings: &mut Vec<Finding>) {
         if self.final_total == People::ZERO {
             return;
         }
         // With more viable groups than delegates the smallest must realign, and may shrink (R4).
         let is_locked = self.each_gets_one
-            || count_viable(&self.rows, needed, |row| row.first_size) <= self.seats.get();
+            || count_viable(&self.rows, needed_people, |row| row.first_size) <= self.seats.get();
         for row in &self.rows {
             let group = row.group;
             let first = row.first_size;
             let last = row.final_size;
             let mut report = |code| {
                 let cells = alignment_cells(group);
-                let detail = alloc::format!("first {first}, final {last}, needed {needed}");
+                let detail = alloc::format!("first {first}, final {last}, needed {needed_people}");
                 findings.push(Finding::new(code, cells, detail));
             };
-            if is_locked && first >= needed && last < first {
+            if is_locked && first >= needed_people && last < first {
                 report(FindingCode::ViableLostVotes);
                 if last == People::ZERO {
                     report(FindingCode::ViableToZero);
                 }
             }
             // If the whole first column is missing, no group grew from zero.
-            if self.first_total > People::ZERO && first == People::ZERO && last >= needed {
+            if self.first_total > People::ZERO && first == People::ZERO && last >= needed_people {
                 report(FindingCode::ZeroToViable);
             }
-            if last > People::ZERO && last < needed {
+            if last > People::ZERO && last < needed_people {
                 report(FindingCode::NonviableRemainder);
             }
         }
-        let viable = count_viable(&self.rows, needed, |row| row.final_size);
+        let viable = count_viable(&self.rows, needed_people, |row| row.final_size);
         let code = if viable > self.seats.get() {
             FindingCode::MoreGroupsThanDelegates
         } else if viable == 0 {
@@ -294,7 +302,10 @@ impl SheetFacts<'_> {
         } else {
             return;
         };
-        let detail = alloc::format!("{viable} viable, {} delegates, needed {needed}", self.seats);
+        let detail = alloc::format!(
+            "{viable} viable, {} delegates, needed {needed_people}",
+            self.seats
+        );
         findings.push(column_finding(code, ColumnId::FINAL, detail));
     }
 }

@@ -113,12 +113,18 @@ impl Form {
 
     /// The form of one contest, whose `each` numbers are in the room. Without one of them, a sum that had it may be too
     /// small.
-    pub(crate) fn for_contest(&self, omitted: Option<ColumnId>) -> Self {
+    pub(crate) fn for_contest(&self, omitted_column: Option<ColumnId>) -> Self {
         let mut form = self.clone();
         form.precinct_columns.append(&mut form.contest_columns);
-        form.precinct_columns.retain(|it| Some(it.id) != omitted);
+        form.precinct_columns
+            .retain(|it| Some(it.id) != omitted_column);
         for check in &mut form.checks {
-            if let Some(index) = check.left.0.iter().position(|id| Some(*id) == omitted) {
+            if let Some(index) = check
+                .left
+                .0
+                .iter()
+                .position(|id| Some(*id) == omitted_column)
+            {
                 check.left.0.remove(index);
                 check.relation = Relation::AtMost;
             }

@@ -55,22 +55,22 @@ impl Ranking {
         if let Some(yes_line) = self.yes_line() {
             return threshold_sentences(yes_line);
         }
-        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
-        let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
-        let trailing = seated.get(ahead_count..).unwrap_or_default();
-        let write_in_sentence = (!trailing.is_empty()).then(|| {
-            let names = self.join_names(trailing, "or");
+        let seated_lines = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
+        let ahead_count = take_prefix(seated_lines, |it| it.total >= write_ins).len();
+        let trailing_lines = seated_lines.get(ahead_count..).unwrap_or_default();
+        let write_in_sentence = (!trailing_lines.is_empty()).then(|| {
+            let names = self.join_names(trailing_lines, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
             let (subject, lines) = self.unnamed_subject();
             let text =
                 format!("{subject} have more votes than {names}. They are not counted by name");
-            Sentence::new("write_ins_ahead", trailing, String::new(), text)
+            Sentence::new("write_ins_ahead", trailing_lines, String::new(), text)
                 .with_template_args(lines)
         });
         let mut sentences = match self.method().seats() {
             1 => vec![self.lead_sentence()],
-            seats => self.seat_sentences(seats.into(), seated),
+            seats => self.seat_sentences(seats.into(), seated_lines),
         };
         sentences.extend(self.never_wins_sentence());
         sentences.extend(
@@ -101,9 +101,9 @@ impl Ranking {
         if lines.clone().all(|it| it.group.is_write_ins()) {
             return ("Write-ins".into(), Vec::new());
         }
-        let quoted: Vec<String> = lines.clone().map(|it| format!("“{}”", it.name)).collect();
+        let quoted_names: Vec<String> = lines.clone().map(|it| format!("“{}”", it.name)).collect();
         (
-            format!("The people under {}", listed(&quoted, "and")),
+            format!("The people under {}", listed(&quoted_names, "and")),
             lines.map(|it| it.name.clone()).collect(),
         )
     }
@@ -114,33 +114,38 @@ impl Ranking {
             .lines()
             .iter()
             .find(|it| it.kind == LineKind::NeverWins)?;
-        let most = self.candidates().first().map(|it| it.total.clone());
+        let top_total = self.candidates().first().map(|it| it.total.clone());
         let text = format!(
             "“{}” has more votes than any candidate, but cannot win",
             line.name
         );
-        (line.total > most.unwrap_or_default())
+        (line.total > top_total.unwrap_or_default())
             .then(|| Sentence::new("cannot_win", [line], String::new(), text))
     }
 
     /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
     pub(crate) fn threshold_line(&self) -> Option<&Line> {
-        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
-        let short = seated.iter().find(|it| it.seat == Seat::BelowThreshold);
+        let seated_lines = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
+        let below_threshold = seated_lines
+            .iter()
+            .find(|it| it.seat == Seat::BelowThreshold);
         self.votes_needed()
-            .and_then(|_| short.or_else(|| seated.last()))
+            .and_then(|_| below_threshold.or_else(|| seated_lines.last()))
     }
 
     /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let threshold = self.method().threshold()?;
-        let needed = self.votes_needed()?;
+        let votes_needed = self.votes_needed()?;
         let yes_line = self.yes_line();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
-        let share =
-            RequiredShare::percent(&thresholds, &line.total, &Score::of_number(needed.base));
+        let share = RequiredShare::percent(
+            &thresholds,
+            &line.total,
+            &Score::of_number(votes_needed.base),
+        );
         Some(share.unwrap_or_else(|| "0.0".to_string()))
     }
 
@@ -156,7 +161,7 @@ impl Ranking {
     }
 
     /// Who has the seats, and how close the last one is.
-    fn seat_sentences(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
+    fn seat_sentences(&self, seats: usize, seated_lines: &[Line]) -> Vec<Sentence> {
         let all = self.candidates();
         if all.len() == 1 {
             return vec![self.lead_sentence()];
@@ -166,9 +171,9 @@ impl Ranking {
             return vec![Sentence::new("all_unopposed", all, String::new(), text)];
         }
         let next = all.get(seats).map(|it| &it.total);
-        let leaders = take_prefix(seated, |it| Some(&it.total) > next);
-        let remaining = seated.get(leaders.len()..).unwrap_or_default();
-        let tied = take_prefix(remaining, |it| it.seat == Seat::Tied);
+        let leaders = take_prefix(seated_lines, |it| Some(&it.total) > next);
+        let remaining = seated_lines.get(leaders.len()..).unwrap_or_default();
+        let tied_lines = take_prefix(remaining, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
         if !leaders.is_empty() {
             let number = seats.to_string();
@@ -177,11 +182,11 @@ impl Ranking {
             sentences.push(Sentence::new("leading_for_seats", leaders, number, text));
         }
         let pair = all.get(seats.saturating_sub(1)..=seats).unwrap_or_default();
-        if !tied.is_empty() {
+        if !tied_lines.is_empty() {
             let vacant = seats.saturating_sub(leaders.len()).to_string();
             let open = counted(&vacant, "seat");
-            let text = format!("{} are tied for {open}", self.join_names(tied, "and"));
-            sentences.push(Sentence::new("tied_for_seats", tied, vacant, text));
+            let text = format!("{} are tied for {open}", self.join_names(tied_lines, "and"));
+            sentences.push(Sentence::new("tied_for_seats", tied_lines, vacant, text));
         } else if let ([last, next], true) = (pair, leaders.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
             let votes = counted(&margin, "vote");
@@ -196,22 +201,29 @@ impl Ranking {
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.yes_line().map_or("win", |_| "pass");
         let threshold = self.method().threshold()?.in_words();
-        let needed = self.votes_needed()?;
+        let votes_needed = self.votes_needed()?;
         let votes = line.total.floor();
-        let (kind, verdict) = match (votes >= needed.votes, verb) {
+        let (kind, verdict) = match (votes >= votes_needed.votes, verb) {
             (true, "pass") => ("passes", "Enough"),
             (false, "pass") => ("fails", "Not enough"),
             (true, _) => ("wins", "Enough"),
             (false, _) => ("falls_short", "Not enough"),
         };
         let share = self.share_of_base(line)?;
-        let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
+        let [votes, base, votes_needed] =
+            [votes, votes_needed.base, votes_needed.votes].map(|it| with_commas(&it));
         let name = self.join_names([line], "");
         let noun = &self.base_name;
         let text = format!(
-            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {needed}"
+            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {votes_needed}"
         );
-        Some(Sentence::new(kind, [line], votes, text).with_template_args(vec![base, share, needed]))
+        Some(
+            Sentence::new(kind, [line], votes, text).with_template_args(vec![
+                base,
+                share,
+                votes_needed,
+            ]),
+        )
     }
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.

@@ -49,9 +49,9 @@ struct Token {
 
 impl Token {
     fn parse(text: &str) -> Option<Self> {
-        let allowed =
+        let is_allowed =
             |byte: &u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
-        if text.is_empty() || !text.as_bytes().iter().all(allowed) {
+        if text.is_empty() || !text.as_bytes().iter().all(is_allowed) {
             return None;
         }
         let mut bytes = [0; TOKEN_MAX];
@@ -65,10 +65,10 @@ impl Token {
     /// This token, a dot and the other one. `None` if that is too long.
     fn join_with_dot(mut self, other: &Self) -> Option<Self> {
         let length = self.length.checked_add(1)?.checked_add(other.length)?;
-        let added = self
+        let free_bytes = self
             .bytes
             .get_mut(usize::from(self.length)..usize::from(length))?;
-        let (dot, rest) = added.split_first_mut()?;
+        let (dot, rest) = free_bytes.split_first_mut()?;
         *dot = b'.';
         rest.copy_from_slice(other.as_bytes());
         Some(Self { length, ..self })

@@ -52,11 +52,11 @@ impl ElectionRules {
 
     /// The Iowa Democratic rules of 2020 with the fourteen columns of the party's published tables: also Delaney and Other.
     pub fn iowa_2020_published() -> Self {
-        let published = IOWA_2020
+        let published_rules = IOWA_2020
             .replace("caucuses 2020\n", "caucuses 2020, as published\n")
             .replace("group gabbard", "group delaney John Delaney\ngroup gabbard")
             .replace("group patrick", "group other Other\ngroup patrick");
-        parse_builtin(&published)
+        parse_builtin(&published_rules)
     }
 }
 

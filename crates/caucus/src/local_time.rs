@@ -9,12 +9,12 @@ pub struct LocalTime(String);
 impl LocalTime {
     pub fn parse(text: &str) -> Option<Self> {
         let pattern = "dddd-dd-ddTdd:dd*dd:dd".bytes();
-        let fits = |(byte, pattern): (u8, u8)| match pattern {
+        let matches_pattern = |(byte, pattern): (u8, u8)| match pattern {
             b'd' => byte.is_ascii_digit(),
             b'*' => matches!(byte, b'+' | b'-'),
             exact => byte == exact,
         };
-        let valid = text.len() == pattern.len() && text.bytes().zip(pattern).all(fits);
+        let valid = text.len() == pattern.len() && text.bytes().zip(pattern).all(matches_pattern);
         let number = |from: usize| text.get(from..from.checked_add(2)?)?.parse::<u8>().ok();
         let is_within =
             |from, min, max| number(from).is_some_and(|number: u8| (min..=max).contains(&number));

@@ -203,29 +203,32 @@ impl DelegateRule {
         let has_enough = |count: &Score| {
             *count > Score::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
-        let mut qualified: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
-        qualified.retain(|(id, _)| !self.never_winning.contains(id));
-        qualified.sort_by(|one, other| other.1.cmp(one.1));
-        qualified
+        let mut qualified_votes: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
+        qualified_votes.retain(|(id, _)| !self.never_winning.contains(id));
+        qualified_votes.sort_by(|one, other| other.1.cmp(one.1));
+        qualified_votes
     }
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
-        let mut qualified = self.qualified(votes);
-        if let Some(&(_, most)) = qualified
+        let mut qualified_votes = self.qualified(votes);
+        if let Some(&(_, top_votes)) = qualified_votes
             .first()
             .filter(|_| !self.rounding.is_proportional())
         {
-            qualified.retain(|(_, count)| *count == most);
+            qualified_votes.retain(|(_, count)| *count == top_votes);
         }
-        let total: Score = qualified.iter().map(|(_, count)| (*count).clone()).sum();
-        let shares = qualified.iter().map(|(group, count)| {
+        let total: Score = qualified_votes
+            .iter()
+            .map(|(_, count)| (*count).clone())
+            .sum();
+        let shares = qualified_votes.iter().map(|(group, count)| {
             let (whole, remainder) = count.share_of(&total, seats);
             (*group, whole, remainder)
         });
         let mut shares: Vec<(&GroupId, Delegates, Score)> = shares.collect();
         let open = match self.rounding {
             _ if seats == Delegates::ZERO => OpenSeats::None,
-            _ if qualified.is_empty() => OpenSeats::NobodyQualifies,
+            _ if qualified_votes.is_empty() => OpenSeats::NobodyQualifies,
             DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart if shares.len() > 1 => {
                 let groups = shares.drain(..).map(|(group, ..)| group.clone()).collect();
                 OpenSeats::Tied { groups, seats }
@@ -234,8 +237,11 @@ impl DelegateRule {
             DelegateRounding::UpFromTop => round_up(&mut shares, seats),
             DelegateRounding::LargestFraction => {
                 shares.sort();
-                let awarded = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
-                give_remaining(&mut shares, seats.checked_sub(awarded).unwrap_or_default())
+                let awarded_total = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
+                give_remaining(
+                    &mut shares,
+                    seats.checked_sub(awarded_total).unwrap_or_default(),
+                )
             }
         };
         shares.retain(|(_, seats, _)| *seats > Delegates::ZERO);
@@ -257,24 +263,24 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> Op
     let mut open = OpenSeats::None;
     for equal_shares in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
         let count = u64::try_from(equal_shares.len()).unwrap_or(u64::MAX);
-        let mut undivided = vacant;
-        let mut claimed = 0;
+        let mut undivided_seats = vacant;
+        let mut claimed_seats = 0;
         for (_, whole, remainder) in equal_shares.iter_mut() {
             let has_remainder = *remainder > Score::zero();
-            let owed = whole.get().saturating_add(has_remainder.into());
-            claimed = owed.saturating_mul(count);
-            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(vacant)));
-            undivided = undivided.saturating_sub(whole.get());
+            let claim = whole.get().saturating_add(has_remainder.into());
+            claimed_seats = claim.saturating_mul(count);
+            *whole = Delegates::of_sum(claim.saturating_sub(claimed_seats.saturating_sub(vacant)));
+            undivided_seats = undivided_seats.saturating_sub(whole.get());
         }
-        if claimed > vacant && undivided > 0 {
+        if claimed_seats > vacant && undivided_seats > 0 {
             let groups = equal_shares
                 .iter()
                 .map(|(group, ..)| (*group).clone())
                 .collect();
-            let seats = Delegates::of_sum(undivided);
+            let seats = Delegates::of_sum(undivided_seats);
             open = OpenSeats::Tied { groups, seats };
         }
-        vacant = vacant.saturating_sub(claimed);
+        vacant = vacant.saturating_sub(claimed_seats);
     }
     open
 }
@@ -332,8 +338,8 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Deleg
         let Some(largest) = remainders.filter(|rest| is_lower(rest)).max().cloned() else {
             break;
         };
-        let tied = shares.iter().filter(|(_, _, rest)| *rest == largest);
-        let groups: Vec<GroupId> = tied.map(|(group, ..)| (*group).clone()).collect();
+        let tied_shares = shares.iter().filter(|(_, _, rest)| *rest == largest);
+        let groups: Vec<GroupId> = tied_shares.map(|(group, ..)| (*group).clone()).collect();
         let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
         let Some(rest) = vacant.get().checked_sub(count) else {
             return OpenSeats::Tied {

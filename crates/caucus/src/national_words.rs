@@ -64,14 +64,15 @@ impl Ranking {
     pub fn delegate_moves(&self, before: &Self) -> Option<Sentence> {
         let old = before.delegates()?;
         let new = self.delegates()?;
-        let surplus = |more: &NationalDelegates, fewer: &NationalDelegates| {
+        let surplus = |higher: &NationalDelegates, lower: &NationalDelegates| {
             let surplus = |it: &Line| {
-                more.seats_of(&it.group)
-                    .checked_sub(fewer.seats_of(&it.group))
+                higher
+                    .seats_of(&it.group)
+                    .checked_sub(lower.seats_of(&it.group))
             };
             let lines = self.lines().iter();
             let lines = lines.filter_map(|it| Some((Some(it), surplus(it)?.get())));
-            let open = more.open_seats().checked_sub(fewer.open_seats());
+            let open = higher.open_seats().checked_sub(lower.open_seats());
             let all = lines.chain(open.map(|it| (None, it.get())));
             all.filter(|(_, count)| *count > 0).collect::<Vec<_>>()
         };
@@ -143,11 +144,11 @@ impl Ranking {
         let share = share.unwrap_or_default();
         let mut sentences = Vec::new();
         for (cause, seats) in open_by_cause(apportionment, delegates) {
-            let mut tied: Vec<&Line> = Vec::new();
+            let mut tied_lines: Vec<&Line> = Vec::new();
             let (kind, district, text) = match cause {
                 OpenSeatCause::Tie(id, groups) => {
-                    tied.extend(self.lines().iter().filter(|it| groups.contains(&it.group)));
-                    let names = self.join_names(tied.iter().copied(), "and");
+                    tied_lines.extend(self.lines().iter().filter(|it| groups.contains(&it.group)));
+                    let names = self.join_names(tied_lines.iter().copied(), "and");
                     let suffix = if seats == 1 { "for it" } else { "for them" };
                     ("national_tied", id, format!("{names} are tied {suffix}"))
                 }
@@ -162,7 +163,7 @@ impl Ranking {
             let subject = counted_as(seats, "delegate is", "delegates are");
             let text = format!("{subject} open{location}: {text}");
             let args = district.iter().map(ToString::to_string).collect();
-            let sentence = Sentence::new(kind, tied, seats.to_string(), text);
+            let sentence = Sentence::new(kind, tied_lines, seats.to_string(), text);
             sentences.push(sentence.with_template_args(args));
         }
         sentences

@@ -187,11 +187,11 @@ impl Outlook {
     /// The groups that share the largest total; empty if one group leads.
     pub fn tied(&self) -> Vec<&GroupId> {
         let tied_rivals = self.rivals.iter().filter(|it| it.margin == Score::zero());
-        let mut tied: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
-        if !tied.is_empty() {
-            tied.insert(0, &self.leader);
+        let mut tied_groups: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
+        if !tied_groups.is_empty() {
+            tied_groups.insert(0, &self.leader);
         }
-        tied
+        tied_groups
     }
 }
 
@@ -232,8 +232,8 @@ fn reported_totals(
 
 impl OpenSizes {
     pub fn total(&self) -> Score {
-        let contested = self.under_review.plus(&self.disputed);
-        contested.plus(&self.missing).plus(&self.chance)
+        let contested_units = self.under_review.plus(&self.disputed);
+        contested_units.plus(&self.missing).plus(&self.chance)
     }
 
     fn add(&mut self, kind: OpenReason, size: &Score) {
@@ -328,11 +328,11 @@ impl<'a> OutlookInput<'a> {
         let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[]);
         let (top, trailing) = ranking.candidates().split_first()?;
         let leader = top.group_index;
-        let unbounded = self.count_unbounded(&area);
+        let unbounded_count = self.count_unbounded(&area);
         let rivals = trailing.iter().map(|line| {
             let margin = top.total.minus(&line.total).unwrap_or_default();
             let open = self.open_sizes(&area, leader, line.group_index);
-            let decision = Decision::decided_if(unbounded == 0 && margin > open.total());
+            let decision = Decision::decided_if(unbounded_count == 0 && margin > open.total());
             let group = line.group.clone();
             let rival = Rival {
                 group,
@@ -344,8 +344,9 @@ impl<'a> OutlookInput<'a> {
         });
         let rivals: Vec<(usize, Rival)> = rivals.collect();
         let nearest = rivals.iter().min_by(|(index, one), (next, other)| {
-            let adjusted = |one: &Rival, other: &Rival| one.margin.plus(&other.open_sizes.total());
-            let by_distance = adjusted(one, other).cmp(&adjusted(other, one));
+            let adjusted_margin =
+                |one: &Rival, other: &Rival| one.margin.plus(&other.open_sizes.total());
+            let by_distance = adjusted_margin(one, other).cmp(&adjusted_margin(other, one));
             by_distance.then(index.cmp(next))
         });
         let questions = nearest.map(|(index, _)| self.questions(&area, leader, *index));
@@ -355,7 +356,7 @@ impl<'a> OutlookInput<'a> {
             lead_decision: Decision::decided_if(rivals.iter().all(is_decided)),
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
-            unbounded_count: unbounded,
+            unbounded_count,
             area,
             whole_decision: None,
             can_change: false,

@@ -27,9 +27,9 @@ pub fn counted(number: impl Display, noun: &str) -> String {
 }
 
 /// A number with the singular or the plural: `1 person`, `16 people`.
-pub fn counted_as(number: impl Display, one: &str, many: &str) -> String {
+pub fn counted_as(number: impl Display, one: &str, plural: &str) -> String {
     let number = number.to_string();
-    let noun = if number == "1" { one } else { many };
+    let noun = if number == "1" { one } else { plural };
     format!("{number} {noun}")
 }
 

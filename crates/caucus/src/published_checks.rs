@@ -117,12 +117,12 @@ pub fn explain_site(
     row: &PublishedRow,
 ) -> SiteExplanation {
     let explain = |attendees, pool_size| infer_delegates(rules, pool, attendees, pool_size, row);
-    let counted = People::sum(row.values().map(|figure| figure.first));
-    if let Some(delegates) = explain(counted, pool_attendees) {
+    let counted_people = People::sum(row.values().map(|figure| figure.first));
+    if let Some(delegates) = explain(counted_people, pool_attendees) {
         return SiteExplanation::AsCounted { delegates };
     }
     for pool_size in earlier {
-        if let Some(delegates) = explain(counted, *pool_size) {
+        if let Some(delegates) = explain(counted_people, *pool_size) {
             return SiteExplanation::Stale {
                 delegates,
                 pool_attendees: *pool_size,
@@ -131,7 +131,7 @@ pub fn explain_site(
         }
     }
     let mut nearest: Vec<People> = (1..=MAX_ATTENDEES).filter_map(People::new).collect();
-    nearest.sort_by_key(|attendees| attendees.get().abs_diff(counted.get()));
+    nearest.sort_by_key(|attendees| attendees.get().abs_diff(counted_people.get()));
     let mut fallback = None;
     for attendees in nearest {
         let Some(delegates) = explain(attendees, pool_attendees) else {
@@ -141,7 +141,7 @@ pub fn explain_site(
         let site = SiteExplanation::OtherAttendance {
             delegates,
             attendees,
-            counted,
+            counted: counted_people,
         };
         if is_right_sum {
             return site;

@@ -260,11 +260,12 @@ impl Ranking {
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.votes_needed().is_some();
-        let with = self.winners();
-        let without = without_doubtful.winners();
-        let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
+        let winners = self.winners();
+        let winners_without_doubtful = without_doubtful.winners();
+        let have_write_ins =
+            winners.write_ins_could_win || winners_without_doubtful.write_ins_could_win;
         if is_contested && seats(&without_doubtful) != seats(&self)
-            || have_write_ins && with != without
+            || have_write_ins && winners != winners_without_doubtful
         {
             self.doubtful_units = units;
         }
@@ -341,12 +342,12 @@ impl Ranking {
             return winners;
         }
         winners.delegates = self.delegates().map(|it| it.seats_by_allocation());
-        let named = self.lines.iter().filter(|line| {
+        let named_lines = self.lines.iter().filter(|line| {
             let mut allocations = winners.delegates.iter().flatten();
             matches!(line.seat, Seat::Winning | Seat::Tied)
                 || allocations.any(|it| it.contains_key(&line.group))
         });
-        winners.names = named
+        winners.names = named_lines
             .map(|it| (it.group.clone(), it.name.clone()))
             .collect();
         if let Some(answer) = self.yes_line() {
@@ -414,9 +415,9 @@ impl Ranking {
         let last = total(seats.saturating_sub(1));
         let next = total(seats);
         let has_votes = total(0) > Score::zero();
-        let needed = Score::of_number(self.votes_needed().map_or(0, |it| it.votes));
+        let votes_needed = Score::of_number(self.votes_needed().map_or(0, |it| it.votes));
         for line in &mut self.lines {
-            let seat = if line.total >= needed {
+            let seat = if line.total >= votes_needed {
                 Seat::Winning
             } else {
                 Seat::BelowThreshold

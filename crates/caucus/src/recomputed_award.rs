@@ -61,9 +61,9 @@ fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> AwardByRules {
 }
 
 fn as_reported(reported: &Reported) -> AwardByRules {
-    let awarded = reported.iter().filter(|(_, it)| *it > Delegates::ZERO);
-    let awarded = awarded.map(|(group, count)| (group.clone(), count));
-    fully_decided(awarded.collect())
+    let awards = reported.iter().filter(|(_, it)| *it > Delegates::ZERO);
+    let awards = awards.map(|(group, count)| (group.clone(), count));
+    fully_decided(awards.collect())
 }
 
 /// The delegates that groups keep whatever the result of the open game of chance, and the number of delegates that it
@@ -72,7 +72,7 @@ fn certain_part(tie: TieToBreak) -> AwardByRules {
     let groups = tie.groups;
     let prizes = tie.prizes;
     let mut awards = tie.so_far;
-    let undecided = match tie.kind {
+    let undecided_count = match tie.kind {
         TieKind::Award => prizes,
         TieKind::Reduce | TieKind::Merge => {
             for group in &groups {
@@ -80,14 +80,14 @@ fn certain_part(tie: TieToBreak) -> AwardByRules {
                     *count = Delegates::of_sum(count.get().saturating_sub(1));
                 }
             }
-            let tied = u64::try_from(groups.len()).unwrap_or(u64::MAX);
-            tied.saturating_sub(prizes)
+            let tied_count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
+            tied_count.saturating_sub(prizes)
         }
     };
     awards.retain(|_, count| *count > Delegates::ZERO);
     AwardByRules {
         by_group: RecomputedAward::new(awards),
-        undecided: Delegates::of_sum(undecided),
+        undecided: Delegates::of_sum(undecided_count),
     }
 }
 
@@ -163,8 +163,8 @@ mod tests {
         assert_eq!(award_of(&three), (each, 1));
         // 6*5/20 and 4*5/20 round up and 10*5/20 = 2.5 does: six of five, one of the larger two loses.
         let reduce = [("biden", 10, 0), ("sanders", 6, 0), ("warren", 4, 0)];
-        let certain = alloc::vec![("biden", 2), ("sanders", 1), ("warren", 1)];
-        assert_eq!(award_of(&sheet(5, 20, &reduce)), (certain, 1));
+        let certain_awards = alloc::vec![("biden", 2), ("sanders", 1), ("warren", 1)];
+        assert_eq!(award_of(&sheet(5, 20, &reduce)), (certain_awards, 1));
         // Three equal groups for two delegates: one must realign, and it may be any.
         let merge = [("biden", 10, 0), ("sanders", 10, 0), ("warren", 10, 0)];
         assert_eq!(award_of(&sheet(2, 30, &merge)), (Vec::new(), 2));

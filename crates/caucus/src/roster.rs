@@ -246,11 +246,11 @@ impl Roster {
         let units = self.units.iter();
         let units = units.filter(|(_, unit)| rules.of_unit(unit).part(contest.id).is_some());
         let units: BTreeMap<_, _> = units.map(|(id, unit)| (id.clone(), unit.clone())).collect();
-        let used: BTreeSet<&CountyId> = units.values().filter_map(Unit::section).collect();
+        let used_counties: BTreeSet<&CountyId> = units.values().filter_map(Unit::section).collect();
         let mut sections = self.sections.clone();
         let mut counties = self.counties.clone();
-        sections.retain(|id, _| used.contains(id));
-        counties.retain(|id, _| used.contains(id));
+        sections.retain(|id, _| used_counties.contains(id));
+        counties.retain(|id, _| used_counties.contains(id));
         // A county keeps its id, also if the contest lacks its first section.
         let kept_counties: Vec<County> = counties.values().cloned().collect();
         counties.extend(kept_counties.into_iter().map(|it| (it.id.clone(), it)));
@@ -303,11 +303,11 @@ impl Roster {
     /// Checks that these counties and units fit the rules. The error names what does not, and what it should be.
     pub fn check(&self, rules: &ElectionRules) -> Result<(), String> {
         for county in self.sections() {
-            let fits = match county.worth {
+            let is_worth_valid = match county.worth {
                 CountyWorth::Delegates { .. } => rules.award().is_some(),
                 CountyWorth::Votes | CountyWorth::TestOnly => rules.award().is_none(),
             };
-            if !fits {
+            if !is_worth_valid {
                 let what = match rules.award() {
                     Some(_) => {
                         "two numbers: delegates at its convention, and those it sends to the state convention"
@@ -550,8 +550,8 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
     fn a_roster_has_one_text() {
         let roster = Roster::parse(TEXT).unwrap();
         assert_eq!(roster.to_string(), TEXT);
-        let again = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
-        assert_eq!(again, roster);
+        let rebuilt = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
+        assert_eq!(rebuilt, roster);
         assert_eq!(roster.unit_count(), 3);
         assert!(
             roster

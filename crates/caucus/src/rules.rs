@@ -94,10 +94,10 @@ mod tests {
             ElectionRules::parse(IOWA_2020).unwrap().to_string(),
             IOWA_2020
         );
-        let bare = IOWA_2020.split("national").next().unwrap();
-        let rules = ElectionRules::parse(bare).unwrap();
+        let without_national = IOWA_2020.split("national").next().unwrap();
+        let rules = ElectionRules::parse(without_national).unwrap();
         assert!(rules.national().is_none());
-        assert_eq!(rules.to_string(), bare);
+        assert_eq!(rules.to_string(), without_national);
     }
 
     #[test]
@@ -174,18 +174,24 @@ mod tests {
     fn the_first_results_may_be_expected_at_a_time() {
         let text = iowa_with("2020\n", "2020\nfirst-results 2020-02-03T20:30-06:00\n");
         let time = LocalTime::parse("2020-02-03T20:30-06:00").unwrap();
-        let with = ElectionRules::parse(&text).unwrap();
-        assert_eq!(with, ElectionRules::iowa_2020().with_first_results(time));
-        assert_eq!(with.to_string(), text);
+        let rules_with_line = ElectionRules::parse(&text).unwrap();
+        assert_eq!(
+            rules_with_line,
+            ElectionRules::iowa_2020().with_first_results(time)
+        );
+        assert_eq!(rules_with_line.to_string(), text);
     }
 
     #[test]
     fn parse_reads_safeguards_above_the_form() {
         let text = iowa_with("2020\n", "2020\nsafeguards\n");
-        let with = ElectionRules::parse(&text).unwrap();
-        assert_eq!(with, ElectionRules::iowa_2020().with_safeguards());
-        assert_eq!(alloc::format!("{with}"), text);
-        assert!(!with.without_safeguards().has_safeguards());
+        let rules_with_line = ElectionRules::parse(&text).unwrap();
+        assert_eq!(
+            rules_with_line,
+            ElectionRules::iowa_2020().with_safeguards()
+        );
+        assert_eq!(alloc::format!("{rules_with_line}"), text);
+        assert!(!rules_with_line.without_safeguards().has_safeguards());
         let error =
             ElectionRules::parse(&iowa_with("2020\n", "2020\nsafeguards yes\n")).unwrap_err();
         assert!(alloc::format!("{error}").contains("write `safeguards` alone"));
@@ -194,13 +200,16 @@ mod tests {
     #[test]
     fn parse_reads_embargo_with_and_without_a_time() {
         let expected = "2020\nfirst-results 2020-02-03T20:30-06:00\n";
-        let without = ElectionRules::parse(&iowa_with("2020\n", expected)).unwrap();
-        assert_eq!(without.planned_release(), None);
+        let rules_without_line = ElectionRules::parse(&iowa_with("2020\n", expected)).unwrap();
+        assert_eq!(rules_without_line.planned_release(), None);
         let text = iowa_with("2020\n", &alloc::format!("{expected}embargo\n"));
-        let with = ElectionRules::parse(&text).unwrap();
-        assert_eq!(with.planned_release(), without.first_results());
-        assert_eq!(with.to_string(), text);
-        assert_eq!(without.with_embargo(), with);
+        let rules_with_line = ElectionRules::parse(&text).unwrap();
+        assert_eq!(
+            rules_with_line.planned_release(),
+            rules_without_line.first_results()
+        );
+        assert_eq!(rules_with_line.to_string(), text);
+        assert_eq!(rules_without_line.with_embargo(), rules_with_line);
 
         let untimed = ElectionRules::parse(&iowa_with("2020\n", "2020\nembargo\n")).unwrap();
         assert_eq!(untimed, ElectionRules::iowa_2020().with_embargo());
@@ -210,18 +219,18 @@ mod tests {
 
     #[test]
     fn headquarters_may_have_a_telephone_number() {
-        let without = ElectionRules::iowa_2020();
-        assert_eq!(without.telephone(), None);
+        let rules_without_line = ElectionRules::iowa_2020();
+        assert_eq!(rules_without_line.telephone(), None);
         assert_eq!(
-            without.to_string(),
+            rules_without_line.to_string(),
             IOWA_2020,
             "files without it stay as they are"
         );
         let text = iowa_with("2020\n", "2020\ntelephone 515-555-0100\n");
         let number = Telephone::parse("515-555-0100").unwrap();
-        let with = ElectionRules::parse(&text).unwrap();
-        assert_eq!(with, without.with_telephone(number));
-        assert_eq!(with.to_string(), text);
+        let rules_with_line = ElectionRules::parse(&text).unwrap();
+        assert_eq!(rules_with_line, rules_without_line.with_telephone(number));
+        assert_eq!(rules_with_line.to_string(), text);
     }
 
     #[test]

@@ -105,10 +105,10 @@ impl ScaledScore {
 
     /// The difference, or `None` if it would be negative.
     pub fn minus(&self, other: &Self) -> Option<Self> {
-        let rest = self
+        let difference = self
             .0
             .checked_op(&other.0, u128::checked_sub, BigUint::checked_sub);
-        rest.map(Self)
+        difference.map(Self)
     }
 
     /// The numerator, big-endian without leading zeros. Zero has no bytes.
@@ -199,9 +199,9 @@ fn reduced_ratio(county: &County) -> (u64, u64) {
 }
 
 fn gcd(mut one: u64, mut other: u64) -> u64 {
-    while let Some(rest) = one.checked_rem(other) {
+    while let Some(remainder) = one.checked_rem(other) {
         one = other;
-        other = rest;
+        other = remainder;
     }
     one
 }

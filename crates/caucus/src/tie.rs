@@ -55,7 +55,7 @@ impl Tie {
         kind: TieKind,
         groups: Vec<GroupId>,
         settled_for: GroupId,
-        by: Chance,
+        chance: Chance,
     ) -> Result<Self, BadTie> {
         if groups.len() < 2 {
             return Err(BadTie::TooFew);
@@ -70,7 +70,7 @@ impl Tie {
             kind,
             groups,
             settled_for,
-            by,
+            by: chance,
         })
     }
 

@@ -187,10 +187,10 @@ impl Totals {
         let mut pools = BTreeMap::new();
         let mut attendance: BTreeMap<&PoolId, People> = BTreeMap::new();
         for (unit, worksheet, standing) in sheets {
-            let counted = basis.sheet(rules, unit, worksheet, standing);
+            let counted_sheet = basis.sheet(rules, unit, worksheet, standing);
             match &unit.kind {
                 UnitKind::Precinct { county, .. } => {
-                    if let Some(sheet) = counted {
+                    if let Some(sheet) = counted_sheet {
                         let total: &mut CountyTotal = counties.entry(county.clone()).or_default();
                         total.change(&sheet, Sign::Add)?;
                     }
@@ -198,7 +198,7 @@ impl Totals {
                 UnitKind::Satellite { pool } => {
                     let sum = attendance.entry(pool).or_default();
                     *sum = Sign::Add.apply_people(*sum, rules.attendees(worksheet))?;
-                    if let Some(sheet) = counted {
+                    if let Some(sheet) = counted_sheet {
                         let total: &mut PoolTotal = pools.entry(pool.clone()).or_default();
                         total.change(&sheet, rules, Sign::Add)?;
                     }

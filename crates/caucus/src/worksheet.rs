@@ -85,7 +85,9 @@ impl<N> Worksheet<N> {
     }
 
     pub fn get(&self, cell: &Cell) -> Option<&N> {
-        let index = self.cells.binary_search_by(|(listed, _)| listed.cmp(cell));
+        let index = self
+            .cells
+            .binary_search_by(|(listed_cell, _)| listed_cell.cmp(cell));
         self.cells.get(index.ok()?).map(|(_, number)| number)
     }
 
@@ -121,9 +123,9 @@ impl<N> Worksheet<N> {
         if first.is_some_and(|column| self.column(column.id).len() == rules.groups().len()) {
             return Vec::new();
         }
-        let listed = self.cells.iter().filter_map(|(it, _)| it.group.as_ref());
+        let listed_groups = self.cells.iter().filter_map(|(it, _)| it.group.as_ref());
         let groups = rules.groups().iter().map(|group| &group.id);
-        let missing = groups.filter(|id| listed.clone().all(|other| other != *id));
+        let missing = groups.filter(|id| listed_groups.clone().all(|other| other != *id));
         missing.collect()
     }
 
@@ -150,16 +152,18 @@ impl<N> Worksheet<N> {
         }
         let form = rules.form();
         let groups = || rules.groups().iter().map(|group| Some(&group.id));
-        let listed = |column: &Column| {
+        let groups_in = |column: &Column| {
             let cells = self.column(column.id).iter();
             cells.map(|(cell, _)| cell.group.as_ref())
         };
         // The groups of the rules ascend, as those of a column do.
-        form.room().iter().all(|column| listed(column).eq([None]))
+        form.room()
+            .iter()
+            .all(|column| groups_in(column).eq([None]))
             && form
                 .group_columns()
                 .iter()
-                .all(|it| listed(it).eq(groups()))
+                .all(|it| groups_in(it).eq(groups()))
             && self.cells.len() == rules.cells().count()
     }
 }
@@ -221,16 +225,16 @@ impl RawWorksheet {
         let rules = rules.of_unit(unit);
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
-            let stated = &self.unit;
+            let stated_unit = &self.unit;
             let actual = &unit.id;
-            let what = alloc::format!("the sheet says `{stated}`, it is sent for `{actual}`");
+            let what = alloc::format!("the sheet says `{stated_unit}`, it is sent for `{actual}`");
             problems.push(problem("unit", what));
         }
         let mut cells = Vec::new();
         for column in rules.form().room() {
-            let entered = self.room.get(column.id.as_str());
+            let entered_number = self.room.get(column.id.as_str());
             let cell = Cell::total(column.id);
-            let number = read_number(&cell, entered, &mut problems);
+            let number = read_number(&cell, entered_number, &mut problems);
             cells.push((cell, number));
         }
         check_unknown(&self.room, rules.form().room(), "", &mut problems);
@@ -329,8 +333,8 @@ fn check_unknown(row: &RawRow, columns: &[Column], group: &str, problems: &mut V
 }
 
 /// Reads a typed cell as a count. If it is not a valid count, adds a problem and returns 0.
-fn read_number(cell: &Cell, entered: Option<&i64>, problems: &mut Vec<Problem>) -> u64 {
-    let what = match entered {
+fn read_number(cell: &Cell, entered_number: Option<&i64>, problems: &mut Vec<Problem>) -> u64 {
+    let what = match entered_number {
         None => "is missing; write 0 where there is nobody".to_string(),
         Some(number) if *number < 0 => alloc::format!("`{number}` is below zero"),
         Some(number) => match u64::try_from(*number) {
@@ -418,11 +422,11 @@ mod tests {
     fn a_missing_surplus_or_misplaced_cell_is_not_the_form() {
         let rules = ElectionRules::iowa_2020();
         let all: Vec<Cell> = rules.cells().collect();
-        let fits = |cells: Vec<&Cell>| {
+        let all_fit = |cells: Vec<&Cell>| {
             let cells = cells.into_iter().map(|cell| (cell.clone(), 0_u64));
             Worksheet::new(cells, Vec::new()).lists_cells_of(&rules)
         };
-        assert!(fits(all.iter().collect()));
+        assert!(all_fit(all.iter().collect()));
         let unknown = GroupId::parse("nobody").unwrap();
         let others = [
             Cell::total(ColumnId::FIRST),
@@ -432,10 +436,13 @@ mod tests {
         ];
         for missing in &all {
             let rest = || all.iter().filter(|cell| *cell != missing);
-            assert!(!fits(rest().collect()), "{missing}");
+            assert!(!all_fit(rest().collect()), "{missing}");
             for other in &others {
-                assert!(!fits(rest().chain([other]).collect()), "{missing} {other}");
-                assert!(!fits(all.iter().chain([other]).collect()), "{other}");
+                assert!(
+                    !all_fit(rest().chain([other]).collect()),
+                    "{missing} {other}"
+                );
+                assert!(!all_fit(all.iter().chain([other]).collect()), "{other}");
             }
         }
     }

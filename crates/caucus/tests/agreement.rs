@@ -30,13 +30,13 @@ fn rule_variants() -> [RuleVariant; 6] {
     };
     let [_, two, three, more] = IOWA.shares;
     let groups_always = |share| [Some((1, 2)), two, three, Some(share)];
-    let down = RuleNumbers {
+    let rounding_down = RuleNumbers {
         rounds_up: false,
         ..IOWA
     };
     [
         variant(&[], IOWA),
-        variant(&[("rounding up", "rounding down")], down),
+        variant(&[("rounding up", "rounding down")], rounding_down),
         variant(&[("half up", "half down")], IOWA),
         variant(
             &[("viability 1 whole-room", "viability 1 1/2")],
@@ -149,9 +149,9 @@ impl AwardCounts {
 }
 
 /// A fixed sequence of numbers (splitmix64), so that a failing case can be repeated.
-struct Dice(u64);
+struct SplitMix(u64);
 
-impl Dice {
+impl SplitMix {
     fn below(&mut self, limit: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut z = self.0;
@@ -184,26 +184,26 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
         .map(|group| group.id.clone())
         .collect();
     let ids: Vec<&GroupId> = ids.iter().collect();
-    let mut dice = Dice(seed);
+    let mut random = SplitMix(seed);
     let mut counts = AwardCounts::default();
     for case in 0..cases {
         // Half the rooms are under the rules of 2020; small units, where groups tie and merge, are
         // as frequent as all others together.
-        let variant_index = usize::try_from(dice.below(10).saturating_sub(4)).unwrap();
-        let to_elect = match dice.below(10) {
+        let variant_index = usize::try_from(random.below(10).saturating_sub(4)).unwrap();
+        let to_elect = match random.below(10) {
             0 => 0,
-            1..=4 => 1 + dice.below(5),
-            _ => 1 + dice.below(36),
+            1..=4 => 1 + random.below(5),
+            _ => 1 + random.below(36),
         };
-        let sizes = sizes(&mut dice);
+        let sizes = sizes(&mut random);
         let counted = sizes.iter().sum::<u64>();
-        let leavers = if dice.below(3) == 0 {
-            dice.below(20)
+        let leavers = if random.below(3) == 0 {
+            random.below(20)
         } else {
             0
         };
-        let not_signed_in = if dice.below(20) == 0 {
-            dice.below(8)
+        let not_signed_in = if random.below(20) == 0 {
+            random.below(8)
         } else {
             0
         };
@@ -235,14 +235,14 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
 }
 
 /// Up to twelve groups: of all sizes, all of one size, or of two sizes that differ by one.
-fn sizes(dice: &mut Dice) -> Vec<u64> {
-    let largest = [3, 12, 60, 250, 2000][usize::try_from(dice.below(5)).unwrap()];
-    let groups = 1 + dice.below(12);
-    let size = dice.below(largest);
-    match dice.below(8) {
+fn sizes(random: &mut SplitMix) -> Vec<u64> {
+    let largest = [3, 12, 60, 250, 2000][usize::try_from(random.below(5)).unwrap()];
+    let groups = 1 + random.below(12);
+    let size = random.below(largest);
+    match random.below(8) {
         0 => vec![size; usize::try_from(groups).unwrap()],
-        1 => (0..groups).map(|_| size + dice.below(2)).collect(),
-        _ => (0..groups).map(|_| dice.below(largest)).collect(),
+        1 => (0..groups).map(|_| size + random.below(2)).collect(),
+        _ => (0..groups).map(|_| random.below(largest)).collect(),
     }
 }
 

@@ -136,7 +136,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             [46, 47].map(|santorum| count_findings([182, 0, 0], [135, santorum], 500))
         }
         FindingCode::ExpectedSumDiffers => {
-            [183, 182].map(|early| count_findings([182, early, 0], [135, 47], 500))
+            [183, 182].map(|early_votes| count_findings([182, early_votes, 0], [135, 47], 500))
         }
         FindingCode::MoreVotesThanVoters => {
             [181, 182].map(|voters| count_findings([182, 0, 0], [135, 47], voters))
@@ -350,8 +350,8 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             ]
         }
         FindingCode::SilentWhileNeighboursReport => [3, 2].map(|reported| {
-            let silent = silent_while_neighbours_report(reported, 4);
-            to_vec(silent.then(|| Finding::silent_while_neighbours_report(reported, 4)))
+            let is_silent = silent_while_neighbours_report(reported, 4);
+            to_vec(is_silent.then(|| Finding::silent_while_neighbours_report(reported, 4)))
         }),
         FindingCode::WithdrawnGroup => ["biden", "yang"].map(|id| {
             to_vec(Finding::withdrawn_group(
@@ -365,8 +365,8 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             to_vec((!cells.is_empty()).then(|| Finding::rival_differs(cells)))
         }),
         FindingCode::AttestDiffers => [17, 16].map(|last| {
-            let seen = sheet(40, &[("biden", 16, last, 2), ("sanders", 24, 24, 2)]);
-            let cells = differences(rules, &sheet(40, SOUND), &seen);
+            let worksheet = sheet(40, &[("biden", 16, last, 2), ("sanders", 24, 24, 2)]);
+            let cells = differences(rules, &sheet(40, SOUND), &worksheet);
             to_vec((!cells.is_empty()).then(|| Finding::attest_differs(cells)))
         }),
         // The ledger decides when these findings are raised. Only their texts are tested here.
@@ -469,8 +469,8 @@ fn a_sentence_is_true_of_its_own_sheet() {
     let settled = chair_text(&tied, FindingCode::GameOfChance);
     assert!(!settled.contains("please"), "{settled}");
 
-    let fewer = sheet(40, &[("biden", 40, 39, 3)]);
-    assert!(chair_text(&fewer, FindingCode::TotalsDiffer).contains("left"));
+    let shrinking_sheet = sheet(40, &[("biden", 40, 39, 3)]);
+    assert!(chair_text(&shrinking_sheet, FindingCode::TotalsDiffer).contains("left"));
     let more = sheet(159, &[("biden", 20, 41, 1), ("sanders", 20, 118, 2)]);
     assert!(!chair_text(&more, FindingCode::TotalsDiffer).contains("left"));
 }

@@ -152,9 +152,9 @@ fn part_is_an_ordinary_count_of_its_own_precincts() {
         "ballots, rejected, no votes, yes votes"
     );
     let whole = sheet([57, 16, 36, 5, 20, 30, 7]);
-    let own = whole.part(dues).unwrap();
+    let dues_sheet = whole.part(dues).unwrap();
     assert_eq!(
-        own,
+        dues_sheet,
         Worksheet::new(dues.cells().zip([57, 7, 20, 30]), Vec::new())
     );
     assert_eq!(whole.part(part(&rules, "house12")), None);
@@ -269,10 +269,10 @@ fn edits_and_a_new_heading_reach_every_part_and_sheet() {
         ElectionRules::parse(&rules.to_string()).as_ref(),
         Ok(&rules)
     );
-    let own = rules.of_unit(&alder());
-    assert_eq!(own.row_name(&group("dues.yes")), Some("Dues: Yes"));
+    let unit_rules = rules.of_unit(&alder());
+    assert_eq!(unit_rules.row_name(&group("dues.yes")), Some("Dues: Yes"));
     assert_eq!(
-        own.row_name(&group("governor.birch")),
+        unit_rules.row_name(&group("governor.birch")),
         Some("Governor: Birch")
     );
 }

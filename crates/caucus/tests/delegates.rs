@@ -114,7 +114,7 @@ const TEN_AT_LARGE: &str = "delegates at-large 10|delegates rounding largest-fra
 
 #[test]
 fn parse_refuses_delegates_that_cannot_be_divided() {
-    let with = |line: &str| TEN_AT_LARGE.replace('|', &format!("|{line}|"));
+    let with_line = |line: &str| TEN_AT_LARGE.replace('|', &format!("|{line}|"));
     for (lines, groups, why) in [
         (
             format!("seats 2|{TEN_AT_LARGE}"),
@@ -128,12 +128,12 @@ fn parse_refuses_delegates_that_cannot_be_divided() {
         ),
         (TEN_AT_LARGE.to_owned(), "no yes", "is no question"),
         (
-            with("delegates all at-least 1/2"),
+            with_line("delegates all at-least 1/2"),
             "ash elm",
             "two candidates could reach",
         ),
         (
-            with("delegates all more-than 49/100"),
+            with_line("delegates all more-than 49/100"),
             "ash elm",
             "two candidates could reach",
         ),

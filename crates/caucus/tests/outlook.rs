@@ -175,14 +175,14 @@ fn random_answers(
             let to_elect =
                 delegates_to_elect(rules, &one.unit, People::new(attendees).unwrap()).get();
             // As many delegates as the unit elects, or too many in the same proportion as its sheet.
-            let most = one.sheet.as_ref().map_or(to_elect, |sheet| {
+            let most_delegates = one.sheet.as_ref().map_or(to_elect, |sheet| {
                 let elected = delegates_to_elect(rules, &one.unit, rules.attendees(sheet)).get();
                 let awarded = sheet.total(rules.form().result_sum());
                 let in_proportion = (to_elect * awarded).checked_div(elected);
                 to_elect.max(in_proportion.unwrap_or(to_elect))
             });
             let mut awarded = [0; 3];
-            let mut left = most;
+            let mut left = most_delegates;
             for _ in 0..2 {
                 let portion = if random_below(3) == 0 {
                     random_below(left + 1)

@@ -53,11 +53,11 @@ fn with_actual_results(text: &str, rules: &ElectionRules) -> String {
             ["attendees", n] => {
                 raw.room.insert("attendees".to_owned(), number(n));
             }
-            ["tie", kind, groups, settled_for, by] => raw.ties.push(RawTie {
+            ["tie", kind, groups, settled_for, chance] => raw.ties.push(RawTie {
                 kind: TieKind::parse(kind).expect("a kind"),
                 groups: groups.split(',').map(str::to_owned).collect(),
                 settled_for: (*settled_for).to_owned(),
-                by: Chance::parse(by).expect("coin or straws"),
+                by: Chance::parse(chance).expect("coin or straws"),
             }),
             [group, first, last, delegates] => {
                 let numbers = [first, last, delegates].map(|text| number(text));

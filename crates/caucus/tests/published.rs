@@ -29,7 +29,7 @@ fn row(cells: &[(&str, u64, u64, &str)]) -> PublishedRow {
 
 #[test]
 fn a_published_decimal_is_read_exactly_and_written_with_four_places() {
-    for (text, ten_thousandths, shown) in [
+    for (text, ten_thousandths, expected_text) in [
         ("0", 0, "0.0000"),
         ("0.24", 2400, "0.2400"),
         ("12.0693", 120_693, "12.0693"),
@@ -37,7 +37,7 @@ fn a_published_decimal_is_read_exactly_and_written_with_four_places() {
     ] {
         let sde = RoundedScore::parse(text).unwrap();
         assert_eq!(sde.ten_thousandths(), ten_thousandths);
-        assert_eq!(sde.to_string(), shown);
+        assert_eq!(sde.to_string(), expected_text);
     }
     for bad in [
         "", ".5", "1.", "1.23456", "-1", "01", "1e-5", "1.2.3", "0.+1",
@@ -60,18 +60,18 @@ fn a_row_of_nothing_is_named() {
 #[test]
 fn a_precinct_s_worth_is_a_whole_number_of_delegates() {
     let county = County::parse_line("county 19001 51 4 3 Adair").unwrap();
-    let sound = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.2353")]);
-    let delegates = explain_precinct(&county, &sound).unwrap();
+    let valid_row = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.2353")]);
+    let delegates = explain_precinct(&county, &valid_row).unwrap();
     let counts: Vec<u64> = delegates.iter().map(|(_, count)| count.get()).collect();
     assert_eq!(counts, [1, 3]);
-    let odd = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.1")]);
-    let finding = explain_precinct(&county, &odd).unwrap_err();
+    let wrong_row = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.1")]);
+    let finding = explain_precinct(&county, &wrong_row).unwrap_err();
     assert_eq!(
         finding.for_headquarters(),
         "E_sde_not_multiple [sanders]: sanders 0.1000; one delegate is worth 4/51"
     );
     let worthless = County::parse_line("county 19001 51 0 3 Adair").unwrap();
-    assert!(explain_precinct(&worthless, &sound).is_err());
+    assert!(explain_precinct(&worthless, &valid_row).is_err());
 }
 
 /// A site of 16 in a pool of 1,187 worth 4 elects four, each worth 4*16/(1187*4) = 0.0135.

@@ -82,8 +82,8 @@ pub(crate) fn second_award(
         (0, seats)
     } else {
         for (index, size) in &viable {
-            for held in 1..to_elect {
-                let claim = i128::from(size * to_elect) - i128::from(held * attendees);
+            for seat_count in 1..to_elect {
+                let claim = i128::from(size * to_elect) - i128::from(seat_count * attendees);
                 claims.push((claim, *index));
             }
         }
@@ -99,9 +99,9 @@ fn grant(
     viable: &[(usize, u64)],
     ids: &[&GroupId],
 ) -> SecondAward {
-    let mut certain = vec![0; ids.len()];
+    let mut certain_seats = vec![0; ids.len()];
     for (index, _) in viable {
-        certain[*index] = floor;
+        certain_seats[*index] = floor;
     }
     claims.sort_unstable_by_key(|(claim, _)| Reverse(*claim));
     let last = granted.checked_sub(1).map(|index| claims[index].0);
@@ -114,14 +114,19 @@ fn grant(
             tied.insert(ids[index].clone());
             winners += usize::from(rank < granted);
         } else if rank < granted {
-            certain[index] += 1;
+            certain_seats[index] += 1;
         } else {
             break;
         }
     }
-    let certain = ids.iter().zip(certain).filter(|(_, count)| *count > 0);
+    let certain_seats = ids
+        .iter()
+        .zip(certain_seats)
+        .filter(|(_, count)| *count > 0);
     SecondAward::Awarded {
-        certain: certain.map(|(id, count)| ((*id).clone(), count)).collect(),
+        certain: certain_seats
+            .map(|(id, count)| ((*id).clone(), count))
+            .collect(),
         tied,
         winners,
     }
@@ -150,12 +155,12 @@ pub(crate) fn to_second_award(award: &Award) -> SecondAward {
                 TieKind::Award => (0, prizes),
                 TieKind::Reduce | TieKind::Merge => (1, tied.len() - prizes),
             };
-            let certain = tie.so_far.iter().map(|(group, count)| {
+            let certain_seats = tie.so_far.iter().map(|(group, count)| {
                 let lost = if tied.contains(group) { lost } else { 0 };
                 (group.clone(), count.get() - lost)
             });
             SecondAward::Awarded {
-                certain: certain.filter(|(_, count)| *count > 0).collect(),
+                certain: certain_seats.filter(|(_, count)| *count > 0).collect(),
                 tied,
                 winners,
             }

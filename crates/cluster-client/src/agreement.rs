@@ -43,7 +43,7 @@ pub trait Comparable {
 
 /// An answer, with what its node says about itself.
 #[derive(Debug)]
-pub struct Identified<T> {
+pub struct IdentifiedAnswer<T> {
     pub answer: T,
     pub node: String,
     /// Releases may word the same figures differently.
@@ -56,7 +56,7 @@ pub struct Identified<T> {
 struct WithIdentity<'r, R>(&'r R);
 
 impl<R: Request> Request for WithIdentity<'_, R> {
-    type Answer = Identified<R::Answer>;
+    type Answer = IdentifiedAnswer<R::Answer>;
     const SUBJECT: Subject = R::SUBJECT;
 
     async fn send(&self, channel: Channel, headers: MetadataMap) -> CallResult<Self::Answer> {
@@ -66,7 +66,7 @@ impl<R: Request> Request for WithIdentity<'_, R> {
         let answer = answer?;
         let status = status?.into_inner();
         let voters = status.members.into_iter().filter(|member| member.voter);
-        Ok(answer.map(|answer| Identified {
+        Ok(answer.map(|answer| IdentifiedAnswer {
             answer,
             node: status.node,
             version: status.version,
@@ -78,7 +78,7 @@ impl<R: Request> Request for WithIdentity<'_, R> {
 /// The answers of different nodes, and the addresses that gave none.
 #[derive(Debug)]
 pub struct Poll<T> {
-    pub answers: Vec<(NodeAddress, Identified<T>)>,
+    pub answers: Vec<(NodeAddress, IdentifiedAnswer<T>)>,
     pub failures: Failures,
 }
 
@@ -92,13 +92,16 @@ impl<T> Poll<T> {
     fn add(
         &mut self,
         address: NodeAddress,
-        answer: Result<Identified<T>, NodeFailure>,
+        answer: Result<IdentifiedAnswer<T>, NodeFailure>,
     ) -> Option<&T> {
-        let first_of_node =
-            |new: Identified<T>| match self.answers.iter().find(|(_, it)| it.node == new.node) {
-                Some((other, _)) => Err(NodeFailure::SameNode(other.clone())),
-                None => Ok(new),
-            };
+        let first_of_node = |new: IdentifiedAnswer<T>| match self
+            .answers
+            .iter()
+            .find(|(_, it)| it.node == new.node)
+        {
+            Some((other, _)) => Err(NodeFailure::SameNode(other.clone())),
+            None => Ok(new),
+        };
         match answer.and_then(first_of_node) {
             Ok(answer) => Some(&self.answers.push_mut((address, answer)).1.answer),
             Err(failure) => {
@@ -133,13 +136,13 @@ impl Connections {
     pub async fn ask_majority<R: Request<Answer: Comparable>>(
         &self,
         request: &R,
-    ) -> Result<(Identified<R::Answer>, Agreement), Error> {
-        let began = Instant::now();
+    ) -> Result<(IdentifiedAnswer<R::Answer>, Agreement), Error> {
+        let started = Instant::now();
         let mut rounds = 0_u32;
         loop {
             let (poll, agreement) = self.compare_once(request).await;
             let should_ask_again = if poll.answers.is_empty() {
-                self.should_ask_again(&poll.failures, began)
+                self.should_ask_again(&poll.failures, started)
             } else {
                 rounds = rounds.saturating_add(1);
                 matches!(agreement, Agreement::NotChecked(_))
@@ -182,12 +185,15 @@ impl<T: Comparable> Poll<T> {
     fn majority_of_last(&self, contents: &[T::Content]) -> Option<Agreement> {
         let answers = self.answers.iter().map(|(_, answer)| answer).zip(contents);
         let (last, last_content) = answers.clone().next_back()?;
-        let agrees = |(it, content): &(&Identified<T>, &T::Content)| {
+        let agrees = |(it, content): &(&IdentifiedAnswer<T>, &T::Content)| {
             *content == last_content && it.voters == last.voters && it.voters.contains(&it.node)
         };
-        let agreeing = answers.filter(agrees).count();
+        let agreeing_count = answers.filter(agrees).count();
         let voters = last.voters.len();
-        (agreeing > 1 && agreeing > voters / 2).then_some(Agreement::Majority { agreeing, voters })
+        (agreeing_count > 1 && agreeing_count > voters / 2).then_some(Agreement::Majority {
+            agreeing: agreeing_count,
+            voters,
+        })
     }
 
     fn difference(&self, contents: &[T::Content]) -> Option<Agreement> {
@@ -217,7 +223,10 @@ impl<T: Comparable> Poll<T> {
         }
     }
 
-    fn into_answer(mut self, agreement: Agreement) -> Result<(Identified<T>, Agreement), Error> {
+    fn into_answer(
+        mut self,
+        agreement: Agreement,
+    ) -> Result<(IdentifiedAnswer<T>, Agreement), Error> {
         if !matches!(agreement, Agreement::Majority { .. }) {
             self.answers.sort_by_key(|(_, it)| it.answer.tree_size());
         }
@@ -292,7 +301,7 @@ mod tests {
                 outcome: Some(outcome),
                 ..v1::Summary::default()
             };
-            let answer = Identified {
+            let answer = IdentifiedAnswer {
                 answer: v1::ResultsSnapshot {
                     tree_size: *tree_size,
                     node: (*node).to_owned(),

@@ -112,7 +112,7 @@ fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
 pub fn file_name(file_kind: &str, version: u64) -> String {
     match version {
         1 => format!("{file_kind}.txt"),
-        later => format!("{file_kind}-{later}.txt"),
+        number => format!("{file_kind}-{number}.txt"),
     }
 }
 
@@ -161,14 +161,15 @@ pub async fn fetch(
     fetch_matching(connections, fingerprint, |_| true).await
 }
 
-/// Fetches a bundle in which more versions are in force than in `known`, if any node has one. The first
+/// Fetches a bundle in which more versions are in force than in `known_election`, if any node has one. The first
 /// node's bundle is not enough: that node may be behind, or withhold the newest version.
 pub async fn fetch_newer(
     connections: &Connections,
-    known: &Election,
+    known_election: &Election,
 ) -> Result<Option<(Bundle, Election)>, FetchError> {
-    let is_newer = |election: &Election| election.in_force_count() > known.in_force_count();
-    let fingerprint = Fingerprint::of(*known.genesis());
+    let is_newer =
+        |election: &Election| election.in_force_count() > known_election.in_force_count();
+    let fingerprint = Fingerprint::of(*known_election.genesis());
     let fetched = fetch_matching(connections, fingerprint, is_newer).await?;
     Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
 }
@@ -230,16 +231,16 @@ pub async fn with_manifest_receipts(
     let unproven: Vec<Hash> = unproven.map(|version| *version.hash()).collect();
     for hash in unproven {
         for (index, receipt) in fetch_receipts(connections, hash).await {
-            let mut extended = bundle.clone();
-            let mut manifests = extended.manifests.iter_mut();
+            let mut extended_bundle = bundle.clone();
+            let mut manifests = extended_bundle.manifests.iter_mut();
             if let Some(bundled) = manifests.find(|it| it.note.text_hash() == hash) {
                 bundled.leaf = Some(index);
                 bundled.receipt = Some(receipt);
             }
-            if let Ok(newer) = Election::open(&extended, fingerprint)
+            if let Ok(newer) = Election::open(&extended_bundle, fingerprint)
                 && newer.in_force_count() > election.in_force_count()
             {
-                bundle = extended;
+                bundle = extended_bundle;
                 election = newer;
                 break;
             }

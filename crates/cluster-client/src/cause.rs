@@ -99,20 +99,20 @@ mod tests {
 
     #[test]
     fn a_clock_that_is_a_year_off_is_named_with_both_times() {
-        let behind = wrapped(CertificateError::NotValidYetContext {
+        let clock_behind = wrapped(CertificateError::NotValidYetContext {
             time: at(1_549_224_000),
             not_before: at(1_580_760_000),
         });
         assert_eq!(
-            root_cause(&behind),
+            root_cause(&clock_behind),
             "this machine's clock says 2019-02-03 20:00 UTC, and the node's certificate begins on \
              2020-02-03 20:00 UTC: set the clock"
         );
-        let ahead = wrapped(CertificateError::ExpiredContext {
+        let clock_ahead = wrapped(CertificateError::ExpiredContext {
             time: at(1_612_382_400),
             not_after: at(1_583_020_800),
         });
-        let sentence = root_cause(&ahead);
+        let sentence = root_cause(&clock_ahead);
         assert!(sentence.contains("2021-02-03 20:00 UTC") && sentence.contains("2020-03-01"));
         assert!(sentence.contains("set the clock"), "{sentence}");
     }
@@ -120,8 +120,11 @@ mod tests {
     #[test]
     fn said_cuts_a_nodes_text_to_one_printable_line() {
         let words = format!("no\u{1b}[2J\nReceived. {}", "a".repeat(9_000));
-        let shown = sanitise(&words);
-        assert!(shown.starts_with("no\\u{1b}[2J Received. aaa"), "{shown}");
-        assert!(shown.chars().count() <= MAX_CHARS + 1);
+        let clean_text = sanitise(&words);
+        assert!(
+            clean_text.starts_with("no\\u{1b}[2J Received. aaa"),
+            "{clean_text}"
+        );
+        assert!(clean_text.chars().count() <= MAX_CHARS + 1);
     }
 }

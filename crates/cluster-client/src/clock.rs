@@ -35,8 +35,8 @@ impl Clock for SystemClock {
         reason = "the client's one reading of the machine's time; everything else is handed a Clock"
     )]
     fn unix(&self) -> UnixSeconds {
-        let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
-        UnixSeconds::new(since.map_or(0, |duration| duration.as_secs()))
+        let since_epoch = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
+        UnixSeconds::new(since_epoch.map_or(0, |duration| duration.as_secs()))
     }
 
     fn monotonic(&self) -> Duration {

@@ -103,11 +103,11 @@ pub fn add_files(
     files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>, Access)>,
 ) -> CliResult<()> {
     let add = || {
-        let added = Unfinished::folder(folder, Access::Everyone)?;
+        let unfinished_folder = Unfinished::folder(folder, Access::Everyone)?;
         for (name, bytes, access) in files {
-            whole::write_inside(&added.path().join(name), bytes, access)?;
+            whole::write_inside(&unfinished_folder.path().join(name), bytes, access)?;
         }
-        added.finish()
+        unfinished_folder.finish()
     };
     add().map_err(unwritten(folder))
 }

@@ -87,10 +87,10 @@ mod tests {
     #[test]
     fn the_same_seed_repeats_and_another_does_not() {
         let mut one = SeededRandom::new(7);
-        let mut again = SeededRandom::new(7);
+        let mut same_seed = SeededRandom::new(7);
         let mut other = SeededRandom::new(8);
         let first = one.seed();
-        assert_eq!(first, again.seed());
+        assert_eq!(first, same_seed.seed());
         assert_ne!(first, other.seed());
         assert_ne!(first, one.seed(), "a generator never repeats within itself");
     }

@@ -122,8 +122,8 @@ fn write_unit<S: Serializer>(unit: &Unit, ser: S) -> Result<S::Ok, S::Error> {
     ser.serialize_str(&unit.to_line())
 }
 
-fn read_unit<'de, D: Deserializer<'de>>(de: D) -> Result<Unit, D::Error> {
-    Unit::parse_line(&String::deserialize(de)?).map_err(D::Error::custom)
+fn read_unit<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Unit, D::Error> {
+    Unit::parse_line(&String::deserialize(deserializer)?).map_err(D::Error::custom)
 }
 
 /// As an object such as `{"ballots": 7, "ruiz votes": 7}`. Games of chance are left out.
@@ -132,8 +132,8 @@ fn write_sheet<S: Serializer>(sheet: &Worksheet, ser: S) -> Result<S::Ok, S::Err
     ser.collect_map(cells.map(|(cell, number)| (cell.to_string(), number)))
 }
 
-fn read_sheet<'de, D: Deserializer<'de>>(de: D) -> Result<Worksheet, D::Error> {
-    let by_name = BTreeMap::<String, u64>::deserialize(de)?.into_iter();
+fn read_sheet<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Worksheet, D::Error> {
+    let by_name = BTreeMap::<String, u64>::deserialize(deserializer)?.into_iter();
     let cells = by_name.map(|(name, number)| Some((parse_cell(&name)?, number)));
     let cells: Option<Vec<_>> = cells.collect();
     let cells = cells.ok_or_else(|| D::Error::custom("a cell's name is not valid"))?;

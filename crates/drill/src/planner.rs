@@ -38,11 +38,11 @@ impl Workload {
         photographs: Option<usize>,
     ) -> Self {
         let explicit = [mistakes, calls, photographs].into_iter().flatten();
-        let mut unassigned = explicit.fold(units, usize::saturating_sub);
-        let mut take = |wanted: usize| {
-            let taken = wanted.min(unassigned);
-            unassigned -= taken;
-            taken
+        let mut unassigned_count = explicit.fold(units, usize::saturating_sub);
+        let mut take = |wanted_count: usize| {
+            let count = wanted_count.min(unassigned_count);
+            unassigned_count -= count;
+            count
         };
         let usual = Self::usual(units);
         Self {
@@ -176,9 +176,9 @@ impl<'a> DraftPlan<'a> {
                 continue;
             }
             let mut positions = (0..self.unassigned.len()).rev();
-            let fitting =
+            let suitable_unit =
                 positions.find_map(|position| Some((position, self.channel(mistake, position)?)));
-            if let Some((position, channel)) = fitting {
+            if let Some((position, channel)) = suitable_unit {
                 let (_, sheet) = self.unassigned.remove(position);
                 return self.add(sheet, channel, Some(mistake));
             }
@@ -190,7 +190,7 @@ impl<'a> DraftPlan<'a> {
     fn channel(&mut self, mistake: Mistake, position: usize) -> Option<Channel> {
         let (index, (unit, paper)) = *self.unassigned.get(position)?;
         let can_photograph = self.planner.can_photograph;
-        let typed = match mistake {
+        let typed_sheet = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),
             Mistake::Illegible => {
                 return (can_photograph && !paper.is_zero()).then_some(Channel::Photograph);
@@ -214,8 +214,8 @@ impl<'a> DraftPlan<'a> {
         };
         let second_entry =
             mistake.needs_review() && (!can_photograph || self.random.chance_per_mille(500));
-        (typed != *paper).then_some(Channel::Page {
-            typed,
+        (typed_sheet != *paper).then_some(Channel::Page {
+            typed: typed_sheet,
             second_entry,
         })
     }
@@ -229,19 +229,19 @@ impl<'a> DraftPlan<'a> {
     /// always a figure of one contest.
     fn contradict(&mut self, unit: &Unit, paper: &Worksheet) -> Option<Worksheet> {
         let rules = self.planner.rules;
-        let mut slipped = paper.clone();
+        let mut mistaken_sheet = paper.clone();
         let mut cells = paper.cells().to_vec();
         if rules.has_contests() {
             cells.retain(|(cell, _)| cell.group.is_some());
             self.random.shuffle(&mut cells);
         } else {
-            plant_slip(&mut self.random, rules, unit, &mut slipped);
+            plant_slip(&mut self.random, rules, unit, &mut mistaken_sheet);
         }
         let enlarge = |(cell, number): &(Cell, u64)| {
-            let enlarged = (cell.clone(), number.saturating_mul(100));
-            paper.clone().with([enlarged])
+            let enlarged_cell = (cell.clone(), number.saturating_mul(100));
+            paper.clone().with([enlarged_cell])
         };
-        let mut wrong_sheets = once(slipped).chain(cells.iter().map(enlarge));
+        let mut wrong_sheets = once(mistaken_sheet).chain(cells.iter().map(enlarge));
         wrong_sheets.find(|sheet| {
             let mut numbers = sheet.cells().iter().map(|(_, number)| *number);
             first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN)

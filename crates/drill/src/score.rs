@@ -135,10 +135,10 @@ impl DrillScore {
         receipts: ReceiptsCheck,
         totals: Option<TotalsCheck>,
     ) -> Self {
-        let done = journal.ended_steps();
+        let ended_steps = journal.ended_steps();
         let left_out = journal.left_out();
         let units = played_units(plan, journal, records);
-        let results = || done.values().map(|(_, step)| *step);
+        let results = || ended_steps.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
         let count = |predicate: fn(&StartedUnit<'_>) -> bool| {
             units.iter().filter(|unit| predicate(unit)).count()
@@ -150,10 +150,12 @@ impl DrillScore {
             reports.extend(record.current_figures().map(|sheet| (&plan.unit, sheet)));
         }
         let mut to_come = plan.steps();
-        to_come.retain(|it| !left_out.contains(it.unit.as_str()) && !done.contains_key(&it.number));
-        let refused = results().filter(|step| step.refusal.is_some());
+        to_come.retain(|it| {
+            !left_out.contains(it.unit.as_str()) && !ended_steps.contains_key(&it.number)
+        });
+        let refused_steps = results().filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
-        let unflagged = units.iter().filter(|unit| unit.escaped_review());
+        let unflagged_units = units.iter().filter(|unit| unit.escaped_review());
         let first_contest = records.rules.first_contest();
         let mut score = Self {
             system: Verdict::Unfinished,
@@ -166,9 +168,11 @@ impl DrillScore {
             receipts,
             receipt_p99_ms: percentile(waits().collect(), 99),
             receipt_longest_ms: waits().max(),
-            refused: refused.cloned().collect(),
+            refused: refused_steps.cloned().collect(),
             outages: journal.outages(),
-            unflagged_contradictions: unflagged.map(|it| it.plan.unit.id.to_string()).collect(),
+            unflagged_contradictions: unflagged_units
+                .map(|it| it.plan.unit.id.to_string())
+                .collect(),
             totals,
             kinds: by_task(&units),
             flagged_without_mistake: count(|it| {
@@ -228,17 +232,19 @@ fn played_units<'a>(
 }
 
 fn by_task(units: &[StartedUnit<'_>]) -> Vec<TaskScore> {
-    let planted = Mistake::ALL.map(Task::Planted).into_iter();
-    let tasks = planted.chain([Task::Call, Task::Photograph]);
+    let planted_tasks = Mistake::ALL.map(Task::Planted).into_iter();
+    let tasks = planted_tasks.chain([Task::Call, Task::Photograph]);
     let scores = tasks.map(|kind| {
-        let matching = || units.iter().filter(|unit| unit.task() == Some(kind));
-        let repairs: Vec<u64> = matching().filter_map(StartedUnit::repair_seconds).collect();
+        let units_of_kind = || units.iter().filter(|unit| unit.task() == Some(kind));
+        let repairs: Vec<u64> = units_of_kind()
+            .filter_map(StartedUnit::repair_seconds)
+            .collect();
         let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
-        let flagged = matching().filter(|unit| unit.was_ever_under_review());
+        let flagged_units = units_of_kind().filter(|unit| unit.was_ever_under_review());
         TaskScore {
             kind,
-            planted: matching().count(),
-            flagged: needs_review.then(|| flagged.count()),
+            planted: units_of_kind().count(),
+            flagged: needs_review.then(|| flagged_units.count()),
             repaired: repairs.len(),
             median_seconds: percentile(repairs, 50),
         }

@@ -12,8 +12,8 @@ pub fn timestamp(time: UnixSeconds) -> Timestamp {
 
 /// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
 pub fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
-    let zoned = timestamp(moment).to_zoned_datetime(zone.clone());
-    zoned
+    let local_time = timestamp(moment).to_zoned_datetime(zone.clone());
+    local_time
         .strftime("%A, %B %-d, %Y, %-I:%M %p (%:Q)")
         .to_string()
 }

@@ -70,7 +70,7 @@ pub fn write_inside(path: &Path, bytes: impl AsRef<[u8]>, access: Access) -> io:
 #[derive(Debug)]
 #[must_use]
 pub struct Unfinished {
-    hidden: PathBuf,
+    hidden_path: PathBuf,
     target: PathBuf,
     /// It has the lock.
     handle: File,
@@ -80,20 +80,20 @@ impl Unfinished {
     /// Begins a file with these bytes.
     pub fn file(target: &Path, bytes: &[u8], access: Access) -> io::Result<Self> {
         let create = |path: &Path| create_file(path, access);
-        let file = Self::claim(target, &hidden_beside(target), create)?;
+        let file = Self::claim(target, &hidden_sibling_path(target), create)?;
         file.handle().write_all(bytes)?;
         Ok(file)
     }
 
     /// Begins a folder, or new entries for one that exists.
     pub fn folder(target: &Path, access: Access) -> io::Result<Self> {
-        let hidden = if target.is_dir() {
+        let hidden_path = if target.is_dir() {
             target.join(UNFINISHED)
         } else {
             create_folder(folder_of(target))?;
-            hidden_beside(target)
+            hidden_sibling_path(target)
         };
-        Self::claim(target, &hidden, |path| {
+        Self::claim(target, &hidden_path, |path| {
             DirBuilder::new().mode(access.folder_mode()).create(path)?;
             File::open(path)
         })
@@ -109,7 +109,7 @@ impl Unfinished {
 
     /// Where the contents are until they are finished.
     pub fn path(&self) -> &Path {
-        &self.hidden
+        &self.hidden_path
     }
 
     pub fn target(&self) -> &Path {
@@ -133,16 +133,16 @@ impl Unfinished {
             part.flush()?;
             renames.extend(part.renames()?);
         }
-        let mut done = Vec::new();
+        let mut finished_parts = Vec::new();
         let rename_all = renames.iter().try_for_each(|(from, to)| {
             rename_new(from, to)?;
-            done.push((from, to));
+            finished_parts.push((from, to));
             Ok(())
         });
-        let flush_names = |part: &Self| flush_folder(folder_of(&part.hidden));
+        let flush_names = |part: &Self| flush_folder(folder_of(&part.hidden_path));
         let finished = rename_all.and_then(|()| parts.iter().try_for_each(flush_names));
         if finished.is_err() {
-            for (from, to) in done {
+            for (from, to) in finished_parts {
                 let _ = fs::rename(to, from);
             }
         }
@@ -152,7 +152,7 @@ impl Unfinished {
     /// Flushes the contents, which then replace the entries with the same names.
     pub fn replace(self) -> io::Result<()> {
         self.flush()?;
-        let folder = folder_of(&self.hidden).to_owned();
+        let folder = folder_of(&self.hidden_path).to_owned();
         self.replace_without_flush()?;
         flush_folder(&folder)
     }
@@ -166,7 +166,7 @@ impl Unfinished {
                     continue;
                 }
                 // Shared disks cannot exchange two names.
-                fs::rename(&to, hidden_beside(&from))?;
+                fs::rename(&to, hidden_sibling_path(&from))?;
             }
             fs::rename(from, to)?;
         }
@@ -175,52 +175,57 @@ impl Unfinished {
 
     fn claim(
         target: &Path,
-        hidden: &Path,
+        hidden_path: &Path,
         create: impl Fn(&Path) -> io::Result<File>,
     ) -> io::Result<Self> {
-        let locked = |handle| {
-            let claimed = Self {
-                hidden: hidden.to_owned(),
+        let lock_handle = |handle| {
+            let unfinished = Self {
+                hidden_path: hidden_path.to_owned(),
                 target: target.to_owned(),
                 handle: lock(handle)?,
             };
-            claimed.expect_own_name().map(|()| claimed)
+            unfinished.expect_own_name().map(|()| unfinished)
         };
-        if let Ok(leftover) = File::open(hidden) {
-            drop(locked(leftover)?);
+        if let Ok(leftover) = File::open(hidden_path) {
+            drop(lock_handle(leftover)?);
         }
-        match create(hidden) {
+        match create(hidden_path) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => Err(busy()),
-            created => locked(created?),
+            created => lock_handle(created?),
         }
     }
 
     /// Another writer may have renamed or removed the entry before it was locked.
     fn expect_own_name(&self) -> io::Result<()> {
-        let own = self.handle.metadata()?;
-        match self.hidden.symlink_metadata() {
-            Ok(named) if (named.dev(), named.ino()) == (own.dev(), own.ino()) => Ok(()),
+        let handle_metadata = self.handle.metadata()?;
+        match self.hidden_path.symlink_metadata() {
+            Ok(path_metadata)
+                if (path_metadata.dev(), path_metadata.ino())
+                    == (handle_metadata.dev(), handle_metadata.ino()) =>
+            {
+                Ok(())
+            }
             Ok(_) | Err(_) => Err(busy()),
         }
     }
 
     fn is_inside_target(&self) -> bool {
-        self.hidden.ends_with(UNFINISHED)
+        self.hidden_path.ends_with(UNFINISHED)
     }
 
     /// The hidden and the final name of each entry.
     fn renames(&self) -> io::Result<Vec<(PathBuf, PathBuf)>> {
         self.expect_own_name()?;
         if !self.is_inside_target() {
-            return Ok(vec![(self.hidden.clone(), self.target.clone())]);
+            return Ok(vec![(self.hidden_path.clone(), self.target.clone())]);
         }
         let rename = |entry: fs::DirEntry| (entry.path(), self.target.join(entry.file_name()));
-        let entries = fs::read_dir(&self.hidden)?;
+        let entries = fs::read_dir(&self.hidden_path)?;
         entries.map(|entry| entry.map(rename)).collect()
     }
 
     fn flush(&self) -> io::Result<()> {
-        let mut paths = vec![self.hidden.clone()];
+        let mut paths = vec![self.hidden_path.clone()];
         for _ in 0..MAX_SINGLE_FLUSHES {
             match paths.pop() {
                 None => return Ok(()),
@@ -243,7 +248,8 @@ impl Unfinished {
 impl Drop for Unfinished {
     fn drop(&mut self) {
         if self.expect_own_name().is_ok() {
-            let _ = fs::remove_file(&self.hidden).or_else(|_| fs::remove_dir_all(&self.hidden));
+            let _ = fs::remove_file(&self.hidden_path)
+                .or_else(|_| fs::remove_dir_all(&self.hidden_path));
         }
     }
 }
@@ -316,7 +322,7 @@ fn create_file(path: &Path, access: Access) -> io::Result<File> {
     options.write(true).create_new(true).mode(mode).open(path)
 }
 
-fn hidden_beside(path: &Path) -> PathBuf {
+fn hidden_sibling_path(path: &Path) -> PathBuf {
     let mut name = OsString::from(".");
     name.push(path.file_name().unwrap_or_default());
     name.push(UNFINISHED);

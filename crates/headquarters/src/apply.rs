@@ -32,8 +32,8 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(DeskReply,
         let mut rows = Rows::new(tables, now);
         execute(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
-    let refused = |refusal| (DeskReply::Refused(refusal), Changes::default());
-    let (answer, changes) = CommandError::split_refusal(outcome)?.unwrap_or_else(refused);
+    let refuse = |refusal| (DeskReply::Refused(refusal), Changes::default());
+    let (answer, changes) = CommandError::split_refusal(outcome)?.unwrap_or_else(refuse);
     let mut rows = Rows::new(tables, now);
     rows.add_changes_and_bump_version(changes)?;
     Ok((answer, rows.into_changes()))

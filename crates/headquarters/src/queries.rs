@@ -273,7 +273,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let counts = self.rows.item_counts()?;
         let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
-            let ended = counts.ended_in(queue);
+            let ended_items = counts.ended_in(queue);
             let (taken_items, waiting_items): (Vec<&Item>, Vec<&Item>) = items
                 .iter()
                 .filter(|item| item.queue() == queue && item.has_all_images())
@@ -285,20 +285,20 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 person.queue == Some(queue) || taken_items.iter().any(works_on)
             });
             let owners = owners.map(|person| person.name.clone()).collect();
-            let mut waiting = to_u64(waiting_items.len());
-            let taken = to_u64(taken_items.len());
+            let mut waiting_count = to_u64(waiting_items.len());
+            let taken_count = to_u64(taken_items.len());
             if queue == Queue::Review {
-                waiting = waiting.saturating_add(unassigned_reviews);
+                waiting_count = waiting_count.saturating_add(unassigned_reviews);
             }
             let is_later = |item: &&&Item| item.not_before > self.rows.now;
             QueueView {
                 queue,
-                waiting,
+                waiting: waiting_count,
                 later: to_u64(waiting_items.iter().filter(is_later).count()),
                 oldest_seconds: oldest.map(|at| self.rows.now.saturating_sub(at) / 1_000),
-                held: taken,
-                ended: u64::from(ended.items),
-                clear_in_seconds: seconds_to_clear(ended, waiting, taken),
+                held: taken_count,
+                ended: u64::from(ended_items.items),
+                clear_in_seconds: seconds_to_clear(ended_items, waiting_count, taken_count),
                 owners,
             }
         });
@@ -368,8 +368,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     pub fn admission_requests(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
         let requests = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
-        let waiting = requests.filter(|request| request.is_waiting(self.rows.now));
-        let views = waiting.map(|request| AdmissionRequestView {
+        let waiting_requests = requests.filter(|request| request.is_waiting(self.rows.now));
+        let views = waiting_requests.map(|request| AdmissionRequestView {
             code: String::new(),
             station: request.station,
             name: request.name,
@@ -393,12 +393,14 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let places: BTreeMap<ItemId, usize> = queue.waiting_calls(Caller::Chair).zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {
-            let ahead = places.get(&call.id).copied();
+            let calls_ahead = places.get(&call.id).copied();
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
-                ahead,
-                wait_seconds: ahead.and_then(&wait_behind).map(|wait| wait.as_secs()),
+                ahead: calls_ahead,
+                wait_seconds: calls_ahead
+                    .and_then(&wait_behind)
+                    .map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
                 asked: call.chair_questions.clone(),
@@ -441,9 +443,9 @@ pub(crate) fn to_u64(items: usize) -> u64 {
 }
 
 /// How long the people who work on items now need for all open items, at the average pace so far.
-fn seconds_to_clear(ended: EndedItems, waiting: u64, taken: u64) -> Option<u64> {
-    let open = u32::try_from(waiting.saturating_add(taken)).unwrap_or(u32::MAX);
-    let total_time = ended.average_time().saturating_mul(open);
-    let time_left = total_time.checked_div(u32::try_from(taken).ok()?)?;
+fn seconds_to_clear(ended_items: EndedItems, waiting_count: u64, taken_count: u64) -> Option<u64> {
+    let open = u32::try_from(waiting_count.saturating_add(taken_count)).unwrap_or(u32::MAX);
+    let total_time = ended_items.average_time().saturating_mul(open);
+    let time_left = total_time.checked_div(u32::try_from(taken_count).ok()?)?;
     Some(time_left.as_secs())
 }

@@ -192,9 +192,9 @@ impl<T: Tables> Rows<'_, T> {
         min_signers: usize,
     ) -> Result<S, CommandError> {
         // A long list comes in many notes, and a large election has many keys. So only the signers' keys are read.
-        let signed = SignedNote::parse(note.as_bytes()).ok();
+        let signed_note = SignedNote::parse(note.as_bytes()).ok();
         let mut keys = Vec::new();
-        for line in signed.iter().flat_map(SignedNote::signatures) {
+        for line in signed_note.iter().flat_map(SignedNote::signatures) {
             let name = line.name.as_str();
             keys.extend(self.ledger().keys_named(KeyRole::Registrar, name)?);
         }

@@ -63,12 +63,12 @@ pub fn rules_of_one_contest(
     template: NightTemplate,
     names: &[String],
     (ballot, kinds): (&BallotOptions, &LineKinds),
-    winning: WinningRule,
+    winning_rule: WinningRule,
     warn: Warn,
 ) -> CliResult<ElectionRules> {
     warn_of_non_candidates(&[names], kinds, warn);
     let rules_error = |why| CliError::usage("cannot make a rule file").why(why);
-    let rules = template.rules(names, ballot, winning);
+    let rules = template.rules(names, ballot, winning_rule);
     let rules = rules.map_err(rules_error)?;
     names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(with_kinds(rules, kinds))
@@ -79,19 +79,19 @@ pub type LineKinds = BTreeMap<String, LineKind>;
 
 fn with_kinds(rules: ElectionRules, kinds: &LineKinds) -> ElectionRules {
     rules.with_line_kinds(|line| {
-        let stated = kinds.get(&line.name).copied();
-        stated.unwrap_or_else(|| guess_line_kind(&line.name))
+        let stated_kind = kinds.get(&line.name).copied();
+        stated_kind.unwrap_or_else(|| guess_line_kind(&line.name))
     })
 }
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
 fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn) {
-    let unstated = contests.iter().map(|names| {
+    let default_kinds = contests.iter().map(|names| {
         let names = names.iter().filter(|it| !kinds.contains_key(*it));
         names.cloned().collect()
     });
-    let unstated: Vec<Vec<String>> = unstated.collect();
-    for warning in doubtful_line_warnings(&unstated) {
+    let default_kinds: Vec<Vec<String>> = default_kinds.collect();
+    for warning in doubtful_line_warnings(&default_kinds) {
         warn(&warning);
     }
     let names = contests.iter().copied().flatten().map(String::as_str);
@@ -174,13 +174,13 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> CliResult<CandidateList> {
     let names = table.rows().map(|row| name_columns.name(row)).collect();
     let settings =
         ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
-    let (winning, delegates, doubts) = settings.map_err(|why| read_error.why(why))?;
+    let (winning_rule, delegates, doubts) = settings.map_err(|why| read_error.why(why))?;
     for warning in doubts.warnings {
         warn(&warning);
     }
     Ok(CandidateList {
         names,
-        winning_rule: winning,
+        winning_rule,
         delegates,
         seats_doubt: doubts.seats,
     })

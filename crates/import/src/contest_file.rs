@@ -40,10 +40,12 @@ impl<'f> ContestFile<'f> {
         })?;
         let contests = election::contests(&table, &columns)
             .map_err(|problems| lines_error(file, &problems))?;
-        let unused = columns.unused(&table);
-        if !unused.is_empty() {
+        let unused_columns = columns.unused(&table);
+        if !unused_columns.is_empty() {
             let file = file.display();
-            warn(&format!("`{file}`: these columns are not used: {unused}"));
+            warn(&format!(
+                "`{file}`: these columns are not used: {unused_columns}"
+            ));
         }
         let doubts = columns.doubts(&table, &contests);
         if let Some(doubt) = doubts.seats {

@@ -89,11 +89,11 @@ fn whole_name(row: Row<'_>) -> String {
     let name = cell(&FULL_NAMES);
     let last = cell(&LAST_NAMES);
     let name_words = words(&name);
-    let lacks = |part: &str| words(part).iter().any(|word| !name_words.contains(word));
+    let name_lacks = |part: &str| words(part).iter().any(|word| !name_words.contains(word));
     let parts = [
-        (first.as_str(), name_words.len() < 2 && lacks(&first)),
+        (first.as_str(), name_words.len() < 2 && name_lacks(&first)),
         (name.as_str(), !name.is_empty()),
-        (last.as_str(), lacks(&last)),
+        (last.as_str(), name_lacks(&last)),
     ];
     let parts = parts.into_iter().filter(|(_, is_needed)| *is_needed);
     parts.map(|(part, _)| part).collect::<Vec<_>>().join(" ")

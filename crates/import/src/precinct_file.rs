@@ -270,16 +270,16 @@ impl PrecinctFile<'_> {
     fn separation_advice(
         &self,
         separation: &Separation,
-        given_join: Option<JoinRows>,
+        requested_join: Option<JoinRows>,
     ) -> Option<String> {
         let kind = separation.kind;
         let header = &separation.column_names;
         let choice = ColumnChoice::new(kind, header);
         // The precincts that are now apart may still have several lines each.
-        let (roster, join) = [given_join, Some(JoinRows::Once), Some(JoinRows::Add)]
+        let (roster, join) = [requested_join, Some(JoinRows::Once), Some(JoinRows::Add)]
             .into_iter()
             .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
-        let join = join.filter(|_| join != given_join);
+        let join = join.filter(|_| join != requested_join);
         let join = join.map_or_default(|mode| format!(" --join-rows {mode}"));
         Some(format!(
             "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",

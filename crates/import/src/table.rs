@@ -84,8 +84,9 @@ pub(crate) fn describe_columns(table: &Table) -> String {
 /// The indexes of the columns with a name or a value.
 fn filled_columns(table: &Table) -> impl Iterator<Item = usize> {
     let columns = table.header().iter().enumerate();
-    let filled = columns.filter(|(index, name)| !name.is_empty() || table.has_values(*index));
-    filled.map(|(index, _)| index)
+    let columns_in_use =
+        columns.filter(|(index, name)| !name.is_empty() || table.has_values(*index));
+    columns_in_use.map(|(index, _)| index)
 }
 
 #[derive(Debug)]
@@ -99,7 +100,7 @@ pub struct GuessedColumns {
 impl GuessedColumns {
     pub(crate) fn new(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
         let first_row = table.rows().next();
-        let found = kinds.iter().map(|kind| {
+        let column_descriptions = kinds.iter().map(|kind| {
             let indexes = columns.indexes_of(*kind).iter();
             let names: Vec<String> = indexes.map(|index| Columns::label(table, *index)).collect();
             let cell = match first_row {
@@ -110,10 +111,12 @@ impl GuessedColumns {
             };
             [kind.to_string(), names.join("+"), cell]
         });
-        let unused = filled_columns(table).filter(|index| !columns.uses(*index));
+        let unused_columns = filled_columns(table).filter(|index| !columns.uses(*index));
         Self {
-            found: found.collect(),
-            unused: unused.map(|index| Columns::label(table, index)).collect(),
+            found: column_descriptions.collect(),
+            unused: unused_columns
+                .map(|index| Columns::label(table, index))
+                .collect(),
         }
     }
 }
@@ -140,8 +143,8 @@ pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &st
     let list = list.display();
     let lines = counted(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
-    let more = (count > MAX_LISTED).then(|| format!("and {} more", count - MAX_LISTED));
+    let omitted_text = (count > MAX_LISTED).then(|| format!("and {} more", count - MAX_LISTED));
     CliError::usage(what)
         .why_each(problems.iter().take(MAX_LISTED))
-        .why_each(more)
+        .why_each(omitted_text)
 }

@@ -119,8 +119,8 @@ pub(crate) fn restore<T: Tables>(
     files: &[Vec<u8>],
 ) -> Result<(), Fault> {
     for file in files.iter().filter(|file| Amend::has_heading(file)) {
-        let examined = ExaminedNote::from_cache(&*txn, file);
-        if let Admission::Authentic(act) = intake::admit(&*txn, examined)?
+        let examined_note = ExaminedNote::from_cache(&*txn, file);
+        if let Admission::Authentic(act) = intake::admit(&*txn, examined_note)?
             && let Leaf::Amend(amend) = &*act.leaf
             && let Err(ApplyError::Fault(fault)) =
                 intake::check_id(txn, &act).and_then(|()| record(txn, &act, amend))

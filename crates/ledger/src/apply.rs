@@ -29,8 +29,8 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
         CommandBody::Note { .. } => &[][..],
         CommandBody::Manifest { files, .. } => files.as_slice(),
     };
-    let examined = ExaminedNote::from_cache(tables, command.note_bytes());
-    apply_examined(tables, command.at, examined, files)
+    let examined_note = ExaminedNote::from_cache(tables, command.note_bytes());
+    apply_examined(tables, command.at, examined_note, files)
 }
 
 /// Runs the checks that all types of notes share, and changes nothing. `None` means that the note is authentic in
@@ -38,8 +38,8 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
 ///
 /// It costs less than `apply`, and keeps notes that would be refused out of the log.
 pub fn precheck<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
-    let examined = ExaminedNote::from_cache(tables, command.note_bytes());
-    Ok(match intake::admit(tables, examined)? {
+    let examined_note = ExaminedNote::from_cache(tables, command.note_bytes());
+    Ok(match intake::admit(tables, examined_note)? {
         Admission::Authentic(_) => None,
         Admission::Decided(outcome) => Some(trials::outcome_of_resent(tables, outcome)?),
     })
@@ -50,11 +50,11 @@ pub fn precheck<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outco
 pub fn apply_examined<T: Tables>(
     tables: &T,
     time: UnixMillis,
-    examined: ExaminedNote,
+    examined_note: ExaminedNote,
     files: &[Vec<u8>],
 ) -> Result<(Outcome, Changes), Fault> {
     let mut txn = Transaction::new(tables);
-    let outcome = match intake::admit(tables, examined)? {
+    let outcome = match intake::admit(tables, examined_note)? {
         Admission::Decided(outcome) => trials::outcome_of_resent(tables, outcome)?,
         Admission::Authentic(act) => match dispatch(&mut txn, &act, files) {
             Ok(outcome) => {

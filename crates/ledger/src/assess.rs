@@ -74,7 +74,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     let last_copy_leaf = duplicates.iter().map(|(_, leaf)| *leaf).max();
     let duplicate_leaf = last_copy_leaf
         .zip(new_hashes)
-        .map(|(leaf, own)| leaf.max(own.leaf));
+        .map(|(leaf, own_row)| leaf.max(own_row.leaf));
     let new_status = reassess(txn, unit, rules, status, figures, duplicate_leaf)?;
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
     txn.put(rows::STATUSES, &unit.id, new_status);

@@ -110,16 +110,19 @@ fn has_mail_address(text: &str) -> bool {
 fn numbers_in(text: &str) -> impl Iterator<Item = Range<usize>> {
     (0..text.len()).filter_map(|start| {
         let (before, rest) = text.split_at_checked(start)?;
-        let fits = |shape: &&str| {
+        let match_shape = |shape: &&str| {
             after_shape(shape, rest).filter(|after| stands_alone(before, rest, after))
         };
         let doubtful = || {
             DOUBTFUL_SHAPES
                 .iter()
-                .find_map(fits)
+                .find_map(match_shape)
                 .filter(|_| announces_number(before))
         };
-        let after = NUMBER_SHAPES.iter().find_map(fits).or_else(doubtful)?;
+        let after = NUMBER_SHAPES
+            .iter()
+            .find_map(match_shape)
+            .or_else(doubtful)?;
         Some(start..text.len().checked_sub(after.len())?)
     })
 }

@@ -34,7 +34,11 @@ pub(crate) fn record<T: Tables>(
     let mut changes = caucus::differences(unit_rules, &old_figures, figures);
     changes.sort_by(|one, other| one.cell.cmp(&other.cell));
     let old_cells = changes.iter().map(|it| (&it.cell, it.head_figure));
-    if !old_cells.eq(correction.was.iter().map(|(cell, was)| (cell, *was))) {
+    if !old_cells.eq(correction
+        .was
+        .iter()
+        .map(|(cell, old_number)| (cell, *old_number)))
+    {
         return Err(Refusal::WrongCells.into());
     }
 
@@ -43,9 +47,9 @@ pub(crate) fn record<T: Tables>(
     if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
         status.changed_after_shown = Some(leaf.index);
     }
-    let kept_codes =
+    let lasting_codes =
         lasting_accepted_codes(txn, &status, lasting_errors(&unit, unit_rules, correction))?;
-    keep_settlements(&mut status, &kept_codes, leaf.index);
+    keep_settlements(&mut status, &lasting_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
     signers.extend(act.signers.iter().cloned());
@@ -67,7 +71,7 @@ pub(crate) fn record<T: Tables>(
 }
 
 /// Keeps the decisions about other records and about the whole sheet, and those about the errors in `kept_codes`.
-fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: LeafIndex) {
+fn keep_settlements(status: &mut StatusRow, lasting_codes: &[FindingCode], leaf: LeafIndex) {
     use FindingCode::{
         AttestDiffers, DuplicateSheet, HeldByReview, KeyDoubted, MissingGroup, QuestionOpen,
         RivalDiffers,
@@ -85,7 +89,7 @@ fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: Le
                 | RivalDiffers
         )
     });
-    for code in kept_codes {
+    for code in lasting_codes {
         status.settle(*code, leaf);
     }
     // The precinct stays confirmed, also if the correction ends the only error that reviewers had accepted.
@@ -98,10 +102,10 @@ fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: Le
 fn lasting_accepted_codes<T: Tables>(
     tables: &T,
     status: &StatusRow,
-    lasting: Vec<FindingCode>,
+    lasting_findings: Vec<FindingCode>,
 ) -> Result<Vec<FindingCode>, Fault> {
     let mut codes = Vec::new();
-    for code in lasting {
+    for code in lasting_findings {
         if let Some(review) = status.settlement_leaf(code)
             && !status.review_codes.contains(&code)
             && !second_entry::is_signed_by_stolen_key(tables, review)?
@@ -122,8 +126,8 @@ pub(crate) fn lasting_errors(
     let findings = caucus::findings(unit, rules, after);
     let mut codes: Vec<_> = findings.iter().map(|it| it.code).collect();
     for contest in rules.parts() {
-        let mut changed = correction.was.iter();
-        if changed.any(|(cell, _)| contest.part_cell(cell).is_some())
+        let mut changed_cells = correction.was.iter();
+        if changed_cells.any(|(cell, _)| contest.part_cell(cell).is_some())
             && let Some(sheet) = after.part(contest)
         {
             // Split contests are also checked together.
@@ -190,10 +194,11 @@ impl UncorrectedSheet {
         current: &'s Worksheet,
     ) -> Result<(Cow<'s, Worksheet>, LeafIndex), Fault> {
         let is_mostly_unchanged = |before: &Self| {
-            let changed = current.cells().iter();
-            let changed = changed.filter(|(cell, it)| before.figures.get(cell).unwrap_or(&0) != it);
-            let filled = before.figures.cells().iter().filter(|(_, it)| *it > 0);
-            changed.count().saturating_mul(2) <= filled.count()
+            let changed_cells = current.cells().iter();
+            let changed_cells =
+                changed_cells.filter(|(cell, it)| before.figures.get(cell).unwrap_or(&0) != it);
+            let filled_cells = before.figures.cells().iter().filter(|(_, it)| *it > 0);
+            changed_cells.count().saturating_mul(2) <= filled_cells.count()
         };
         Ok(
             match Self::of_head(tables, head)?.filter(is_mostly_unchanged) {
@@ -209,9 +214,9 @@ impl UncorrectedSheet {
         head: &HeadRow,
         current: &'s Worksheet,
     ) -> Result<(Cow<'s, Worksheet>, LeafIndex), Fault> {
-        let filled = current.cells().iter().filter(|(_, it)| *it > 0).cloned();
+        let filled_cells = current.cells().iter().filter(|(_, it)| *it > 0).cloned();
         Ok(match Self::of_head(tables, head)? {
-            Some(before) => (Cow::Owned(before.figures.with(filled)), before.leaf),
+            Some(before) => (Cow::Owned(before.figures.with(filled_cells)), before.leaf),
             None => (Cow::Borrowed(current), head.leaf.index),
         })
     }
@@ -275,11 +280,12 @@ impl CorrectedCells {
         entry: &AttestedFigures,
         current: &Worksheet,
     ) -> bool {
-        let differs = |cell, stated| {
-            *current.get(cell).unwrap_or(&0) != stated && self.overruled_by(leaf, cell).is_none()
+        let differs = |cell, stated_number| {
+            *current.get(cell).unwrap_or(&0) != stated_number
+                && self.overruled_by(leaf, cell).is_none()
         };
         let mut cells = entry.worksheet.cells().iter();
-        cells.any(|(cell, stated)| stated.is_some_and(|it| differs(cell, it)))
+        cells.any(|(cell, stated_number)| stated_number.is_some_and(|it| differs(cell, it)))
     }
 
     /// A record's sheet, with the `current` figures in the cells in which it is overruled.
@@ -293,7 +299,7 @@ impl CorrectedCells {
             return sheet;
         }
         let cells = current.cells().iter();
-        let overruled = cells.filter(|(cell, _)| self.overruled_by(record, cell).is_some());
-        sheet.with(overruled.map(|(cell, number)| (cell.clone(), N::from(*number))))
+        let overruled_cells = cells.filter(|(cell, _)| self.overruled_by(record, cell).is_some());
+        sheet.with(overruled_cells.map(|(cell, number)| (cell.clone(), N::from(*number))))
     }
 }

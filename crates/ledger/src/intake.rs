@@ -55,8 +55,9 @@ impl AuthenticAct {
         records: &[(LeafIndex, OtherRecordRow)],
     ) -> Result<(), Refusal> {
         for signer in &self.signers {
-            let signed = |row: &OtherRecordRow| row.signers.iter().any(|it| it.key == signer.key);
-            if records.iter().filter(|(_, row)| signed(row)).count() >= MAX_RIVALS {
+            let has_signed =
+                |row: &OtherRecordRow| row.signers.iter().any(|it| it.key == signer.key);
+            if records.iter().filter(|(_, row)| has_signed(row)).count() >= MAX_RIVALS {
                 return Err(Refusal::TooManyRecords);
             }
         }
@@ -74,12 +75,15 @@ pub(crate) enum Admission {
 }
 
 /// Runs the checks that all types of notes share.
-pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Admission, Fault> {
+pub(crate) fn admit<T: Tables>(
+    tables: &T,
+    examined_note: ExaminedNote,
+) -> Result<Admission, Fault> {
     let refuse = |refusal, head| {
         let refusal = compatible_refusal(tables, refusal)?;
         Ok(Admission::Decided(Outcome::Refused { refusal, head }))
     };
-    let parsed = match examined.content {
+    let parsed = match examined_note.content {
         Ok(parsed) => *parsed,
         Err(unreadable) => return refuse(unreadable.refusal, None),
     };
@@ -219,16 +223,24 @@ fn check_election<'l, T: Tables>(
     let header = leaf.header().ok_or(Refusal::WrongRole)?;
     if header.election != election {
         let expected = election.to_string();
-        let found = header.election.to_string();
-        return Err(Refusal::WrongElection { expected, found }.into());
+        let found_election = header.election.to_string();
+        return Err(Refusal::WrongElection {
+            expected,
+            found: found_election,
+        }
+        .into());
     }
     if header.genesis != Some(genesis) {
         // A rehearsal or another instance can have the same name. Only the genesis differs.
         let describe = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
         let expected = describe(&genesis);
-        let found = header.genesis.as_ref();
-        let found = found.map_or_else(|| "-".to_string(), describe);
-        return Err(Refusal::WrongElection { expected, found }.into());
+        let found_election = header.genesis.as_ref();
+        let found_election = found_election.map_or_else(|| "-".to_string(), describe);
+        return Err(Refusal::WrongElection {
+            expected,
+            found: found_election,
+        }
+        .into());
     }
     Ok(None)
 }

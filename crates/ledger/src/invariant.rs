@@ -186,8 +186,8 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     }
     let disputes = rows::DISPUTES.all(tables)?.into_iter();
     let open_disputes = disputes.filter(|(_, dispute)| dispute.answer.is_none());
-    let disputed: BTreeSet<UnitId> = open_disputes.map(|((unit, _), _)| unit).collect();
-    counts.disputed = u64::try_from(disputed.len()).unwrap_or(u64::MAX);
+    let disputed_units: BTreeSet<UnitId> = open_disputes.map(|((unit, _), _)| unit).collect();
+    counts.disputed = u64::try_from(disputed_units.len()).unwrap_or(u64::MAX);
     if rows::UNIT_COUNTS.get(tables)?.unwrap_or_default() != counts {
         return Err(violation(Table::Meta, "the counts do not match the heads"));
     }
@@ -306,12 +306,15 @@ fn checked_figures<T: Tables>(
 }
 
 /// Whether every table derived from leaves has the same rows as the replayed one.
-fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), InvariantError> {
+fn check_same_rows<T: Tables>(
+    tables: &T,
+    replayed_tables: &impl Tables,
+) -> Result<(), InvariantError> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
     let all = Table::ALL.iter();
     for &table in all.filter(|it| it.row_source() == RowSource::Leaves) {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
-        let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;
+        let replayed_rows = rows::scan(replayed_tables, table, &[], usize::MAX, row)?;
         if stored_rows != replayed_rows {
             return Err(violation(table, "its rows differ from those of a replay"));
         }

@@ -182,14 +182,14 @@ pub(crate) fn end_grant<T: Tables>(
     Ok(())
 }
 
-/// Refuses a state with too few active registrars. The key `leaving` does not count.
+/// Refuses a state with too few active registrars. The key `leaving_key` does not count.
 pub(crate) fn check_registrars<T: Tables>(
     tables: &T,
-    leaving: Option<&KeyReference>,
+    leaving_key: Option<&KeyReference>,
 ) -> Result<(), ApplyError> {
     let registrar = KeyPurpose::Role(Role::Registrar);
     let mut keys = keys_in(tables, &KeyGroup::Role(Role::Registrar))?;
-    keys.retain(|(key, row)| Some(key) != leaving && row.is_active_in(&registrar));
+    keys.retain(|(key, row)| Some(key) != leaving_key && row.is_active_in(&registrar));
     if keys.len() < MIN_REGISTRARS {
         return Err(Refusal::FewRegistrars.into());
     }
@@ -246,7 +246,8 @@ impl KeyRow {
     /// Marks the grant as used. Returns whether this was its first use.
     fn mark_used(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();
-        let unused = grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
-        unused.map(|it| it.usage = Usage::Used).is_some()
+        let unused_grant =
+            grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
+        unused_grant.map(|it| it.usage = Usage::Used).is_some()
     }
 }

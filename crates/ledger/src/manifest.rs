@@ -109,11 +109,11 @@ fn check_succession<T: Tables>(
     }
     let tree = rows::FRONTIER.get(txn)?.unwrap_or_default();
     match &manifest.recovered_prefix {
-        Some(recovered) if recovered.size != tree.size() || recovered.root != tree.root() => {
+        Some(prefix) if prefix.size != tree.size() || prefix.root != tree.root() => {
             let what = "the recovered log is not the one before this leaf";
             return Err(bad_manifest(what));
         }
-        Some(recovered) if recovered.origin != previous.origin => {
+        Some(prefix) if prefix.origin != previous.origin => {
             return Err(bad_manifest("the recovered origin is not the one in force"));
         }
         None if manifest.origin != previous.origin => {
@@ -198,13 +198,13 @@ impl Files {
 }
 
 /// Whether a policy file equals the policy that the manifest implies, apart from comments.
-fn policy_matches(file: &str, derived: &Policy) -> bool {
-    Policy::parse(file).is_ok_and(|policy| policy.to_string() == derived.to_string())
+fn policy_matches(file: &str, derived_policy: &Policy) -> bool {
+    Policy::parse(file).is_ok_and(|policy| policy.to_string() == derived_policy.to_string())
 }
 
-fn check_count(file: &str, stated: u64, found: usize) -> Result<(), ApplyError> {
-    if u64::try_from(found) != Ok(stated) {
-        let what = format!("the {file} has {found} entries, not {stated}");
+fn check_count(file: &str, stated_count: u64, found: usize) -> Result<(), ApplyError> {
+    if u64::try_from(found) != Ok(stated_count) {
+        let what = format!("the {file} has {found} entries, not {stated_count}");
         return Err(bad_manifest(what));
     }
     Ok(())

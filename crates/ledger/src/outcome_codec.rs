@@ -242,13 +242,13 @@ mod tests {
             assert_eq!(bytes, expected, "{effect:?}");
         }
         let effect = Effect::Stray;
-        let stray = Outcome::Recorded {
+        let stray_outcome = Outcome::Recorded {
             effect,
             leaf,
             head: None,
         }
         .encode();
-        assert_eq!(stray, [&[8][..], &leaf_bytes].concat());
+        assert_eq!(stray_outcome, [&[8][..], &leaf_bytes].concat());
         let refusal = Refusal::VoucherUsed { leaf: 3 };
         let refused = Outcome::Refused {
             refusal,

@@ -99,24 +99,25 @@ pub(crate) fn was_shown<T: Tables>(
 /// that scope shows it.
 pub(crate) fn end_publications<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    within: &Scope,
+    outer_scope: &Scope,
     leaf: LeafIndex,
 ) -> Result<(), Fault> {
     if !RuleLevel::PUBLICATIONS_END.is_in_rule_file(txn)? {
         return Ok(());
     }
-    let mut published = Vec::new();
+    let mut published_scopes = Vec::new();
     for (scope, row) in rows::GATES.all(txn)? {
-        let is_inside = *within == Scope::All || View::new(txn).is_within(&scope, within)?;
+        let is_inside =
+            *outer_scope == Scope::All || View::new(txn).is_within(&scope, outer_scope)?;
         if row.release == Release::Released && is_inside {
-            published.push(scope);
+            published_scopes.push(scope);
         }
     }
-    for scope in &published {
+    for scope in &published_scopes {
         txn.delete(rows::GATES, scope);
     }
     // The gate that decides from now on remembers that figures were shown.
-    for scope in &published {
+    for scope in &published_scopes {
         let wider = deciding_scope(txn, scope)?;
         let hold = rows::GATES.get(txn, &wider)?;
         let row = GateRow {

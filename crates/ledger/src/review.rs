@@ -90,11 +90,11 @@ fn take_record<T: Tables>(
     head: &HeadRow,
     leaf_hash: &LeafHash,
 ) -> Result<Outcome, ApplyError> {
-    let taken = find_takable(txn, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
+    let taken_record = find_takable(txn, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
 
     let leaf = txn.append_act(act)?;
-    let mut signers = taken.signers;
+    let mut signers = taken_record.signers;
     signers.extend(act.signers.iter().cloned());
     let change = HeadChange {
         unit,
@@ -102,11 +102,11 @@ fn take_record<T: Tables>(
         old_status,
         head: Some(HeadRow {
             leaf: leaf.to_head(head.leaf.seq.saturating_add(1)),
-            figures_leaf: taken.index,
+            figures_leaf: taken_record.index,
             origin: HeadOrigin::Taken,
             signers,
         }),
-        figures: Some(&taken.worksheet),
+        figures: Some(&taken_record.worksheet),
         leaf: leaf.index,
         rivals_to_reset: RivalsToReset::All,
     };

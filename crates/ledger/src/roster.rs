@@ -31,12 +31,12 @@ pub(crate) fn apply_change<T: Tables>(
         RosterEdit::Close(unit) => close(txn, act, unit),
         RosterEdit::Merge {
             from,
-            into,
+            into: target,
             delegates,
         } => {
             let from = require_unit(txn, from)?;
-            let into = require_unit(txn, into)?;
-            merge(txn, act, &rules, &from, &into, *delegates)
+            let target = require_unit(txn, target)?;
+            merge(txn, act, &rules, &from, &target, *delegates)
         }
         RosterEdit::Withdraw(group) => withdraw(txn, act, &rules, group),
     }
@@ -125,11 +125,11 @@ fn merge<T: Tables>(
     act: &AuthenticAct,
     rules: &ElectionRules,
     from: &Unit,
-    into: &Unit,
+    target: &Unit,
     delegates: Delegates,
 ) -> Result<Outcome, ApplyError> {
     require_no_head(txn, &from.id)?;
-    let county = match (from.section(), into.section()) {
+    let county = match (from.section(), target.section()) {
         (Some(one), Some(other)) if one == other => one.clone(),
         (Some(_), Some(_)) => {
             return Err(bad_amendment(
@@ -138,7 +138,7 @@ fn merge<T: Tables>(
         }
         (None, _) | (_, None) => return Err(bad_amendment("a satellite cannot be merged")),
     };
-    if from.sheet_id() != into.sheet_id() {
+    if from.sheet_id() != target.sheet_id() {
         return Err(bad_amendment("the two precincts have different sheets"));
     }
     if rules.award().is_some() && !(1..=MAX_DELEGATES).contains(&delegates.get()) {
@@ -148,24 +148,24 @@ fn merge<T: Tables>(
     }
 
     let leaf = txn.append_act(act)?;
-    remove(txn, from, leaf.index, Some(&into.id))?;
+    remove(txn, from, leaf.index, Some(&target.id))?;
     // In an election without delegates the number is that of the people who may vote in both precincts. There 0 means
     // that it is unknown.
     let size = Some(delegates.get()).filter(|size| rules.award().is_some() || *size > 0);
-    let merged = Unit {
+    let merged_unit = Unit {
         kind: UnitKind::Precinct {
             county,
             size,
-            sheet: into.sheet_id().cloned(),
+            sheet: target.sheet_id().cloned(),
         },
-        ..into.clone()
+        ..target.clone()
     };
-    txn.put(rows::UNITS, &merged.id, merged.clone());
+    txn.put(rows::UNITS, &merged_unit.id, merged_unit.clone());
     txn.add_event(&from.id, UnitEvent::Merged);
-    txn.add_event(&into.id, UnitEvent::Joined);
-    let status = rows::status(txn, &into.id)?;
+    txn.add_event(&target.id, UnitEvent::Joined);
+    let status = rows::status(txn, &target.id)?;
     if status.head.is_some() {
-        assess::update_changed_unit(txn, into, &merged, rules, status, None)?;
+        assess::update_changed_unit(txn, target, &merged_unit, rules, status, None)?;
     }
     txn.finish_act(act, leaf)
 }

@@ -270,8 +270,8 @@ pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Un
     if let Some(unit) = UNITS.get(tables, id)? {
         return Ok(Some(unit));
     }
-    let removed = REMOVED_UNITS.get(tables, id)?;
-    removed.map(|removed| removed.unit()).transpose()
+    let removal = REMOVED_UNITS.get(tables, id)?;
+    removal.map(|removal| removal.unit()).transpose()
 }
 
 /// The manifest version in force. `None` before the first.

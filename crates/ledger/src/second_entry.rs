@@ -64,8 +64,9 @@ pub(crate) fn same_cells(one: &Worksheet, other: &Worksheet) -> bool {
 /// Whether an attested cell differs from the sheet's. A cell of an added group that the sheet lacks is 0.
 pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool {
     let mut cells = figures.worksheet.cells().iter();
-    cells
-        .any(|(cell, stated)| stated.is_some_and(|stated| *sheet.get(cell).unwrap_or(&0) != stated))
+    cells.any(|(cell, stated_number)| {
+        stated_number.is_some_and(|stated_number| *sheet.get(cell).unwrap_or(&0) != stated_number)
+    })
 }
 
 /// Whether an attestation states enough to verify a head: all votes and delegates, and for a satellite also the

@@ -29,7 +29,7 @@ pub(crate) fn check<T: Tables>(
     let note = &parsed.note;
     let leaf = &*parsed.leaf;
     let authority = first_manifest.map(authority_of);
-    let required = required_signers(tables, leaf)?;
+    let requirement = required_signers(tables, leaf)?;
     let mut keys = Vec::with_capacity(note.signatures().len());
     for line in note.signatures() {
         let key = KeyReference::of_line(line);
@@ -41,9 +41,9 @@ pub(crate) fn check<T: Tables>(
     }
     let mut grants = Vec::with_capacity(keys.len());
     for (_, row) in &keys {
-        grants.push(best_grant(row, required, leaf).ok_or(Refusal::WrongRole)?);
+        grants.push(best_grant(row, requirement, leaf).ok_or(Refusal::WrongRole)?);
     }
-    if keys.len() > required.max_keys() {
+    if keys.len() > requirement.max_keys() {
         return Err(Refusal::TooManySigners.into());
     }
     let references = || keys.iter().map(|(key, _)| key);
@@ -51,14 +51,19 @@ pub(crate) fn check<T: Tables>(
     if has_card && needs_key_files(tables, leaf)? {
         return Err(Refusal::KeyFilesOnly.into());
     }
-    let got = to_u32(person_keys::count_people(tables, leaf, references())?);
-    let need = if got == 1 && override_limits::reviews_own_entry(tables, leaf, references())? {
-        2
-    } else {
-        min_signers(tables, required, leaf)?
-    };
-    if got < need {
-        return Err(Refusal::TooFewSigners { need, got }.into());
+    let signer_count = to_u32(person_keys::count_people(tables, leaf, references())?);
+    let required_count =
+        if signer_count == 1 && override_limits::reviews_own_entry(tables, leaf, references())? {
+            2
+        } else {
+            min_signers(tables, requirement, leaf)?
+        };
+    if signer_count < required_count {
+        return Err(Refusal::TooFewSigners {
+            need: required_count,
+            got: signer_count,
+        }
+        .into());
     }
     let is_revoked = keys.iter().any(|(_, row)| row.revoked.is_some());
     if is_revoked || grants.iter().any(|grant| grant.state == GrantState::Ended) {
@@ -116,8 +121,8 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
 }
 
 /// The key's best grant for a place that may sign this leaf. `None` if it never had one.
-fn best_grant<'k>(key: &'k KeyRow, required: Signers, leaf: &Leaf) -> Option<&'k Grant> {
-    let is_allowed = |grant: &&Grant| required.allows(leaf.unit(), &grant.place);
+fn best_grant<'k>(key: &'k KeyRow, requirement: Signers, leaf: &Leaf) -> Option<&'k Grant> {
+    let is_allowed = |grant: &&Grant| requirement.allows(leaf.unit(), &grant.place);
     let grants = key.grants.iter().filter(is_allowed);
     // A suspended chair may still sign: the report is recorded, as a rival.
     grants.min_by_key(|grant| grant.state)
@@ -133,7 +138,7 @@ const fn slot_of(place: &KeyPurpose) -> Option<Slot> {
 /// How many people must sign. For the authority the version in force sets the number; the first manifest sets its own.
 pub(crate) fn min_signers<T: Tables>(
     tables: &T,
-    required: Signers,
+    requirement: Signers,
     leaf: &Leaf,
 ) -> Result<u32, Fault> {
     if let Leaf::Review(review) = leaf
@@ -143,8 +148,8 @@ pub(crate) fn min_signers<T: Tables>(
     {
         return Ok(2);
     }
-    if required != Signers::Authority {
-        return Ok(to_u32(required.min_keys()));
+    if requirement != Signers::Authority {
+        return Ok(to_u32(requirement.min_keys()));
     }
     let current = rows::manifest_in_force(tables)?;
     let manifest = current.as_ref().or_else(|| leaf.manifest());

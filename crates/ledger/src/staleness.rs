@@ -141,8 +141,11 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
     }
     let totals_act = LeafIndex::new(totals.index.get().saturating_sub(1));
     let mut earliest = signed_at(tables, totals_act)?.unwrap_or_default().get();
-    if let Some(recorded) = recorded_at(tables, totals_act)?.map(UnixSeconds::get) {
-        earliest = earliest.clamp(recorded.saturating_sub(SLOW_CLOCK_SECONDS), recorded);
+    if let Some(recorded_seconds) = recorded_at(tables, totals_act)?.map(UnixSeconds::get) {
+        earliest = earliest.clamp(
+            recorded_seconds.saturating_sub(SLOW_CLOCK_SECONDS),
+            recorded_seconds,
+        );
     }
     Ok(close.header.time.get() < earliest)
 }
@@ -189,8 +192,8 @@ pub(crate) fn leaf_to_name<T: Tables>(
     other_scopes: &[Scope],
 ) -> Result<LeafIndex, Fault> {
     let mut newest = newest_recovery(tables)?.max(barriers::newest(tables, act)?);
-    let decided = decided_unit(tables, act)?;
-    let mut units: Vec<&UnitId> = decided.iter().collect();
+    let unit_id = decided_unit(tables, act)?;
+    let mut units: Vec<&UnitId> = unit_id.iter().collect();
     if let Leaf::Publish(_) | Leaf::Hold(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
         newest = newest.max(gates.map(|(_, row)| row.leaf).max());
@@ -260,8 +263,8 @@ fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
         hashes.extend(call.supersedes);
     } else if let Leaf::Review(review) = act {
         hashes.push(review.of);
-        if let Decision::Take(taken) = review.decision {
-            hashes.push(taken);
+        if let Decision::Take(taken_hash) = review.decision {
+            hashes.push(taken_hash);
         }
     }
     hashes

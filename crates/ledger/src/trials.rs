@@ -117,12 +117,12 @@ pub(crate) struct RecentTrial {
 /// The trials that count if the night opens at this time, the oldest first.
 pub(crate) fn counting_at_opening<T: Tables>(
     tables: &T,
-    opening: UnixSeconds,
+    opening_time: UnixSeconds,
 ) -> Result<Vec<RecentTrial>, Fault> {
     let mut newest = BTreeMap::new();
     for ((records, index), row) in rows::OTHER_RECORDS.all(tables)? {
         if let RecordSet::Trials(id) = records
-            && staleness::signed_at(tables, index)? >= Some(Manifest::end_of_trials(opening))
+            && staleness::signed_at(tables, index)? >= Some(Manifest::end_of_trials(opening_time))
             && let Some(unit) = rows::UNITS.get(tables, &id)?
             && second_entry::last_theft_revocation(tables, second_entry::keys_of(&row.signers))?
                 .is_none()

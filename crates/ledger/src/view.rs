@@ -290,8 +290,10 @@ impl<'a, T: Tables> View<'a, T> {
     /// has changed.
     pub fn shared_roster(&self) -> Result<Option<Arc<Roster>>, Fault> {
         if self.contest.is_some() {
-            let whole = self.of_contest(None).shared_roster()?;
-            let contest_roster = whole.map(|whole| self.contest_roster(&whole)).transpose()?;
+            let whole_roster = self.of_contest(None).shared_roster()?;
+            let contest_roster = whole_roster
+                .map(|whole_roster| self.contest_roster(&whole_roster))
+                .transpose()?;
             return Ok(contest_roster.flatten().map(Arc::new));
         }
         if let Some(roster) = self.tables.kept_roster() {
@@ -390,8 +392,8 @@ impl<'a, T: Tables> View<'a, T> {
         let name = keys::slot_name(self.tables, unit, Slot::A)?;
         let place = keys::slot_place(unit, Slot::A);
         let keys = rows::keys_named(self.tables, &name)?.into_iter();
-        let suspended = keys.filter(|(_, row)| row.is_suspended(&place));
-        Ok(suspended.map(|(key, _)| key).collect())
+        let suspended_keys = keys.filter(|(_, row)| row.is_suspended(&place));
+        Ok(suspended_keys.map(|(key, _)| key).collect())
     }
 
     /// The keys of this name that may sign now.

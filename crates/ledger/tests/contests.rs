@@ -98,15 +98,19 @@ impl ContestsStage {
         self.send(&Leaf::parse_text(&text).unwrap(), &signers)
     }
 
-    /// A report for `unit` with the cells that the unit `like` had in the manifest.
-    fn draft(&self, unit: &str, like: &str, numbers: Numbers) -> Leaf {
+    /// A report for `unit` with the cells that the unit `template_unit` had in the manifest.
+    fn draft(&self, unit: &str, template_unit: &str, numbers: Numbers) -> Leaf {
         let head = self.unit("", unit).unwrap().head;
-        let like = self.election.roster.unit(&like.parse().unwrap()).unwrap();
-        let cells = self.election.rules.of_unit(like).cells();
+        let template_unit = self
+            .election
+            .roster
+            .unit(&template_unit.parse().unwrap())
+            .unwrap();
+        let cells = self.election.rules.of_unit(template_unit).cells();
         let report = Submission {
             header: self
                 .election
-                .header(&format!("{unit} {like:?} {numbers:?}")),
+                .header(&format!("{unit} {template_unit:?} {numbers:?}")),
             unit: unit.parse().unwrap(),
             seq: head.map_or(1, |head| head.seq + 1),
             supersedes: head.map(|head| head.hash),
@@ -120,8 +124,11 @@ impl ContestsStage {
         report.into()
     }
 
-    fn report_like(&mut self, unit: &str, like: &str, numbers: Numbers) -> &'static str {
-        self.send(&self.draft(unit, like, numbers), &[&format!("{unit}/a")])
+    fn report_like(&mut self, unit: &str, template_unit: &str, numbers: Numbers) -> &'static str {
+        self.send(
+            &self.draft(unit, template_unit, numbers),
+            &[&format!("{unit}/a")],
+        )
     }
 
     fn report(&mut self, unit: &str, numbers: Numbers) -> &'static str {
@@ -166,9 +173,9 @@ fn error_in_one_contest_puts_the_unit_under_review_in_all_of_its_contests() {
     let mut stage = ContestsStage::new();
     stage.report("P-2", [57, 16, 36, 5, 21, 30, 7]);
     stage.report("P-3", [5, 2, 3, 0, 0, 0, 5]);
-    let held =
+    let under_review_counts =
         ["", "governor", "dues", "house12"].map(|id| stage.view(id).unit_counts().unwrap().held);
-    assert_eq!(held, [1, 1, 1, 0]);
+    assert_eq!(under_review_counts, [1, 1, 1, 0]);
     let findings_in = |contest, unit| {
         let findings = stage.unit(contest, unit).unwrap().findings.into_iter();
         let findings = findings.map(|it| (it.finding.code, it.finding.cells.len()));

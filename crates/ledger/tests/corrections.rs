@@ -60,19 +60,19 @@ fn send_report(night: &mut TimedNight, votes: [u64; 3]) -> &'static str {
 }
 
 fn act_on_head(night: &mut TimedNight, kind: &str, lines: &str, signers: &[&str]) -> &'static str {
-    let of = b64::encode_hash(unit(night, "A").head.unwrap().hash.as_hash());
+    let report_hash = b64::encode_hash(unit(night, "A").head.unwrap().hash.as_hash());
     night.act(
         kind,
-        &format!("unit A\nof {of}\n{lines}\nreason test"),
+        &format!("unit A\nof {report_hash}\n{lines}\nreason test"),
         signers,
     )
 }
 
-fn correct(night: &mut TimedNight, was: &str, votes: [u64; 3]) -> &'static str {
+fn correct(night: &mut TimedNight, old_cells: &str, votes: [u64; 3]) -> &'static str {
     act_on_head(
         night,
         "correction",
-        &format!("was votes {was}\n{}", cells(votes)),
+        &format!("was votes {old_cells}\n{}", cells(votes)),
         &REVIEWERS,
     )
 }
@@ -136,13 +136,13 @@ fn correction_keeps_an_accepted_error_only_in_another_contest() {
         "decision accept\nfinding E_must",
         &REVIEWERS,
     );
-    for (was, votes, standing) in [
+    for (old_cells, votes, standing) in [
         ("levy.no 20", [70, 40, 21], Standing::Confirmed),
         ("gov.ash 70", [60, 40, 21], Standing::Confirmed),
         ("levy.no 21", [60, 40, 71], Standing::UnderReview),
     ] {
-        assert_eq!(correct(&mut night, was, votes), "applied");
-        assert_eq!(unit(&night, "A").standing, standing, "{was}");
+        assert_eq!(correct(&mut night, old_cells, votes), "applied");
+        assert_eq!(unit(&night, "A").standing, standing, "{old_cells}");
     }
 }
 
@@ -239,14 +239,14 @@ fn correction_of_few_cells_leaves_a_copy_under_review() {
     night.act("submission", &copy, &["B/a"]);
     let accept = "decision accept\nfinding E_duplicate_row";
     act_on_head(&mut night, "review", accept, &REVIEWERS);
-    for (was, votes, standing) in [
+    for (old_cells, votes, standing) in [
         ("levy.no 20", [60, 40, 21], Standing::UnderReview),
         ("gov.ash 60", [59, 40, 21], Standing::UnderReview),
         ("gov.elm 40", [59, 41, 21], Standing::ReportedOnce),
     ] {
-        assert_eq!(correct(&mut night, was, votes), "applied");
+        assert_eq!(correct(&mut night, old_cells, votes), "applied");
         let standings = ["A", "B"].map(|id| unit(&night, id).standing);
-        assert_eq!(standings, [Standing::Confirmed, standing], "{was}");
+        assert_eq!(standings, [Standing::Confirmed, standing], "{old_cells}");
     }
 }
 
@@ -255,7 +255,7 @@ fn correction_of_the_levy_gives_no_figure_for_an_added_candidate() {
     let mut night = night_with(RULES);
     night.act("amend", "edit add gov.oak Oak\nreason test", &["A1", "A2"]);
     send_report(&mut night, [50, 40, 20]);
-    for (was, oak, held_for) in [
+    for (old_cells, oak, review_codes) in [
         ("levy.no 20", 0, vec![FindingCode::MissingGroup]),
         ("gov.oak 0", 5, Vec::new()),
     ] {
@@ -263,11 +263,11 @@ fn correction_of_the_levy_gives_no_figure_for_an_added_candidate() {
             "cell votes levy.no",
             &format!("cell votes gov.oak {oak}\ncell votes levy.no"),
         );
-        let lines = format!("was votes {was}\n{sheet}");
+        let lines = format!("was votes {old_cells}\n{sheet}");
         assert_eq!(
             act_on_head(&mut night, "correction", &lines, &REVIEWERS),
             "applied"
         );
-        assert_eq!(unit(&night, "A").review_codes, held_for);
+        assert_eq!(unit(&night, "A").review_codes, review_codes);
     }
 }

@@ -40,9 +40,9 @@ mod tests {
     fn apply_both_ways(
         night: &CheckedNight,
         bytes: &[u8],
-        known: &KnownKeys,
+        known_keys: &KnownKeys,
     ) -> (Outcome, Changes) {
-        let examined = ExaminedNote::of(bytes, known);
+        let examined = ExaminedNote::of(bytes, known_keys);
         assert_eq!(examined.bytes(), bytes);
         assert_eq!(*examined.leaf_hash(), tlog::leaf_hash(bytes));
         let with_keys = apply_examined(&night.state, NOW, examined, &[]).unwrap();
@@ -51,8 +51,8 @@ mod tests {
         with_keys
     }
 
-    fn refusal_code(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> &'static str {
-        let outcome = apply_both_ways(night, bytes, known).0;
+    fn refusal_code(night: &CheckedNight, bytes: &[u8], known_keys: &KnownKeys) -> &'static str {
+        let outcome = apply_both_ways(night, bytes, known_keys).0;
         let Outcome::Refused { refusal, .. } = outcome else {
             panic!("not refused: {outcome:?}");
         };
@@ -74,15 +74,15 @@ mod tests {
         let (election, night) = night();
         let signers = ["publisher1", "publisher2"];
         let note = close(&election, &signers);
-        for known in [&signers[..], &signers[..1], &signers[1..], &[]] {
-            let known = keys(&election, known);
-            let (outcome, _) = apply_both_ways(&night, note.bytes(), &known);
+        for known_keys in [&signers[..], &signers[..1], &signers[1..], &[]] {
+            let known_keys = keys(&election, known_keys);
+            let (outcome, _) = apply_both_ways(&night, note.bytes(), &known_keys);
             assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
             let mut refusal_codes = BTreeSet::new();
             for byte_index in 0..note.bytes().len() {
                 let mut bytes = note.bytes().to_vec();
                 bytes[byte_index] ^= 1;
-                refusal_codes.insert(refusal_code(&night, &bytes, &known));
+                refusal_codes.insert(refusal_code(&night, &bytes, &known_keys));
             }
             assert!(refusal_codes.contains("bad_signature"), "{refusal_codes:?}");
         }
@@ -105,8 +105,11 @@ mod tests {
                 election.key(word).sign(signed)
             });
             let note = SignedNote::assemble(text, lines.to_vec()).unwrap();
-            let known = keys(&election, &signers);
-            assert_eq!(refusal_code(&night, note.bytes(), &known), "bad_signature");
+            let known_keys = keys(&election, &signers);
+            assert_eq!(
+                refusal_code(&night, note.bytes(), &known_keys),
+                "bad_signature"
+            );
         }
     }
 
@@ -127,9 +130,9 @@ mod tests {
                 "report" => election.sign(&report, &[signer]),
                 _ => close(&election, &[signer]),
             };
-            let known = keys(&election, &[signer]);
+            let known_keys = keys(&election, &[signer]);
             assert_eq!(
-                refusal_code(&night, note.bytes(), &known),
+                refusal_code(&night, note.bytes(), &known_keys),
                 refusal,
                 "{signer}"
             );
@@ -155,9 +158,12 @@ mod tests {
     fn an_unsound_key_is_never_known() {
         let election = Election::new("night");
         let valid_vkey = vkey(&election, "P-1/a");
-        let known = KnownKeys::from_vkeys([WEAK_KEY, valid_vkey.as_str(), "no key"]);
-        assert!(known.by_vkey(WEAK_KEY).is_none());
-        assert_eq!(known.by_vkey(&valid_vkey).unwrap().to_string(), valid_vkey);
+        let known_keys = KnownKeys::from_vkeys([WEAK_KEY, valid_vkey.as_str(), "no key"]);
+        assert!(known_keys.by_vkey(WEAK_KEY).is_none());
+        assert_eq!(
+            known_keys.by_vkey(&valid_vkey).unwrap().to_string(),
+            valid_vkey
+        );
         let stored = VerifierKey::parse_unchecked(WEAK_KEY).unwrap();
         assert_eq!(stored.to_string(), WEAK_KEY);
         assert_eq!(VerifierKey::parse(WEAK_KEY), Err(KeyError::Weak));
@@ -179,12 +185,12 @@ mod tests {
         } else {
             b'A'
         };
-        let known = Arc::new(keys(&election, &["A1", "A2", "P-1/a"]));
+        let known_keys = Arc::new(keys(&election, &["A1", "A2", "P-1/a"]));
         let mut replay = Replay::new(&election.files, Memory::new());
         replay
-            .push_examined(ExaminedNote::of(&manifest, &known))
+            .push_examined(ExaminedNote::of(&manifest, &known_keys))
             .unwrap();
-        let refused = replay.push_examined(ExaminedNote::of(&changed, &known));
+        let refused = replay.push_examined(ExaminedNote::of(&changed, &known_keys));
         let message = refused.unwrap_err().to_string();
         assert!(
             message.contains(&Refusal::BadSignature.to_string()),

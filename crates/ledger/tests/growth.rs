@@ -213,13 +213,13 @@ impl Night {
 
     fn correct(&mut self) {
         let figures = self.figures(5);
-        let mut was = self.figures(4).worksheet.cells().to_vec();
-        was.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
+        let mut old_cells = self.figures(4).worksheet.cells().to_vec();
+        old_cells.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
         let correction = CellCorrection {
             header: self.header(),
             unit: "A".parse().unwrap(),
             of: self.head("A"),
-            was,
+            was: old_cells,
             figures,
             reason: StatedReason::parse("test").unwrap(),
         };

@@ -74,8 +74,11 @@ mod tests {
         let note = ours.sign(&submission.into(), &["P-1/a"]);
         assert_eq!(refusal_code(&mut night, note.bytes()), "wrong_election");
         // A first manifest with the same name but another text does not create a second election.
-        let again = other.first_command();
-        assert_eq!(refusal(night.apply(&again)).code(), "wrong_election");
+        let repeated_command = other.first_command();
+        assert_eq!(
+            refusal(night.apply(&repeated_command)).code(),
+            "wrong_election"
+        );
     }
 
     #[test]
@@ -195,8 +198,8 @@ mod tests {
         forged.body[10] ^= 1;
         let forged = format!("{rest}\n{forged}\n");
         assert_eq!(refusal_code(&mut night, forged.as_bytes()), "bad_signature");
-        let anew = election.sign(&leaf, &["operator1", "operator2"]);
-        assert_eq!(night.apply(&command(&anew)).name(), "recorded");
+        let signed_again = election.sign(&leaf, &["operator1", "operator2"]);
+        assert_eq!(night.apply(&command(&signed_again)).name(), "recorded");
     }
 
     /// Two signers may use the same id. One signer may not use an id again, not even for another unit.
@@ -358,9 +361,9 @@ mod tests {
         let note = election.report("a", "P-1", &[50, 30, 20]);
         assert_eq!(night.apply(&command(&note)).name(), "recorded");
         for attempt in 0..40_u64 {
-            let mut again = election.submission(&format!("{attempt}"), "P-2", &[1]);
-            again.voucher = Some(voucher(9));
-            let note = election.sign(&again.into(), &["P-2/a"]);
+            let mut next_attempt = election.submission(&format!("{attempt}"), "P-2", &[1]);
+            next_attempt.voucher = Some(voucher(9));
+            let note = election.sign(&next_attempt.into(), &["P-2/a"]);
             assert_eq!(refusal_code(&mut night, note.bytes()), "voucher_unknown");
             assert_eq!(
                 refusal_code(&mut night, forge(&note).bytes()),
@@ -372,8 +375,11 @@ mod tests {
             view.refusal_counts().unwrap(),
             [("voucher_unknown".to_string(), 40)]
         );
-        let kept = night.state.rows(ledger::Table::Refused).count();
-        assert_eq!(u64::try_from(kept).unwrap(), ledger::KEPT_REFUSALS_PER_KEY);
+        let refusal_rows = night.state.rows(ledger::Table::Refused).count();
+        assert_eq!(
+            u64::try_from(refusal_rows).unwrap(),
+            ledger::KEPT_REFUSALS_PER_KEY
+        );
     }
 
     /// The note with an invalid first signature.

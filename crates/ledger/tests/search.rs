@@ -130,8 +130,15 @@ impl<'s> Search<'s> {
             .iter()
             .enumerate()
             .map(|(step, (act, signing_step))| {
-                let late = format!(" (signed before step {})", signing_step + 1);
-                format!("{act:?}{}", if *signing_step < step { &late } else { "" })
+                let late_suffix = format!(" (signed before step {})", signing_step + 1);
+                format!(
+                    "{act:?}{}",
+                    if *signing_step < step {
+                        &late_suffix
+                    } else {
+                        ""
+                    }
+                )
             });
         format!(
             "{}{}",

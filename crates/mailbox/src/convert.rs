@@ -39,7 +39,7 @@ impl ExternalFormat {
             return Some(Self::Pdf);
         }
         let brand = bytes.get(4..)?.strip_prefix(b"ftyp")?.get(..4)?;
-        let is_heif = HEIF_BRANDS.iter().any(|known| *known == brand);
+        let is_heif = HEIF_BRANDS.iter().any(|heif_brand| *heif_brand == brand);
         is_heif.then_some(Self::Heif)
     }
 
@@ -129,8 +129,8 @@ pub fn heic_problem() -> Option<String> {
         let mut command = Command::new(program);
         command.arg("--version").stdin(Stdio::null());
         let output = command.output().ok()?;
-        let printed = [output.stdout, output.stderr].concat();
-        version_in(&String::from_utf8_lossy(&printed))
+        let output_bytes = [output.stdout, output.stderr].concat();
+        version_in(&String::from_utf8_lossy(&output_bytes))
     });
     let remedy = "install `libheif-examples` 1.18 or newer, from bookworm-backports or Debian 13";
     match version {

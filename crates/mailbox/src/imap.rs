@@ -163,15 +163,15 @@ impl Mailbox {
         let mut connection = Connection::open(transport, &address.user, sign_in).await?;
         let folder = quoted(&address.folder);
         let select_command = format!("SELECT {folder}");
-        let mut selected = connection.run(&select_command).await?;
-        let marked_by = if keeps_keyword(&selected, &marks.keyword) {
+        let mut select_responses = connection.run(&select_command).await?;
+        let marked_by = if keeps_keyword(&select_responses, &marks.keyword) {
             MarkedBy::Keyword
         } else {
             // This log was recovered from the earlier ones, and has none of the photographs that they took.
             if !marks.earlier_folders.is_empty() {
                 let earlier = marks.earlier_folders.iter().map(|name| quoted(name));
                 move_all(&mut connection, earlier.collect(), &folder).await?;
-                selected = connection.run(&select_command).await?;
+                select_responses = connection.run(&select_command).await?;
             }
             MarkedBy::Folder
         };
@@ -179,7 +179,7 @@ impl Mailbox {
             connection,
             marks,
             marked_by,
-            uid_validity: selected.uid_validity.unwrap_or_default(),
+            uid_validity: select_responses.uid_validity.unwrap_or_default(),
             marked_uids: BTreeSet::new(),
             folder,
         })
@@ -221,8 +221,9 @@ impl Mailbox {
                 let command = format!("UID FETCH {} (FLAGS)", batch.join(","));
                 let responses = self.connection.run(&command).await?;
                 let messages = responses.messages.iter();
-                let marked = messages.filter(|it| self.marks.has_keyword(&it.flags));
-                self.marked_uids.extend(marked.filter_map(|it| it.uid));
+                let marked_messages = messages.filter(|it| self.marks.has_keyword(&it.flags));
+                self.marked_uids
+                    .extend(marked_messages.filter_map(|it| it.uid));
             }
             uids.retain(|uid| !self.marked_uids.contains(uid));
         }
@@ -287,9 +288,9 @@ async fn connect(
 
 /// Whether the selected folder stores a keyword. A server that does not name the flags that it stores,
 /// stores all.
-fn keeps_keyword(selected: &Responses, keyword: &str) -> bool {
+fn keeps_keyword(select_responses: &Responses, keyword: &str) -> bool {
     let is_kept = |flag: &String| flag == "\\*" || flag.eq_ignore_ascii_case(keyword);
-    let flags = selected.permanent_flags.as_ref();
+    let flags = select_responses.permanent_flags.as_ref();
     flags.is_none_or(|flags| flags.iter().any(is_kept))
 }
 
@@ -308,7 +309,7 @@ async fn move_all(
     for source in sources {
         match connection.run(&format!("SELECT {source}")).await {
             Err(MailboxError::Refused { .. }) => continue,
-            selected => drop(selected?),
+            select_responses => drop(select_responses?),
         }
         if !connection.run("UID SEARCH ALL").await?.uids.is_empty() {
             let command = format!("UID MOVE 1:* {folder}");

@@ -85,8 +85,8 @@ impl ParsedMail {
                 continue;
             }
             for part in message.parts() {
-                if let Some(forwarded) = part.nested() {
-                    messages.push_back((forwarded, depth.saturating_add(1)));
+                if let Some(forwarded_message) = part.nested() {
+                    messages.push_back((forwarded_message, depth.saturating_add(1)));
                 }
                 let name = one_line(part.attachment_name().unwrap_or("an attachment"));
                 let text = match part.kind() {

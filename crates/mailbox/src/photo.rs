@@ -187,8 +187,8 @@ mod tests {
         let mut png = Cursor::new(Vec::new());
         erased.write_to(&mut png, ImageFormat::Png).unwrap();
         let copy = covered_jpeg(png.get_ref()).unwrap();
-        let shown = image::load_from_memory(&copy).unwrap().into_luma8();
-        let shades = [50, 150, 250].map(|y| shown.get_pixel(400, y).0[0] / 16);
+        let upright_image = image::load_from_memory(&copy).unwrap().into_luma8();
+        let shades = [50, 150, 250].map(|y| upright_image.get_pixel(400, y).0[0] / 16);
         assert_eq!(shades, [0, 0, 15]);
     }
 
@@ -229,15 +229,15 @@ mod tests {
             let mut turned = upright_one.clone();
             turned.apply_orientation(image::metadata::Orientation::from_exif(inverse).unwrap());
             let jpeg = encode(&turned.to_rgb8(), ImageFormat::Jpeg);
-            let shown = upright_jpeg(&with_exif_orientation(&jpeg, orientation)).unwrap();
-            let decoded = image::load_from_memory(&shown).unwrap();
+            let upright_image = upright_jpeg(&with_exif_orientation(&jpeg, orientation)).unwrap();
+            let decoded = image::load_from_memory(&upright_image).unwrap();
             assert_eq!(
                 (decoded.width(), decoded.height()),
                 (800, 600),
                 "{orientation}"
             );
-            assert!(corner_is_red(&shown), "{orientation}");
-            let has_metadata = shown.windows(5).any(|bytes| bytes == b"chair");
+            assert!(corner_is_red(&upright_image), "{orientation}");
+            let has_metadata = upright_image.windows(5).any(|bytes| bytes == b"chair");
             assert!(!has_metadata, "it says where it was taken");
         }
     }
@@ -255,10 +255,10 @@ mod tests {
 
     fn check_becomes_a_small_file(width: u32, height: u32) {
         let large = encode(&picture(width, height), ImageFormat::Jpeg);
-        let shown = upright_jpeg(&large).unwrap();
-        let image = image::load_from_memory(&shown).unwrap();
+        let upright_image = upright_jpeg(&large).unwrap();
+        let image = image::load_from_memory(&upright_image).unwrap();
         assert_eq!(image.width(), MAX_SIDE);
-        assert!(shown.len() < 1 << 20, "{}", shown.len());
+        assert!(upright_image.len() < 1 << 20, "{}", upright_image.len());
     }
 
     /// Fifty thousand pixels each way in a few hundred bytes: this must be refused before anything is

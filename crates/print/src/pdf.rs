@@ -255,8 +255,8 @@ mod tests {
                 [_, number, "Tf"] => size = number.parse().unwrap(),
                 [number, _, "Td"] => x = number.parse().unwrap(),
                 [.., "Tj"] => {
-                    let shown = line.trim_start_matches('(').trim_end_matches(") Tj");
-                    lines.push((x, size, shown.to_owned()));
+                    let shown_text = line.trim_start_matches('(').trim_end_matches(") Tj");
+                    lines.push((x, size, shown_text.to_owned()));
                 }
                 _ => {}
             }
@@ -320,13 +320,13 @@ mod tests {
             "Nguyễn Thị Ánh",
             "Ștefan Țurcanu",
         ] {
-            let named = Card {
+            let named_card = Card {
                 details: vec![("unit / precinto".to_owned(), name.to_owned())],
                 ..card("x")
             };
-            let pdf = cards(Paper::A4, std::slice::from_ref(&named)).unwrap();
+            let pdf = cards(Paper::A4, std::slice::from_ref(&named_card)).unwrap();
             assert!(reads_back(&pdf, name), "{name}");
-            assert_eq!(pdf, cards(Paper::A4, &[named]).unwrap(), "{name}");
+            assert_eq!(pdf, cards(Paper::A4, &[named_card]).unwrap(), "{name}");
             assert!(pdf.len() < 60_000, "{} bytes for {name}", pdf.len());
             assert!(unprintable_chars(name).is_empty());
         }
@@ -334,11 +334,11 @@ mod tests {
 
     #[test]
     fn a_name_that_cannot_be_printed_is_refused_with_its_letters() {
-        let named = Card {
+        let named_card = Card {
             title: "東京 East 東".to_owned(),
             ..card("x")
         };
-        let refused = cards(Paper::A4, &[card("x"), named]).unwrap_err();
+        let refused = cards(Paper::A4, &[card("x"), named_card]).unwrap_err();
         assert_eq!(unprintable_chars("東京 East 東"), ['京', '東']);
         assert!(
             refused

@@ -188,7 +188,7 @@ const fn is_separator(character: char) -> bool {
 /// Decodes a code of `BYTES` bytes as people type it.
 pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadCode> {
     let mut bytes = [0_u8; BYTES];
-    let mut unfilled = bytes.iter_mut();
+    let mut unfilled_bytes = bytes.iter_mut();
     let mut pending = 0_u16;
     let mut bits = 0_u32;
     let mut symbols = 0_usize;
@@ -203,7 +203,7 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
         bits = bits.saturating_add(5);
         // After the last byte, the check bits stay in `pending`.
         if bits >= 8
-            && let Some(byte) = unfilled.next()
+            && let Some(byte) = unfilled_bytes.next()
         {
             bits = bits.saturating_sub(8);
             *byte = u8::try_from((pending >> bits) & 0xff).unwrap_or(0);
@@ -292,9 +292,9 @@ mod tests {
     #[test]
     fn a_voucher_is_bound_to_its_unit() {
         let code = VoucherCode::from_bytes([7; 10]);
-        let here = UnitId::parse("P-1").unwrap();
+        let unit = UnitId::parse("P-1").unwrap();
         let other_unit = UnitId::parse("P-2").unwrap();
-        assert_ne!(code.hash(&here), code.hash(&other_unit));
+        assert_ne!(code.hash(&unit), code.hash(&other_unit));
         assert!(!format!("{code:?}").contains(&code.to_string()));
     }
 

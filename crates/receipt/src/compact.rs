@@ -195,8 +195,8 @@ impl CompactReceipt {
                 Some(CompactLine { signer, body })
             })
             .collect::<Option<Vec<_>>>()?;
-        let ascending = lines.is_sorted_by(|one, next| one.signer < next.signer);
-        (ascending && reader.0.is_empty()).then_some(Self {
+        let is_ascending = lines.is_sorted_by(|one, next| one.signer < next.signer);
+        (is_ascending && reader.0.is_empty()).then_some(Self {
             genesis,
             leaf,
             index,
@@ -277,10 +277,10 @@ impl CompactReceipt {
                 size,
                 root,
             };
-            let Some((signed, verified)) = self.attach_lines(checkpoint, version) else {
+            let Some((signed, is_verified)) = self.attach_lines(checkpoint, version) else {
                 continue;
             };
-            if verified {
+            if is_verified {
                 return Ok(signed);
             }
             fallback = fallback.or(Some(signed));
@@ -308,10 +308,10 @@ impl CompactReceipt {
             })
             .collect::<Option<Vec<_>>>()?;
         let mut pairs = lines.iter();
-        let verified = pairs.any(|(key, line)| key.signs_checkpoint(&checkpoint, line));
+        let is_verified = pairs.any(|(key, line)| key.signs_checkpoint(&checkpoint, line));
         let mut lines = lines.into_iter().map(|(_, line)| line);
         let first = SignedCheckpoint::new(checkpoint, lines.next()?);
-        Some((lines.fold(first, SignedCheckpoint::with_line), verified))
+        Some((lines.fold(first, SignedCheckpoint::with_line), is_verified))
     }
 }
 

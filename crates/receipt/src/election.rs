@@ -58,11 +58,12 @@ impl Election {
         let latest = self.latest().hash;
         let mut versions = self.versions.iter_mut();
         if let Some(Version { rules, roster, .. }) = versions.find(|it| it.hash == latest) {
-            let applied = edit.apply(Arc::make_mut(rules), Arc::make_mut(roster), &self.edits);
-            self.edits.push(applied.unwrap_or_else(|_| AppliedEdit {
-                edit: edit.clone(),
-                before: None,
-            }));
+            let applied_edit = edit.apply(Arc::make_mut(rules), Arc::make_mut(roster), &self.edits);
+            self.edits
+                .push(applied_edit.unwrap_or_else(|_| AppliedEdit {
+                    edit: edit.clone(),
+                    before: None,
+                }));
         }
     }
 
@@ -147,7 +148,7 @@ impl Election {
         self.versions
             .iter()
             .filter_map(|version| version.manifest.recovered_prefix.as_ref())
-            .find(|recovered| recovered.origin == *origin)
+            .find(|prefix| prefix.origin == *origin)
     }
 
     pub fn version_of(&self, hash: &Hash) -> Option<&Version> {

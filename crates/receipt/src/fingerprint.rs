@@ -129,8 +129,8 @@ mod tests {
         let published = whole.to_string();
         let short = whole.short_code().to_string();
         assert_eq!(published.len(), 34 + 8);
-        let both = published.chars().zip(short.chars());
-        assert!(both.take(20).all(|(one, other)| one == other));
+        let character_pairs = published.chars().zip(short.chars());
+        assert!(character_pairs.take(20).all(|(one, other)| one == other));
         let misread = |(index, symbol): (usize, char)| match (index, symbol) {
             (21, 'Z') => 'Y',
             (21, _) => 'Z',

@@ -283,8 +283,8 @@ impl Leaf {
         if let Self::Attest(leaf) = self {
             leaf.figures.fit_first_release()
         } else if let Self::Dispute(leaf) = self {
-            leaf.cells.iter().all(|claimed| {
-                let Cell { column, group } = &claimed.cell;
+            leaf.cells.iter().all(|claim| {
+                let Cell { column, group } = &claim.cell;
                 match *column {
                     ColumnId::ATTENDEES => group.is_none(),
                     ColumnId::FIRST | ColumnId::FINAL | ColumnId::DELEGATES => group.is_some(),
@@ -423,10 +423,10 @@ fn check_size(entry: &[u8], limits: Limits) -> Result<(), LineError> {
 /// always have one order.
 fn check_signature_order(note: &SignedNote) -> Result<(), LineError> {
     let keys = || note.signatures().iter().map(|line| (&line.name, line.id));
-    let unsorted = keys()
+    let unsorted_position = keys()
         .zip(keys().skip(1))
         .position(|(before, after)| before >= after);
-    match unsorted {
+    match unsorted_position {
         None => Ok(()),
         Some(position) => {
             // The text's lines and an empty line come before the first signature.

@@ -116,11 +116,11 @@ impl<'t> Lines<'t> {
 
     /// Takes the next line if it is exactly this one.
     pub(crate) fn take_flag(&mut self, line: &str) -> bool {
-        let found = self.next == Some(line);
-        if found {
+        let is_next = self.next == Some(line);
+        if is_next {
             self.advance();
         }
-        found
+        is_next
     }
 
     /// Takes a line that must be exactly this one.
@@ -161,11 +161,11 @@ impl<'t> Lines<'t> {
     ) -> Result<Vec<T>, LineError> {
         let first_line = self.number;
         let pairs = self.repeated(keyword, shape, limit, &mut read)?;
-        let unsorted = pairs
+        let unsorted_position = pairs
             .iter()
             .zip(pairs.iter().skip(1))
             .position(|((before, _), (after, _))| before >= after);
-        if let Some(position) = unsorted {
+        if let Some(position) = unsorted_position {
             let line = line_at(first_line, position.saturating_add(1));
             let what = alloc::format!("the `{keyword}` lines must ascend, each one once");
             return Err(LineError::new(line, what));
@@ -200,8 +200,8 @@ impl<'t> Lines<'t> {
 }
 
 /// Refuses a text that differs from the one that its content writes.
-pub(crate) fn check_canonical(written: &str, text: &str) -> Result<(), LineError> {
-    if written != text {
+pub(crate) fn check_canonical(canonical_text: &str, text: &str) -> Result<(), LineError> {
+    if canonical_text != text {
         return Err(LineError::new(1, "not the canonical form of its content"));
     }
     Ok(())

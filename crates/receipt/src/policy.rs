@@ -145,7 +145,7 @@ impl Policy {
         let origin = signed.checkpoint().origin.key_name();
         let mut log_signed = self.logs.is_empty();
         let mut signed_by = BTreeSet::new();
-        let mut claimed = Vec::new();
+        let mut claimed_lines = Vec::new();
         for line in signed.lines() {
             let log = self.logs.iter().find(|log| log.key.is_claimed_by(line));
             let witness = self.witnesses.iter().find(|it| it.key.is_claimed_by(line));
@@ -164,29 +164,34 @@ impl Policy {
             if signed.has_second_line_of(key) {
                 return false;
             }
-            claimed.push((key, line));
+            claimed_lines.push((key, line));
         }
         // Counting is cheap, so it comes first: most checkpoints here do not have enough lines yet.
         log_signed
             && self.quorum_met(&signed_by)
-            && claimed.into_iter().all(|(key, line)| signs(key, line))
+            && claimed_lines
+                .into_iter()
+                .all(|(key, line)| signs(key, line))
     }
 
     /// Whether these witnesses, by the policy's names, are a quorum.
     pub fn quorum_met(&self, signed_by: &BTreeSet<&str>) -> bool {
         let witnesses = self.witnesses.iter().map(|witness| witness.name.as_str());
-        let mut met: BTreeSet<&str> = witnesses.filter(|name| signed_by.contains(name)).collect();
+        let mut met_names: BTreeSet<&str> =
+            witnesses.filter(|name| signed_by.contains(name)).collect();
         // Members are defined above their group, so one pass in the file's order is enough.
         for group in &self.groups {
             let members = group.members.iter();
-            let present = members.filter(|name| met.contains(name.as_str())).count();
+            let present = members
+                .filter(|name| met_names.contains(name.as_str()))
+                .count();
             if present >= group.threshold() {
-                met.insert(&group.name);
+                met_names.insert(&group.name);
             }
         }
         match &self.quorum {
             Quorum::NoWitness => true,
-            Quorum::Named(name) => met.contains(name.as_str()),
+            Quorum::Named(name) => met_names.contains(name.as_str()),
         }
     }
 }

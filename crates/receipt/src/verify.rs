@@ -117,7 +117,7 @@ impl ReceiptParts<'_> {
     fn recovery_that_lost_leaf(&self, election: &Election) -> Option<RecoveredPrefix> {
         election
             .recovery_of(&self.checkpoint.checkpoint().origin)
-            .filter(|recovered| self.index.get() >= recovered.size.get())
+            .filter(|prefix| self.index.get() >= prefix.size.get())
             .cloned()
     }
 
@@ -159,10 +159,10 @@ impl ReceiptParts<'_> {
 
     fn check_inclusion(&self) -> Check {
         let Checkpoint { size, root, .. } = self.checkpoint.checkpoint();
-        let proven = self.proof.verify(self.index, *size, self.leaf_hash, root);
+        let proof_result = self.proof.verify(self.index, *size, self.leaf_hash, root);
         let hashes = self.proof.hashes.len();
         let hashes_lead = caucus::counted_as(hashes, "hash leads", "hashes lead");
-        if proven.is_err() {
+        if proof_result.is_err() {
             let sentence = "The hashes do not lead from the report to the root: the log does not contain it as shown here.";
             return Check::failed(CheckName::Inclusion, Reason::NotIncluded, sentence);
         }

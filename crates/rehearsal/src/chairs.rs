@@ -82,7 +82,7 @@ impl Chairs<'_> {
         steps: Vec<Step<'p>>,
         pace: &Pace,
     ) -> impl Stream<Item = CliResult<PlayedStep<'p>>> {
-        let due = stream::iter(steps).then(async |step| {
+        let due_steps = stream::iter(steps).then(async |step| {
             let due_at = step.at.saturating_sub(pace.elapsed);
             let wait = due_at.saturating_sub(self.clock.monotonic());
             if !wait.is_zero() {
@@ -91,7 +91,7 @@ impl Chairs<'_> {
             step
         });
         let mut turns: BTreeMap<&UnitId, oneshot::Receiver<LastReport>> = BTreeMap::new();
-        let playing = due.map(move |step| {
+        let playing = due_steps.map(move |step| {
             let (end_turn, next_turn) = oneshot::channel();
             let turn = turns.insert(step.unit, next_turn);
             async move {
@@ -99,11 +99,11 @@ impl Chairs<'_> {
                     Some(turn) => turn.await.ok()?,
                     None => None,
                 };
-                let played = self.play_step(step, &mut last_report, pace).await;
-                if played.is_ok() {
+                let played_step = self.play_step(step, &mut last_report, pace).await;
+                if played_step.is_ok() {
                     let _ = end_turn.send(last_report);
                 }
-                played.transpose()
+                played_step.transpose()
             }
         });
         playing
@@ -153,8 +153,8 @@ impl Chairs<'_> {
         let mut id_source = id_source(self.seed, step);
         let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
         let name = EntryName::new(step.unit.as_str(), &header.id);
-        if let Some(saved) = self.outbox.note(&name).or_fail(Exit::Failed, STOPPED)? {
-            let note = SignedNote::parse(&saved).or_fail(Exit::Failed, STOPPED)?;
+        if let Some(saved_note) = self.outbox.note(&name).or_fail(Exit::Failed, STOPPED)? {
+            let note = SignedNote::parse(&saved_note).or_fail(Exit::Failed, STOPPED)?;
             return Ok(Some((name, note)));
         }
         let Some(leaf) = leaf_of(step, header, last_report, self.album.evidence(step.unit)?) else {
@@ -174,7 +174,7 @@ impl Chairs<'_> {
     async fn send_request(&self, step: Step<'_>) -> CliResult<StepReply> {
         let pictures = self.album.read(step.unit)?;
         let describe = |picture: &Vec<u8>| ImageInfo::of(JPEG, picture);
-        let wish = match step.action {
+        let request_kind = match step.action {
             Action::Photograph => ChairRequestKind::Photo {
                 images: pictures.iter().map(describe).collect(),
             },
@@ -188,10 +188,16 @@ impl Chairs<'_> {
         };
         let now = self.clock.unix();
         let chair_key = &self.keys_of(step.unit)?.a;
-        let signed = chair_request(self.client.election(), step.unit, wish, now, chair_key)
-            .or_fail(Exit::Failed, STOPPED)?;
+        let signed_request = chair_request(
+            self.client.election(),
+            step.unit,
+            request_kind,
+            now,
+            chair_key,
+        )
+        .or_fail(Exit::Failed, STOPPED)?;
         let attempt = async || {
-            self.headquarters.ask(None, &signed).await?;
+            self.headquarters.ask(None, &signed_request).await?;
             for picture in &pictures {
                 self.headquarters.send_image(picture).await?;
             }

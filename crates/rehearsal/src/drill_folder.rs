@@ -66,21 +66,24 @@ impl Drill {
     /// Fails if the plan is for another election.
     pub fn open(folder: &Path, election: Fingerprint) -> CliResult<Self> {
         let path = folder.join(PLAN_FILE);
-        let saved: SavedPlan = file_io::read(&path)
+        let saved_plan: SavedPlan = file_io::read(&path)
             .and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path))
             .advise("give a folder that `tally drill plan` wrote")?;
-        if saved.fingerprint != election.to_string() {
-            let planned = saved.fingerprint;
+        if saved_plan.fingerprint != election.to_string() {
+            let plan_fingerprint = saved_plan.fingerprint;
             return Err(
                 CliError::usage("the drill was planned for another election")
                     .why(format!(
-                        "its fingerprint is {planned}, and the bundle's is {election}"
+                        "its fingerprint is {plan_fingerprint}, and the bundle's is {election}"
                     ))
                     .advise("source the `tally.env` of that rehearsal, or make a new plan"),
             );
         }
         let folder = Folder::at(folder);
-        Ok(Self { folder, saved })
+        Ok(Self {
+            folder,
+            saved: saved_plan,
+        })
     }
 
     /// Writes a document as a PDF on the plan's paper.
@@ -97,21 +100,27 @@ impl Drill {
         election: &Election,
         progress: impl Fn(usize),
     ) -> CliResult<()> {
-        for (done, unit_plan) in self.saved.plan.units.iter().enumerate() {
+        for (done_count, unit_plan) in self.saved.plan.units.iter().enumerate() {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
             let unit = &unit_plan.unit;
-            let blot = unit_plan.blotted_cell();
-            let pages = photograph(election, Some(unit), &unit_plan.paper, blot, degrees)
-                .or_fail(Exit::Failed, "cannot draw a photograph")?;
+            let blotted_cell = unit_plan.blotted_cell();
+            let pages = photograph(
+                election,
+                Some(unit),
+                &unit_plan.paper,
+                blotted_cell,
+                degrees,
+            )
+            .or_fail(Exit::Failed, "cannot draw a photograph")?;
             for (number, page) in (1..).zip(pages) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.folder.write(&name, page)?;
                 let names = self.saved.photographs.entry(unit.id.to_string());
                 names.or_default().push(name);
             }
-            progress(done);
+            progress(done_count);
         }
         Ok(())
     }
@@ -209,17 +218,17 @@ impl JournalWriter {
         self.earlier_runs + self.clock.monotonic()
     }
 
-    pub(crate) fn write_step(&self, played: PlayedStep<'_>) -> CliResult<()> {
-        let (leaf, refusal) = match played.answer {
+    pub(crate) fn write_step(&self, played_step: PlayedStep<'_>) -> CliResult<()> {
+        let (leaf, refusal) = match played_step.answer {
             StepReply::Receipted(_, receipt) => (Some(receipt.index().get()), None),
             StepReply::Done => (None, None),
             StepReply::Refused(why) => (None, Some(why)),
         };
         self.write(Event::Step(StepResult {
-            number: played.step.number,
-            unit: played.step.unit.to_string(),
-            action: played.step.action.name().to_owned(),
-            took_ms: millis(played.answered_at.saturating_sub(played.sent_at)),
+            number: played_step.step.number,
+            unit: played_step.step.unit.to_string(),
+            action: played_step.step.action.name().to_owned(),
+            took_ms: millis(played_step.answered_at.saturating_sub(played_step.sent_at)),
             leaf,
             refusal,
         }))

@@ -77,9 +77,9 @@ impl Handouts<'_> {
         );
         let mut rows = vec![row("Before", &before), row("0:00", &start)];
         if self.drill.saved.outage {
-            let (off, on) = plan.planned_outage();
-            rows.push(row(&format_clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
-            rows.push(row(&format_clock(on), "Switch it on again."));
+            let (outage_start, outage_end) = plan.planned_outage();
+            rows.push(row(&format_clock(outage_start), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
+            rows.push(row(&format_clock(outage_end), "Switch it on again."));
         }
         rows.extend([
             row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
@@ -92,9 +92,9 @@ impl Handouts<'_> {
         ];
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let units = plan.units.iter();
-            let planted = units.filter(|it| it.mistake == Some(kind)).count();
+            let planted_count = units.filter(|it| it.mistake == Some(kind)).count();
             let remedy = remedy(kind).to_owned();
-            (planted > 0).then(|| [kind.to_string(), planted.to_string(), remedy])
+            (planted_count > 0).then(|| [kind.to_string(), planted_count.to_string(), remedy])
         });
         vec![
             Block::Title(format!("Timetable of the drill: {}", self.rules.title())),

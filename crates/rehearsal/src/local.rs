@@ -129,24 +129,25 @@ impl Rehearsal {
 
     /// The precinct whose chair the user plays.
     pub fn user_unit(&self) -> CliResult<&Unit> {
-        let reissued = self.units_with_later_cards()?;
+        let reissued_units = self.units_with_later_cards()?;
         let units = self.election.latest().roster().units();
-        let unit = units.min_by_key(|unit| (unit.id.is_canary(), reissued.contains(&unit.id)));
+        let unit =
+            units.min_by_key(|unit| (unit.id.is_canary(), reissued_units.contains(&unit.id)));
         unit.ok_or_else(|| CliError::usage("the rehearsal has no precinct"))
     }
 
     /// One person must manage the work, so even a long list gets one mistake of each kind, one call and one photograph.
     pub fn drill_settings(&self, log: &VerifiedLog<'_>, minutes: u16) -> CliResult<PlanSettings> {
-        let mut unreported = 0;
+        let mut unreported_count = 0;
         for unit in log.roster()?.real_units() {
-            unreported += usize::from(log.view.head(&unit.id)?.is_none());
+            unreported_count += usize::from(log.view.head(&unit.id)?.is_none());
         }
-        let usual = Workload::usual(unreported);
+        let usual = Workload::usual(unreported_count);
         Ok(PlanSettings {
             folder: self.folder.path(DRILL_FOLDER),
             chairs: self.folder.path("chairs"),
             minutes,
-            mistakes: Some((unreported / 2).min(Mistake::ALL.len())),
+            mistakes: Some((unreported_count / 2).min(Mistake::ALL.len())),
             calls: Some(usual.calls.min(1)),
             photographs: Some(usual.photographs.min(can_photograph().into())),
             players: None,

@@ -66,8 +66,10 @@ impl DrillMonitor<'_> {
         unreachable: &[String],
         time: std::ops::Range<Duration>,
     ) -> Option<String> {
-        let saved = &self.drill.saved;
-        let (off_time, on_time) = saved.outage.then(|| saved.plan.planned_outage())?;
+        let saved_plan = &self.drill.saved;
+        let (off_time, on_time) = saved_plan
+            .outage
+            .then(|| saved_plan.plan.planned_outage())?;
         if time.contains(&off_time) {
             let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
@@ -94,11 +96,11 @@ impl DrillMonitor<'_> {
             format_clock(length),
             100 * steps_done / self.steps.len().max(1)
         )];
-        let waiting = self
+        let overdue_count = self
             .steps
             .partition_point(|step| step.at + SLOW_STEP_TIME < now)
             .saturating_sub(steps_done);
-        parts.extend((waiting > 0).then(|| format!("{waiting} without an answer")));
+        parts.extend((overdue_count > 0).then(|| format!("{overdue_count} without an answer")));
         if let Ok(Ok(desk)) =
             tokio::time::timeout(POLL_INTERVAL, self.chairs.headquarters.desk(None)).await
         {

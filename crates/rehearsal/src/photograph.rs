@@ -67,21 +67,21 @@ pub fn photograph(
     election: &Election,
     unit: Option<&Unit>,
     figures: &Worksheet,
-    blot: Option<&Cell>,
+    blotted_cell: Option<&Cell>,
     degrees: i16,
 ) -> io::Result<Vec<Vec<u8>>> {
     let sheet = ReportingSheet {
         unit,
         county: unit.and_then(|it| election.latest().roster().county_of(it)),
         figures: Some(figures),
-        blotted_cell: blot,
+        blotted_cell,
         site_url: None,
     };
-    let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
+    let sheet_pdf = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
     let header = format!("P6\n{} {}\n255\n", PAGE_PX.0, PAGE_PX.1);
-    let pages = (1..=printed.page_count).map(|number| {
+    let pages = (1..=sheet_pdf.page_count).map(|number| {
         let arguments = ["-f", &number.to_string(), "-r", "100", "-"];
-        let page = run_poppler("pdftoppm", &arguments, &printed.pdf)?;
+        let page = run_poppler("pdftoppm", &arguments, &sheet_pdf.pdf)?;
         let pixels = page.strip_prefix(header.as_bytes());
         let pixels = pixels
             .ok_or_else(|| io::Error::other("`pdftoppm` has drawn a page of another size"))?;

@@ -56,7 +56,7 @@ impl PlanSettings {
             .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
         let codes = &playable_units(narrator, log, roster, &self.chairs)?;
         let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;
-        let saved = SavedPlan {
+        let saved_plan = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
             leaves: log.view.tree_size()?.get(),
@@ -66,9 +66,12 @@ impl PlanSettings {
             photographs: BTreeMap::new(),
             plan: self.plan(narrator, seed, rules, &sheets)?,
         };
-        Folder::at(&self.folder).fill(|hidden| {
-            let folder = hidden.clone();
-            let mut drill = Drill { folder, saved };
+        Folder::at(&self.folder).fill(|temporary_folder| {
+            let folder = temporary_folder.clone();
+            let mut drill = Drill {
+                folder,
+                saved: saved_plan,
+            };
             drill.draw_photographs(log.election, progress)?;
             let handouts = Handouts {
                 drill: &drill,
@@ -78,8 +81,9 @@ impl PlanSettings {
                 codes,
             };
             handouts.write()?;
-            let json = serde_json::to_vec_pretty(&drill.saved).or_unwritable(hidden.root())?;
-            hidden.write(PLAN_FILE, json)?;
+            let json =
+                serde_json::to_vec_pretty(&drill.saved).or_unwritable(temporary_folder.root())?;
+            temporary_folder.write(PLAN_FILE, json)?;
             drill.folder = Folder::at(&self.folder);
             Ok(drill)
         })

@@ -106,8 +106,11 @@ pub fn read_sheets(
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {
         let first = it.lines.first()?;
-        let more = it.lines.len() - 1;
-        Some(format!("line {first}, and {more} like it: {}", it.why))
+        let extra_lines = it.lines.len() - 1;
+        Some(format!(
+            "line {first}, and {extra_lines} like it: {}",
+            it.why
+        ))
     });
     for problem in truncate_list(columns.chain(lines).collect()) {
         warn(&format!("`{}`: {problem}", file.display()));
@@ -151,9 +154,9 @@ fn read_rows<T>(
 }
 
 fn truncate_list(mut problems: Vec<String>) -> Vec<String> {
-    let more = problems.len().saturating_sub(MAX_PROBLEMS);
+    let omitted_count = problems.len().saturating_sub(MAX_PROBLEMS);
     problems.truncate(MAX_PROBLEMS);
-    problems.extend((more > 0).then(|| format!("and {more} more")));
+    problems.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
     problems
 }
 

@@ -90,16 +90,18 @@ impl<'d> DrillRun<'d> {
         log: &VerifiedLog<'_>,
     ) -> CliResult<UnitsOfRun> {
         check_log(narrator, log, self.drill)?;
-        let played = read_played(self.keys_folder)?;
-        let skipped = self.journal.left_out();
+        let played_units = read_played(self.keys_folder)?;
+        let skipped_steps = self.journal.left_out();
         let mut keys = BTreeMap::new();
         let mut left_out = Vec::new();
         for id in self.drill.saved.plan.units.iter().map(|it| &it.unit.id) {
             let cards = read_unit_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
             let should_play = if self.journal.0.is_empty() {
-                log.view.head(id)?.is_none() && !played.contains(id) && are_in_force(log, &cards)?
+                log.view.head(id)?.is_none()
+                    && !played_units.contains(id)
+                    && are_in_force(log, &cards)?
             } else {
-                !skipped.contains(id.as_str())
+                !skipped_steps.contains(id.as_str())
             };
             if should_play {
                 keys.insert(id.clone(), cards);
@@ -209,12 +211,12 @@ impl<'d> DrillRun<'d> {
     fn report(&self) -> CliResult<RunReport> {
         let journal = self.drill.journal()?;
         let steps = journal.ended_steps();
-        let refused = steps.values().filter(|(_, step)| step.refusal.is_some());
+        let refused_steps = steps.values().filter(|(_, step)| step.refusal.is_some());
         Ok(RunReport {
             steps: steps.len(),
             steps_of_this_run: steps.len().saturating_sub(self.journal.ended_steps().len()),
             receipts: journal.receipt_count(),
-            refused: refused.count(),
+            refused: refused_steps.count(),
         })
     }
 }
@@ -259,13 +261,13 @@ async fn send_all(
 ) -> CliResult<()> {
     let roster = monitor.chairs.client.election().latest().roster();
     let mut playing = pin!(monitor.chairs.play(monitor.steps.to_vec(), pace));
-    while let Some(played) = playing.try_next().await? {
-        if let StepReply::Refused(why) = &played.answer {
-            let action = played.step.action.name();
-            let unit = label_of(roster, played.step.unit.as_str());
+    while let Some(played_step) = playing.try_next().await? {
+        if let StepReply::Refused(why) = &played_step.answer {
+            let action = played_step.step.action.name();
+            let unit = label_of(roster, played_step.step.unit.as_str());
             narrator.warn(&format!("the {action} of {unit} was refused: {why}"));
         }
-        monitor.writer.write_step(played)?;
+        monitor.writer.write_step(played_step)?;
         monitor.steps_done.update(|done| done + 1);
     }
     Ok(())

@@ -122,8 +122,8 @@ impl ScorePage<'_> {
         } else {
             self.score.headquarters
         };
-        let scored = self.drill.saved.plan.units.len() - self.score.left_out;
-        let precincts = counted(scored, "precinct");
+        let scored_count = self.drill.saved.plan.units.len() - self.score.left_out;
+        let precincts = counted(scored_count, "precinct");
         format!("Drill of {precincts}: {overall}")
     }
 
@@ -186,17 +186,21 @@ impl ScorePage<'_> {
     fn faults(&self) -> Vec<String> {
         let receipts = &self.score.receipts;
         let roster = &self.records.roster;
-        let refused = self.score.refused.iter().filter_map(|it| {
+        let refusals = self.score.refused.iter().filter_map(|it| {
             let action = &it.action;
             let unit = label_of(roster, &it.unit);
             let why = it.refusal.as_ref()?;
             Some(format!("the {action} of {unit} was refused: {why}"))
         });
-        let unflagged = self.score.unflagged_contradictions.iter();
-        let unflagged =
-            unflagged.map(|id| label_of(roster, id) + " broke the rules and was not flagged");
+        let unflagged_units = self.score.unflagged_contradictions.iter();
+        let unflagged_units =
+            unflagged_units.map(|id| label_of(roster, id) + " broke the rules and was not flagged");
         let mut sentences = Vec::new();
-        for faults in [&receipts.problems, &refused.collect(), &unflagged.collect()] {
+        for faults in [
+            &receipts.problems,
+            &refusals.collect(),
+            &unflagged_units.collect(),
+        ] {
             if !faults.is_empty() {
                 sentences.push(format!("FAULT: {}.", first_few(faults)));
             }
@@ -230,9 +234,9 @@ impl ScorePage<'_> {
         let is_missing = |miss: &&Miss| miss.state == MissState::Missing;
         let missing = misses.iter().filter(is_missing).count();
         let right = units - misses.len();
-        let wrong = misses.len() - missing;
+        let wrong_count = misses.len() - missing;
         let mut sentences = vec![
-            format!("Precincts: {right} right, {wrong} wrong, {missing} missing."),
+            format!("Precincts: {right} right, {wrong_count} wrong, {missing} missing."),
             self.leaders_text(),
         ];
         sentences.extend(self.score.delegates.iter().map(|it| {
@@ -263,23 +267,23 @@ impl ScorePage<'_> {
             let leaders = compare_leaders(&score.current_leaders, &score.true_leaders);
             return format!("In these precincts {leaders}.");
         }
-        let wrong = contests
+        let wrong_contests = contests
             .iter()
             .filter(|it| it.true_leaders != it.current_leaders);
-        let wrong = wrong.map(|it| {
+        let wrong_contests = wrong_contests.map(|it| {
             let leaders = compare_leaders(&it.current_leaders, &it.true_leaders);
             format!("{}: {leaders}", it.contest_name)
         });
-        let wrong: Vec<String> = wrong.collect();
-        if wrong.is_empty() {
+        let wrong_contests: Vec<String> = wrong_contests.collect();
+        if wrong_contests.is_empty() {
             return "In these precincts every contest has the same leader as on the true sheets."
                 .to_owned();
         }
         format!(
             "In these precincts the leader is wrong in {} of {} contests. {}.",
-            wrong.len(),
+            wrong_contests.len(),
             contests.len(),
-            first_few(&wrong)
+            first_few(&wrong_contests)
         )
     }
 
@@ -302,12 +306,12 @@ impl ScorePage<'_> {
     fn miss_cells(&self, miss: &Miss) -> [String; 3] {
         let Records { rules, roster, .. } = &self.records;
         let example = miss.cells.first().map(|(cell, actual, true_figure)| {
-            let more = match miss.cells.len() - 1 {
+            let others_suffix = match miss.cells.len() - 1 {
                 0 => String::new(),
                 count => format!("; {}", counted(count, "more wrong figure")),
             };
             let name = cell_name(rules, cell);
-            format!(" ({name}: {actual} instead of {true_figure}{more})")
+            format!(" ({name}: {actual} instead of {true_figure}{others_suffix})")
         });
         let kind = miss.kind.map_or("The chair's report was right", task_label);
         [

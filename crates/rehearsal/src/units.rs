@@ -34,9 +34,12 @@ pub(crate) fn playable_units(
         .advise(ADVICE)?;
     let mut playable = TelephoneCodes::new();
     let mut without_cards = Vec::new();
-    let played = read_played(chairs)?;
+    let played_units = read_played(chairs)?;
     for unit in roster.units() {
-        if unit.id.is_canary() || played.contains(&unit.id) || log.view.head(&unit.id)?.is_some() {
+        if unit.id.is_canary()
+            || played_units.contains(&unit.id)
+            || log.view.head(&unit.id)?.is_some()
+        {
             continue;
         }
         match unused_codes(log, chairs, &unit.id)? {
@@ -94,13 +97,18 @@ pub struct UnitsOfRun {
 /// Reads a unit's keys and telephone codes from the folder `chairs`.
 pub fn read_unit_keys(chairs: &Path, unit: &UnitId) -> CliResult<UnitKeys> {
     let file = |extension: &str| chairs.join(format!("{unit}.{extension}"));
-    let a = read_key(&file("key"))?;
-    let b = read_key(&file("b.key"))?;
-    let s = read_key(&file("s.key"))?;
+    let key_a = read_key(&file("key"))?;
+    let key_b = read_key(&file("b.key"))?;
+    let key_s = read_key(&file("s.key"))?;
     let codes = file_io::read_text(&file("vouchers"))?;
     let vouchers: Result<_, _> = codes.lines().map(VoucherCode::parse).collect();
     let vouchers = vouchers.or_unreadable(&file("vouchers"))?;
-    Ok(UnitKeys { a, b, s, vouchers })
+    Ok(UnitKeys {
+        a: key_a,
+        b: key_b,
+        s: key_s,
+        vouchers,
+    })
 }
 
 /// Reads an unencrypted key of a rehearsal or a development election.
@@ -130,9 +138,9 @@ pub(crate) fn mark_played<'u>(
     chairs: &Path,
     units: impl Iterator<Item = &'u UnitId>,
 ) -> CliResult<()> {
-    let mut played = read_played(chairs)?;
-    played.extend(units.cloned());
-    let lines: Vec<&str> = played.iter().map(UnitId::as_str).collect();
+    let mut played_units = read_played(chairs)?;
+    played_units.extend(units.cloned());
+    let lines: Vec<&str> = played_units.iter().map(UnitId::as_str).collect();
     let path = chairs.join(PLAYED_FILE);
     let text = lines.join("\n") + "\n";
     whole::replace(&path, text.as_bytes(), Access::Owner).or_unwritable(&path)

@@ -114,10 +114,12 @@ impl Candidacy {
             raft.runtime_config()
                 .elect(!is_barred && resume_at.is_none());
             // This cannot fail, because `self` owns the sender.
-            let changed = async { drop(blockers.changed().await) };
+            let blockers_change = async { drop(blockers.changed().await) };
             match resume_at {
-                Some(resume_at) => timeout_at(resume_at, changed).await.unwrap_or_default(),
-                None => changed.await,
+                Some(resume_at) => timeout_at(resume_at, blockers_change)
+                    .await
+                    .unwrap_or_default(),
+                None => blockers_change.await,
             }
         }
     }

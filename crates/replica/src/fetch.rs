@@ -84,8 +84,8 @@ pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, Pe
 
 /// The index of the last entry that the log or the state has; zero if there is none.
 pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
-    let logged = log.bounds().map_err(Error::fatal)?.last;
-    let last = logged.map(|it| it.index).max(applied_index(state)?);
+    let last_in_log = log.bounds().map_err(Error::fatal)?.last;
+    let last = last_in_log.map(|it| it.index).max(applied_index(state)?);
     Ok(last.unwrap_or(0))
 }
 
@@ -97,10 +97,10 @@ fn log_refusal(peer: u64, node: &PeerNode, why: &str) {
 /// The last entry that the log has dropped, if the state lacks it.
 pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Option<LogId>, Error> {
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
-    let purged = purged.map_err(Error::fatal)?;
-    let applied = applied_index(state)?;
-    Ok(purged.filter(|purged| applied < Some(purged.index)))
+    let last_purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
+    let last_purged = last_purged.map_err(Error::fatal)?;
+    let last_applied = applied_index(state)?;
+    Ok(last_purged.filter(|last_purged| last_applied < Some(last_purged.index)))
 }
 
 enum FetchFailure {
@@ -116,8 +116,8 @@ impl From<PeerFailure> for FetchFailure {
 }
 
 impl From<RefusedMessage> for FetchFailure {
-    fn from(refused: RefusedMessage) -> Self {
-        Self::Peer(refused.to_string())
+    fn from(refusal: RefusedMessage) -> Self {
+        Self::Peer(refusal.to_string())
     }
 }
 
@@ -180,7 +180,7 @@ async fn truncate_conflicting<L: Log>(
 pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
     let mut metrics = raft.metrics();
     let mut last_log_id = None;
-    let mut saved = log.meta(MetaKey::Members).ok().flatten();
+    let mut saved_members = log.meta(MetaKey::Members).ok().flatten();
     loop {
         let new_members = {
             let metrics = metrics.borrow_watched();
@@ -190,13 +190,13 @@ pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
             is_new.then(|| wire::members_to_bytes(current.membership()))
         };
         if let Some(members) = new_members
-            && saved.as_ref() != Some(&members)
+            && saved_members.as_ref() != Some(&members)
         {
             // A failed write ends the node, which logs the error.
             if log.save(MetaKey::Members, members.clone()).await.is_err() {
                 return;
             }
-            saved = Some(members);
+            saved_members = Some(members);
         }
         if metrics.changed().await.is_err() {
             return;

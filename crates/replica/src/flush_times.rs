@@ -38,8 +38,8 @@ impl FlushTimes {
     /// How long the oldest unfinished flush has waited, or the [typical](Self::typical) time if that is
     /// longer.
     pub(crate) fn delay(&self) -> Duration {
-        let waiting = self.0.lock().pending.front().map(Instant::elapsed);
-        waiting.unwrap_or_default().max(self.typical())
+        let longest_wait = self.0.lock().pending.front().map(Instant::elapsed);
+        longest_wait.unwrap_or_default().max(self.typical())
     }
 
     /// How long the quicker of the last two flushes took, so that a single slow one does not count.

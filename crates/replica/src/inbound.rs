@@ -202,20 +202,25 @@ impl<S: State> Inbound<S> {
         let request = check_append(from, request)?;
         self.check_links(&request.vote)?;
         self.links.record_append();
-        let committed = self.raft.metrics().borrow_watched().local_committed;
+        let last_committed = self.raft.metrics().borrow_watched().local_committed;
         let is_replaced = request.vote.leader_id < self.own_vote().leader_id;
-        let Some(committed) = committed.filter(|_| !is_replaced) else {
+        let Some(last_committed) = last_committed.filter(|_| !is_replaced) else {
             return Ok(request);
         };
         let entries = request.entries.iter().map(|entry| entry.log_id);
         let log_ids = request.prev_log_id.into_iter().chain(entries);
-        let older = log_ids.filter(|it| it.index <= committed.index && *it != committed);
+        let older = log_ids.filter(|it| it.index <= last_committed.index && *it != last_committed);
         let older: Vec<LogId> = older.collect();
         if older.is_empty() {
             return Ok(request);
         }
         let agrees = self.raft.with_raft_state(move |state| {
-            let is_own = |it: &LogId| state.log_ids.get(it.index).is_none_or(|own| own == *it);
+            let is_own = |it: &LogId| {
+                state
+                    .log_ids
+                    .get(it.index)
+                    .is_none_or(|own_log_id| own_log_id == *it)
+            };
             older.iter().all(is_own)
         });
         let agrees = agrees.await.map_err(|_| RefusedMessage::Stopped)?;

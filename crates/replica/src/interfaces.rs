@@ -59,8 +59,8 @@ pub trait Log: Send + Sync + 'static {
     fn bounds(&self) -> io::Result<Bounds>;
 
     /// Queues records that continue the log. They are readable when this returns, and on disk when
-    /// `done` is called with `Ok`. The callbacks are called in the order of the appends.
-    fn append(&self, records: Vec<Record>, done: FlushCallback);
+    /// `on_flushed` is called with `Ok`. The callbacks are called in the order of the appends.
+    fn append(&self, records: Vec<Record>, on_flushed: FlushCallback);
 
     /// Removes every record above `after`, or all records if it is `None`. Durable when it returns.
     /// The callbacks of removed records have been called by then.
@@ -115,7 +115,7 @@ pub trait State: Tables + Send + Sync + 'static {
 
     /// Writes `changes` and the label atomically. Readers see them at once, but the end of the
     /// process may lose the last commits: a start replays them from the log.
-    fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()>;
+    fn commit(&self, changes: Changes, applied_label: Bytes) -> io::Result<()>;
 
     /// Puts all commits on disk. Called before consensus starts, because consensus relies on
     /// applied positions being on this node's disk.
@@ -161,9 +161,9 @@ pub trait IncomingImage: Send + 'static {
     /// Appends to the file last begun.
     fn write(&mut self, chunk: &[u8]) -> io::Result<()>;
 
-    /// Opens the received copy. Fails if it is not a readable state whose own label is `applied`.
+    /// Opens the received copy. Fails if it is not a readable state whose own label is `applied_label`.
     /// Nothing is replaced yet.
-    fn finish(self, applied: Bytes) -> io::Result<Self::Image>;
+    fn finish(self, applied_label: Bytes) -> io::Result<Self::Image>;
 }
 
 /// Which of a peer's channels a call uses. They are separate connections, so that a large snapshot

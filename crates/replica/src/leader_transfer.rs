@@ -53,7 +53,7 @@ impl<S: State> Replica<S> {
         let trigger = self.inner.raft.trigger();
         let call = self.inner.rng.run_seeded(trigger.transfer_leader(target));
         call.await.map_err(Error::fatal)?;
-        let elected = async {
+        let election = async {
             let mut status = self.watch();
             loop {
                 if let Some(leader) = self.leader_after(term) {
@@ -64,11 +64,11 @@ impl<S: State> Replica<S> {
                 }
             }
         };
-        match timeout(config.transfer_deadline, elected).await {
+        match timeout(config.transfer_deadline, election).await {
             Ok(Ok(leader)) if leader == config.ordinal => Err(Error::Unavailable {
                 what: "no other node took over, and this node was elected again",
             }),
-            Ok(elected) => elected.map(drop),
+            Ok(election) => election.map(drop),
             Err(_) => Err(Error::Unavailable {
                 what: "leadership was given up, and no new leader is known yet",
             }),
@@ -94,15 +94,20 @@ impl<S: State> Replica<S> {
         let voters = status.members.voters.iter().copied();
         let candidates = voters
             .filter(|voter| *voter != own_id && takeover_problem(&links, own_id, *voter).is_none());
-        let ranked = candidates.filter_map(|voter| {
-            let matched = status.matched_indexes.get(&voter).copied().flatten()?;
+        let ranked_voters = candidates.filter_map(|voter| {
+            let matched_index = status.matched_indexes.get(&voter).copied().flatten()?;
             let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
             let is_trusted = self.inner.watchdog.last_deposed() != Some(voter);
             let has_fast_disk = self.has_fast_disk(&links, voter);
-            let rank = (is_trusted, has_fast_disk, matched, Reverse(silence_ms));
+            let rank = (
+                is_trusted,
+                has_fast_disk,
+                matched_index,
+                Reverse(silence_ms),
+            );
             (u128::from(silence_ms) <= max_wait).then_some((rank, voter))
         });
-        ranked.max().map(|(_, voter)| voter)
+        ranked_voters.max().map(|(_, voter)| voter)
     }
 
     fn has_fast_disk(&self, links: &LinkMap, node: u64) -> bool {

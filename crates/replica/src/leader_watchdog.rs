@@ -97,15 +97,15 @@ impl<S: State> Replica<S> {
 
     /// For how long reports have waited without a new checkpoint; zero if none waits.
     pub fn checkpoint_wait(&self) -> Duration {
-        let since = self.inner.watchdog.complaint.lock().waiting_since;
-        since.map_or(Duration::ZERO, |since| since.elapsed())
+        let waiting_since = self.inner.watchdog.complaint.lock().waiting_since;
+        waiting_since.map_or(Duration::ZERO, |waiting_since| waiting_since.elapsed())
     }
 
     async fn until_leader_after(&self, term: u64) {
         let mut status = self.watch();
-        let elected = status.wait_for(|status| status.term > term && status.leader.is_some());
+        let election = status.wait_for(|status| status.term > term && status.leader.is_some());
         // An error means that consensus has ended, and then no answer comes either.
-        drop(elected.await);
+        drop(election.await);
     }
 
     /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.

@@ -446,9 +446,12 @@ async fn open_disk<L: Log, S: State, T: Transport>(
     });
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let applied = durable.log_index;
+    let applied_index = durable.log_index;
     let last = bounds.last.map(|last| last.index);
-    config.observer.on_event(&Event::Started { applied, last });
+    config.observer.on_event(&Event::Started {
+        applied: applied_index,
+        last,
+    });
     Ok(DurableWatermark::new(durable, last))
 }
 

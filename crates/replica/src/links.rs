@@ -152,8 +152,8 @@ impl Links {
 
     fn is_unreached(&self, node: u64) -> bool {
         let map = self.map.borrow();
-        let own = map.report(self.ordinal);
-        own.is_some_and(|own| own.unreached.contains(&node))
+        let own_report = map.report(self.ordinal);
+        own_report.is_some_and(|own_report| own_report.unreached.contains(&node))
     }
 
     /// Changes the record and judges it again.
@@ -170,12 +170,12 @@ impl Links {
         let map = Arc::new(LinkMap::new(voters, reports));
         let old_map = self.map.send_replace(Arc::clone(&map));
         let summary = |map: &LinkMap| {
-            let own = map.report(self.ordinal).cloned().unwrap_or_default();
+            let own_report = map.report(self.ordinal).cloned().unwrap_or_default();
             (
-                own.unreached,
-                own.unreached_by,
-                own.unable_to_vote,
-                own.watchdog,
+                own_report.unreached,
+                own_report.unreached_by,
+                own_report.unable_to_vote,
+                own_report.watchdog,
             )
         };
         if summary(&old_map) != summary(&map) {
@@ -184,7 +184,7 @@ impl Links {
     }
 
     fn own_report(&self, state: &LinkState) -> LinkReport {
-        let unreached = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
+        let unreached_nodes = state.failures.iter().filter(|(_, it)| **it >= MAX_FAILURES);
         let peer_reports = state.peer_reports.iter();
         let unable_to_vote = peer_reports.clone().filter(|(_, (it, _))| !it.can_vote());
         let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
@@ -199,7 +199,7 @@ impl Links {
         LinkReport {
             watchdog,
             unable_to_vote: unable_to_vote.map(|(node, _)| *node).collect(),
-            unreached: unreached.map(|(node, _)| *node).collect(),
+            unreached: unreached_nodes.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
             has_torn_log: self.torn_log.is_torn(),
             flush_time: self.disk_flushes.delay(),

@@ -166,16 +166,16 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
 
     async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
         let bounds = self.log.bounds()?;
-        let purged = bounds.purged.map(wire::log_id_from_bytes);
-        let purged = purged.transpose().map_err(corrupt)?;
+        let last_purged = bounds.purged.map(wire::log_id_from_bytes);
+        let last_purged = last_purged.transpose().map_err(corrupt)?;
         let mut last = None;
         if let Some(Position { index, .. }) = bounds.last {
             let range = index..index.saturating_add(1);
             last = self.entries(range, usize::MAX).await?.pop();
         }
         Ok(LogState {
-            last_purged_log_id: purged,
-            last_log_id: last.map(|entry| entry.log_id).or(purged),
+            last_purged_log_id: last_purged,
+            last_log_id: last.map(|entry| entry.log_id).or(last_purged),
         })
     }
 
@@ -241,7 +241,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         }
         let disk_flushes = Arc::clone(&self.disk_flushes);
         disk_flushes.begin();
-        let done = move |result: io::Result<()>| {
+        let on_flushed = move |result: io::Result<()>| {
             disk_flushes.end();
             if let (Ok(()), Some(last)) = (&result, last) {
                 observer.on_event(&Event::Flushed {
@@ -253,7 +253,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
             }
             callback.io_completed(result);
         };
-        self.log.append(records, Box::new(done));
+        self.log.append(records, Box::new(on_flushed));
         Ok(())
     }
 

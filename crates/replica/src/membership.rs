@@ -31,11 +31,11 @@ pub struct PeerNode {
 
 impl PeerNode {
     pub(crate) fn problem(&self) -> Option<&'static str> {
-        let required = [&self.name, &self.peer_address, &self.api_address];
-        if required.iter().any(|field| field.is_empty()) {
+        let required_fields = [&self.name, &self.peer_address, &self.api_address];
+        if required_fields.iter().any(|field| field.is_empty()) {
             return Some("a node needs a name, a peer address and an API address");
         }
-        let mut fields = required.into_iter().chain([&self.incarnation]);
+        let mut fields = required_fields.into_iter().chain([&self.incarnation]);
         if fields.any(|field| field.len() > MAX_ADDRESS_BYTES) {
             return Some("a name or an address of a node is too long");
         }

@@ -40,13 +40,14 @@ impl<S: State> Replica<S> {
     ) -> Result<(), Error> {
         let status = self.leader_status()?;
         let nodes = &status.members.nodes;
-        let conflicts =
-            |known: &PeerNode| known.name == node.name || known.peer_address == node.peer_address;
+        let conflicts = |member: &PeerNode| {
+            member.name == node.name || member.peer_address == node.peer_address
+        };
         let problem = match nodes.get(&ordinal) {
-            Some(known) if *known == node => return Ok(()),
-            Some(known) => Some(format!(
+            Some(member) if *member == node => return Ok(()),
+            Some(member) => Some(format!(
                 "node {ordinal} is a member already, at {} with another data directory; an ordinal is never used again",
-                known.peer_address
+                member.peer_address
             )),
             None if nodes.values().any(conflicts) || nodes.len() >= MAX_NODES => Some(format!(
                 "node {ordinal} shares its name or its peer address with a member, or there are {MAX_NODES} members already"
@@ -146,8 +147,8 @@ impl<S: State> Replica<S> {
     async fn wait_for_first_commit(&self) {
         let mut metrics = self.inner.raft.metrics();
         let first_commit = metrics.wait_until(|metrics| {
-            let committed = metrics.local_committed.map(|it| it.leader_id);
-            metrics.state != ServerState::Leader || committed == Some(metrics.vote.leader_id)
+            let committed_leader = metrics.local_committed.map(|it| it.leader_id);
+            metrics.state != ServerState::Leader || committed_leader == Some(metrics.vote.leader_id)
         });
         // If consensus has ended, the change says so.
         drop(first_commit.await);

@@ -250,8 +250,8 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let last = snapshot.meta.last_log_id;
         let failure = ErrorSlot::default();
         let image = snapshot.snapshot;
-        let blocking = self.config.blocking;
-        let frames = snapshot::frames(header, image, blocking, Arc::clone(&failure));
+        let executor = self.config.blocking;
+        let frames = snapshot::frames(header, image, executor, Arc::clone(&failure));
         let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.main_lane.snapshot(frames));
         let answer = match future::select(pin!(sending), pin!(cancel)).await {
@@ -265,10 +265,12 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             let subject = ErrorSubject::Snapshot(None);
             return Err(StorageError::from_io_error(subject, ErrorVerb::Read, error).into());
         }
-        let broken = |why: &str| PeerFailure::Broken(why.to_owned());
+        let broken_error = |why: &str| PeerFailure::Broken(why.to_owned());
         let answer = answer
-            .unwrap_or_else(|_| Err(broken("it was not accepted in time")))
-            .and_then(|answer| wire::decode_vote(answer.vote).map_err(|error| broken(error.0)))
+            .unwrap_or_else(|_| Err(broken_error("it was not accepted in time")))
+            .and_then(|answer| {
+                wire::decode_vote(answer.vote).map_err(|error| broken_error(error.0))
+            })
             .map_err(|error| self.snapshot_error(&error, start.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
             let to = self.follower.ordinal;

@@ -122,13 +122,13 @@ mod tests {
     async fn a_round_that_is_given_up_leaves_the_others_to_make_their_own() {
         let peers = Peers::default();
         let start = Instant::now();
-        let given_up = tokio::time::timeout(ROUND_DURATION / 2, peers.request(start));
+        let timed_request = tokio::time::timeout(ROUND_DURATION / 2, peers.request(start));
         let other = async {
             tokio::time::sleep(ROUND_DURATION / 4).await;
             peers.request(start).await
         };
-        let (given_up, (round, at)) = tokio::join!(given_up, other);
-        assert!(given_up.is_err());
+        let (timed_request, (round, at)) = tokio::join!(timed_request, other);
+        assert!(timed_request.is_err());
         assert!(round >= at);
     }
 }

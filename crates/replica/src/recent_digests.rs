@@ -28,9 +28,9 @@ impl RecentDigests {
     pub(crate) fn extend(&self, entries: Vec<(u64, Hash)>) {
         let mut digests = self.digests.lock();
         for (index, digest) in entries {
-            let follows = |(last, _): &(u64, Hash)| last.checked_add(1) == Some(index);
+            let is_predecessor = |(last, _): &(u64, Hash)| last.checked_add(1) == Some(index);
             // After a snapshot or a start, the indexes begin elsewhere.
-            if !digests.back().is_some_and(follows) {
+            if !digests.back().is_some_and(is_predecessor) {
                 digests.clear();
             }
             if digests.len() >= CAPACITY {

@@ -60,12 +60,12 @@ pub(crate) fn header(vote: Option<&Vote>, meta: &SnapshotMeta) -> SnapshotHeader
 pub(crate) fn frames<I: Image>(
     header: SnapshotHeader,
     image: I,
-    blocking: BlockingExecutor,
+    executor: BlockingExecutor,
     failure: ErrorSlot,
 ) -> BoxStream<'static, SnapshotFrame> {
     let sender = SnapshotSender {
         image,
-        blocking,
+        blocking: executor,
         files: Vec::new().into_iter(),
         files_sent: 0,
         stage: Stage::Header(header),
@@ -172,7 +172,7 @@ pub(crate) struct ReceivedSnapshot<H, I> {
 /// anything is written.
 pub(crate) async fn receive<S: State, H, E>(
     state: Arc<S>,
-    blocking: BlockingExecutor,
+    executor: BlockingExecutor,
     frames: impl Stream<Item = Result<SnapshotFrame, E>>,
     check: impl FnOnce(SnapshotHeader) -> Result<(H, SnapshotMeta), RefusedMessage>,
 ) -> Result<ReceivedSnapshot<H, S::Image>, RefusedMessage> {
@@ -186,7 +186,7 @@ pub(crate) async fn receive<S: State, H, E>(
         return Err(Invalid("a snapshot that begins without header"));
     };
     let (header, meta) = check(header)?;
-    let incoming = blocking.run(move || state.receive()).await;
+    let incoming = executor.run(move || state.receive()).await;
     let mut receiver = SnapshotReceiver {
         incoming: incoming.map_err(not_stored)?,
         names: BTreeSet::new(),
@@ -196,14 +196,14 @@ pub(crate) async fn receive<S: State, H, E>(
     loop {
         let frame = next().await?;
         let is_end = matches!(frame, Frame::End(_));
-        let accepting = blocking.run(move || Ok(receiver.accept(frame).map(|()| receiver)));
+        let accepting = executor.run(move || Ok(receiver.accept(frame).map(|()| receiver)));
         receiver = accepting.await.map_err(not_stored)??;
         if is_end {
             break;
         }
     }
-    let applied = wire::applied_to_bytes(&meta);
-    let finishing = blocking.run(move || receiver.incoming.finish(applied));
+    let applied_label = wire::applied_to_bytes(&meta);
+    let finishing = executor.run(move || receiver.incoming.finish(applied_label));
     let image = finishing.await.map_err(not_stored)?;
     Ok(ReceivedSnapshot {
         header,
@@ -237,17 +237,17 @@ pub(crate) fn check_sent(
     Ok((vote, meta))
 }
 
-/// Checks the header of a snapshot that was fetched and has to cover the log up to `needed`.
+/// Checks the header of a snapshot that was fetched and has to cover the log up to `needed_log_id`.
 pub(crate) fn check_fetched(
     header: SnapshotHeader,
-    needed: LogId,
+    needed_log_id: LogId,
 ) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let (last, meta) = decode_position(header)?;
-    if last.index < needed.index {
+    if last.index < needed_log_id.index {
         return Err(Invalid("a snapshot that ends before it is needed"));
     }
     // A committed entry has exactly one leader, and the entries after it never have an earlier one.
-    if last < needed || (last.index == needed.index && last != needed) {
+    if last < needed_log_id || (last.index == needed_log_id.index && last != needed_log_id) {
         return Err(Invalid(CONTRADICTION));
     }
     Ok((last, meta))

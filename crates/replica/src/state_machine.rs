@@ -173,8 +173,8 @@ pub(crate) fn last_applied<S: State>(state: &S) -> io::Result<SnapshotMeta> {
     read_position(state.applied()?)
 }
 
-pub(crate) fn read_position(applied: Option<Bytes>) -> io::Result<SnapshotMeta> {
-    let Some(bytes) = applied else {
+pub(crate) fn read_position(applied_label: Option<Bytes>) -> io::Result<SnapshotMeta> {
+    let Some(bytes) = applied_label else {
         return Ok(SnapshotMeta::default());
     };
     wire::applied_from_bytes(bytes).map_err(|unreadable| {

@@ -100,9 +100,10 @@ impl From<&Metrics> for ReplicaStatus {
             Err(fatal) => Some(fatal.to_string()),
         };
         let membership = metrics.membership_config.membership();
-        let matched = metrics.replication.iter().flatten();
-        let answered = metrics.heartbeat.iter().flatten();
-        let answered = answered.map(|(id, at)| (*id, at.map(|at| milliseconds(at.elapsed()))));
+        let matched_log_ids = metrics.replication.iter().flatten();
+        let heartbeat_times = metrics.heartbeat.iter().flatten();
+        let heartbeat_times =
+            heartbeat_times.map(|(id, at)| (*id, at.map(|at| milliseconds(at.elapsed()))));
         Self {
             ordinal: metrics.id,
             leader: metrics.current_leader,
@@ -116,13 +117,13 @@ impl From<&Metrics> for ReplicaStatus {
             members: MembersStatus::from(membership),
             membership_index: index(metrics.membership_config.log_id().as_ref()),
             joint: membership.get_joint_config().len() > 1,
-            matched_indexes: matched
+            matched_indexes: matched_log_ids
                 .map(|(ordinal, log_id)| (*ordinal, index(log_id.as_ref())))
                 .collect(),
             quorum_ack_ms_ago: metrics
                 .last_quorum_acked
                 .map(|instant| milliseconds(instant.elapsed())),
-            answered_ms_ago: answered.collect(),
+            answered_ms_ago: heartbeat_times.collect(),
             failure,
         }
     }
@@ -163,14 +164,14 @@ pub(crate) fn spawn_reporter<S: State>(
                 observer.on_event(&Event::Leads { term });
             }
             led_term = leading_term;
-            let stopped = status.role == Role::Stopped;
+            let is_stopped = status.role == Role::Stopped;
             sender.send_if_modified(|last| {
                 let should_wake = is_new_leadership || last.failure != status.failure;
                 *last = status;
                 should_wake
             });
             next_report = tokio::time::Instant::now() + REPORT_INTERVAL;
-            if stopped {
+            if is_stopped {
                 return;
             }
         }

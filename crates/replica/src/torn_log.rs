@@ -44,9 +44,9 @@ pub(crate) struct TornLogRecovery {
 }
 
 impl TornLogRecovery {
-    pub(crate) fn new(torn: bool) -> Self {
+    pub(crate) fn new(is_torn: bool) -> Self {
         Self {
-            torn: AtomicBool::new(torn),
+            torn: AtomicBool::new(is_torn),
             flushed: watch::Sender::new(None),
         }
     }

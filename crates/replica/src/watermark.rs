@@ -41,18 +41,18 @@ pub(crate) struct DurableWatermark {
 }
 
 impl DurableWatermark {
-    /// `opened_state` is the state as opened, after its own write-ahead log was synced; `flushed` is
+    /// `opened_state` is the state as opened, after its own write-ahead log was synced; `flushed_index` is
     /// the last index in the log as opened.
-    pub(crate) fn new(opened_state: AppliedPosition, flushed: Option<u64>) -> Self {
-        let flushed = flushed.max(opened_state.log_index);
+    pub(crate) fn new(opened_state: AppliedPosition, flushed_index: Option<u64>) -> Self {
+        let flushed_index = flushed_index.max(opened_state.log_index);
         Self {
             pending: Mutex::new(Pending {
-                flushed,
+                flushed: flushed_index,
                 sizes: VecDeque::new(),
             }),
             applied: watch::Sender::new(opened_state),
             durable_size: watch::Sender::new(opened_state.tree_size),
-            durable_index: watch::Sender::new(flushed),
+            durable_index: watch::Sender::new(flushed_index),
         }
     }
 

@@ -386,9 +386,9 @@ async fn check_hand_over(nodes: &[Node]) {
     let leads = |node: &&Node| node.replica().status().role == Role::Leader;
     let leader = nodes.iter().find(leads).unwrap();
     leader.replica().linearize_read().await.unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     leader.replica().transfer_leadership().await.unwrap();
-    println!("handed over in {} ms", begun.elapsed().as_millis());
+    println!("handed over in {} ms", started.elapsed().as_millis());
     assert_ne!(leader.replica().status().role, Role::Leader);
     assert!(matches!(
         leader.replica().linearize_read().await,

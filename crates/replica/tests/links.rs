@@ -206,12 +206,12 @@ async fn time_snapshot(bytes: usize, server: Server, peer_ca: &PeerCa) -> Durati
     };
     // The first one makes the connection.
     snapshot(0).await.unwrap();
-    let begun = Instant::now();
+    let started = Instant::now();
     snapshot(bytes).await.unwrap();
-    let took = begun.elapsed();
+    let elapsed = started.elapsed();
     server.abort();
     proxy_task.abort();
-    took
+    elapsed
 }
 
 /// How many bytes may be in transit before the receiver answers decides how fast a long path is.

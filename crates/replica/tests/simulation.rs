@@ -228,8 +228,8 @@ fn no_seed_loses_an_acknowledged_report() {
     let has_many_seeds = seeds.len() > 1;
     let mut installed = 0;
     // Whether a seed needs a snapshot depends on timing, so further seeds run until one has installed one.
-    let further = (11..=40).filter(|_| has_many_seeds);
-    for (run_index, seed) in seeds.iter().copied().chain(further).enumerate() {
+    let extra_seeds = (11..=40).filter(|_| has_many_seeds);
+    for (run_index, seed) in seeds.iter().copied().chain(extra_seeds).enumerate() {
         if run_index >= seeds.len() && installed > 0 {
             break;
         }
@@ -308,32 +308,29 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         let client = run_client(commands.clone(), Arc::clone(&acknowledgements));
         cluster.sim.client("chairs", client);
         while !cluster.sim.step().unwrap() || !has_converged(&cluster) {}
-        let unlucky = cluster.nodes[(seed % 3) as usize].clone();
+        let victim = cluster.nodes[(seed % 3) as usize].clone();
         if others_are_down {
             cluster.inject(Fault::CrashAll);
         } else {
-            cluster.crash(&unlucky);
+            cluster.crash(&victim);
         }
-        unlucky.disk.lose_state();
-        assert!(unlucky.disk.lacks_state(), "seed {seed}: its log is whole");
-        let installed = unlucky.disk.snapshots_installed();
-        cluster.sim.bounce(host(unlucky.ordinal));
+        victim.disk.lose_state();
+        assert!(victim.disk.lacks_state(), "seed {seed}: its log is whole");
+        let installed = victim.disk.snapshots_installed();
+        cluster.sim.bounce(host(victim.ordinal));
         for _ in 0..1_000 {
             cluster.sim.step().unwrap();
         }
         assert_eq!(
-            unlucky.running_replica.lock().unwrap().is_none(),
+            victim.running_replica.lock().unwrap().is_none(),
             others_are_down
         );
-        cluster.down.retain(|node| *node != unlucky.ordinal);
+        cluster.down.retain(|node| *node != victim.ordinal);
         cluster.inject(Fault::RestartAll);
         while !has_converged(&cluster) {
             cluster.sim.step().unwrap();
         }
-        assert!(
-            unlucky.disk.snapshots_installed() > installed,
-            "seed {seed}"
-        );
+        assert!(victim.disk.snapshots_installed() > installed, "seed {seed}");
         let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
         check_no_report_lost(seed, &cluster, &commands, &acknowledged);
@@ -341,14 +338,17 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
 }
 
 /// The replica that leads, as soon as one of these does.
-async fn wait_for_leader(nodes: &[SimNode], among: impl Fn(u64) -> bool) -> Replica<SimState> {
+async fn wait_for_leader(
+    nodes: &[SimNode],
+    is_eligible: impl Fn(u64) -> bool,
+) -> Replica<SimState> {
     loop {
         let running = nodes
             .iter()
             .map(|node| node.running_replica.lock().unwrap().clone());
         let mut leads = running.flatten().filter(|replica| {
             let status = replica.status();
-            status.leader == Some(status.ordinal) && among(status.ordinal)
+            status.leader == Some(status.ordinal) && is_eligible(status.ordinal)
         });
         if let Some(leader) = leads.next() {
             return leader;

@@ -128,7 +128,7 @@ impl Announcement {
             Winners::default()
         };
         let is_certified = wording.stage == "certified" && !winners.is_in_doubt;
-        let elected = || {
+        let elected_lines = || {
             ranking
                 .candidates_among(&winners.elected)
                 .filter(|_| ranking.elects_winners())
@@ -144,8 +144,8 @@ impl Announcement {
         let not_final: Vec<&str> = not_final.map(|(_, reason)| reason).collect();
         Ok(Some(Self {
             stage: wording.stage,
-            elected: elected().map(|it| it.group.to_string()).collect(),
-            elected_names: elected().map(|it| it.name.clone()).collect(),
+            elected: elected_lines().map(|it| it.group.to_string()).collect(),
+            elected_names: elected_lines().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
             is_final: not_final.is_empty(),
             not_final,
@@ -178,9 +178,9 @@ impl Announcement {
     /// One for each contest of the view that has a ranking, in the order of the paper.
     pub fn of_contests<T: Tables>(
         view: &View<'_, T>,
-        shown: Visibility,
+        visibility: Visibility,
     ) -> Result<Vec<Self>, Fault> {
-        let summaries = Summary::of_contests(view, shown)?.into_iter();
+        let summaries = Summary::of_contests(view, visibility)?.into_iter();
         let announcements = summaries
             .map(|it| Self::read(&view.of_contest(it.rules().contest().map(|it| it.id)), &it));
         announcements.filter_map(Result::transpose).collect()
@@ -252,10 +252,10 @@ impl Wording {
         else {
             wording.stage = "counting";
             wording.sentences = ranking.interim_sentences();
-            let revoked = view.revoked_certification()?;
+            let revoked_certification = view.revoked_certification()?;
             wording
                 .sentences
-                .extend(revoked.map(|_| caucus::Sentence::certification_revoked()));
+                .extend(revoked_certification.map(|_| caucus::Sentence::certification_revoked()));
             return Ok(wording);
         };
         wording.stage = "corrected";
@@ -273,8 +273,8 @@ impl Wording {
             let lines = certified_ranking.lines();
             let name_of =
                 |id: &GroupId| Some(lines.iter().find(|it| it.group == *id)?.name.clone());
-            let named = wording.sentences.iter().flat_map(|it| &it.groups);
-            wording.certified_names = named.filter_map(name_of).collect();
+            let named_groups = wording.sentences.iter().flat_map(|it| &it.groups);
+            wording.certified_names = named_groups.filter_map(name_of).collect();
             wording.correction = ranking.correction_sentences(&unit_names);
             wording
                 .correction

@@ -90,16 +90,19 @@ struct UnitRecords<'r> {
 
 impl Canvass {
     /// The canvass of the state that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>, shown: Visibility) -> Result<Option<Self>, Fault> {
+    pub fn read<T: Tables>(
+        view: &View<'_, T>,
+        visibility: Visibility,
+    ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
         let mut units = Vec::with_capacity(roster.unit_count());
         for precinct in precincts(view, &roster)? {
-            units.push(UnitRecords::read(view, &rules, &precinct, shown)?);
+            units.push(UnitRecords::read(view, &rules, &precinct, visibility)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
-        let summaries = Summary::of_contests(view, shown)?;
+        let summaries = Summary::of_contests(view, visibility)?;
         let (lead, districts, contests) = match summaries.as_slice() {
             [summary] if !rules.has_contests() => {
                 let areas = lead::area_outlooks(view, summary, &Vec::from_iter(&units))?;
@@ -113,7 +116,7 @@ impl Canvass {
         let rows = units.iter().map(|unit| unit.to_row(view, &roster, &rules));
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
-            unreleased: shown == Visibility::Everything,
+            unreleased: visibility == Visibility::Everything,
             has_paper: counts.has_paper(),
             counts,
             summary: counts.summary(),
@@ -150,7 +153,7 @@ impl<'r> UnitRecords<'r> {
         view: &View<'_, T>,
         rules: &SheetRules,
         precinct: &UnitSummary<'r>,
-        shown: Visibility,
+        visibility: Visibility,
     ) -> Result<Self, Fault> {
         let unit = precinct.unit;
         Ok(Self {
@@ -158,7 +161,7 @@ impl<'r> UnitRecords<'r> {
             standing: precinct.standing,
             sheet: current_sheet(view, &unit.id, rules)?,
             paper: view.paper(unit)?,
-            is_shown: shown == Visibility::Everything || precinct.release == Release::Released,
+            is_shown: visibility == Visibility::Everything || precinct.release == Release::Released,
         })
     }
 

@@ -154,13 +154,15 @@ fn check_area_sum(
         let summed_sde: Score = sdes.chain(sum.map(|sum| &sum.sde)).cloned().sum();
         let name = group.map_or("", GroupId::as_str);
         for (position, column) in columns.iter().enumerate() {
-            let listed = row.and_then(|row| row.numbers.get(position));
-            let listed = listed.copied().unwrap_or(0);
-            let summed = sum.and_then(|sum| sum.numbers.get(position));
-            let summed = summed.copied().unwrap_or(0);
-            if u128::from(listed) != summed {
+            let listed_number = row.and_then(|row| row.numbers.get(position));
+            let listed_number = listed_number.copied().unwrap_or(0);
+            let summed_number = sum.and_then(|sum| sum.numbers.get(position));
+            let summed_number = summed_number.copied().unwrap_or(0);
+            if u128::from(listed_number) != summed_number {
                 let column = Column::Cell(basis, column.id, name);
-                let what = format!("`{listed}` is listed, but its units add up to `{summed}`");
+                let what = format!(
+                    "`{listed_number}` is listed, but its units add up to `{summed_number}`"
+                );
                 return Err(inconsistency(format, Key { place, column }, &what));
             }
         }

@@ -246,8 +246,8 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
         self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
         self.add_field(document, Field::ResultStatus, publication.file_status());
-        if let Some(certified) = publication.certified {
-            self.add_field(document, Field::CertifiedAt, certified.at);
+        if let Some(certification) = publication.certified {
+            self.add_field(document, Field::CertifiedAt, certification.at);
         }
         let rules = &publication.rules;
         if let Some(contest) = rules.contest() {
@@ -302,10 +302,10 @@ impl<'a> ExpectedValues<'a> {
         };
         let place = Level::Contest.with_id(contest.id.as_str());
         let units: Vec<&UnitRow> = publication.units_of(contest_rules).collect();
-        let reported = units.iter().filter(|row| row.report.figures().is_some());
+        let reported_units = units.iter().filter(|row| row.report.figures().is_some());
         self.add_field(place, Field::Name, contest.name.as_str());
         self.add_field(place, Field::Units, units.len());
-        self.add_field(place, Field::UnitsReleased, reported.count());
+        self.add_field(place, Field::UnitsReleased, reported_units.count());
         if units.len() < publication.units.len() {
             let ids = join_words(units.iter().map(|row| &row.unit));
             self.add_field(place, Field::ContestUnits, ids);
@@ -319,11 +319,11 @@ impl<'a> ExpectedValues<'a> {
         }
     }
 
-    fn add_unit(&mut self, unit: &'a Unit, within: &'a str, row: &'a UnitRow) {
+    fn add_unit(&mut self, unit: &'a Unit, parent_id: &'a str, row: &'a UnitRow) {
         let place = Level::Unit.with_id(row.unit.as_str());
         self.add_field(place, Field::Name, unit.name.as_str());
         self.add_field(place, Field::Level, unit.kind.as_str());
-        self.add_field(place, Field::ParentArea, within);
+        self.add_field(place, Field::ParentArea, parent_id);
         self.add_field(place, Field::Published, row.report.publish_state().as_str());
         self.add_field(place, Field::Standing, row.standing.as_str());
         if !row.marks.is_empty() {
@@ -438,8 +438,14 @@ impl<'a> ExpectedValues<'a> {
         };
         if expected.text != written {
             let written = written.to_owned();
-            let meant = expected.text.clone();
-            return Err(key.fault(self.format, Difference::Differs { written, meant }));
+            let expected_text = expected.text.clone();
+            return Err(key.fault(
+                self.format,
+                Difference::Differs {
+                    written,
+                    expected_text,
+                },
+            ));
         }
         Ok(expected.is_matched.replace(true))
     }
@@ -453,8 +459,8 @@ impl<'a> ExpectedValues<'a> {
         let Some((key, expected)) = missing.min_by_key(|(key, _)| *key) else {
             return Ok(());
         };
-        let meant = expected.text.clone();
-        Err(key.fault(self.format, Difference::Missing { meant }))
+        let expected_text = expected.text.clone();
+        Err(key.fault(self.format, Difference::Missing { expected_text }))
     }
 }
 

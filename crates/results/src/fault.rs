@@ -20,12 +20,15 @@ pub struct ExportFault {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Difference {
-    #[error("`{meant}` is missing")]
-    Missing { meant: String },
+    #[error("`{expected_text}` is missing")]
+    Missing { expected_text: String },
     #[error("`{written}` was never published")]
     Unexpected { written: String },
-    #[error("the file has `{written}` instead of `{meant}`")]
-    Differs { written: String, meant: String },
+    #[error("the file has `{written}` instead of `{expected_text}`")]
+    Differs {
+        written: String,
+        expected_text: String,
+    },
     #[error("is written twice")]
     Twice,
     #[error("cannot be read: {0}")]

@@ -176,17 +176,17 @@ fn changed_pools<'a>(
     publication: &'a Publication,
     changes: &[LoggedChange],
 ) -> BTreeMap<&'a PoolId, Vec<(LeafIndex, u64)>> {
-    let mut changed: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
+    let mut pool_changes: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
     for change in changes.iter().filter(|change| change.kind.changes_pool()) {
         let is_removed = publication.roster.unit(&change.unit).is_none();
         let pool = pool_of(publication, &change.unit);
         let pools = publication.rules.pools().iter().map(|pool| &pool.id);
         for pool in pools.filter(|id| is_removed || Some(*id) == pool) {
             let leaf = (change.leaf, change.time);
-            changed.entry(pool).or_default().push(leaf);
+            pool_changes.entry(pool).or_default().push(leaf);
         }
     }
-    changed
+    pool_changes
 }
 
 #[derive(Serialize)]

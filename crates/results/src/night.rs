@@ -54,7 +54,7 @@ pub struct NightUnit {
     /// Whether the publishers have released its figures.
     pub release: Release,
     /// Why it is under review, ascending.
-    pub held_for: Vec<FindingCode>,
+    pub review_codes: Vec<FindingCode>,
     /// How many other reports are recorded for it, in addition to the current one.
     pub rival_count: usize,
 }
@@ -63,28 +63,28 @@ impl Night {
     /// The results with or without `with_units`. `None` before the first manifest.
     pub fn read<T: Tables>(
         view: &View<'_, T>,
-        shown: Visibility,
+        visibility: Visibility,
         with_units: bool,
     ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let bases = match shown {
+        let bases = match visibility {
             Visibility::Released => Basis::ALL.as_slice(),
             // Only the numbers of released units are needed here.
             Visibility::Everything => &[Basis::Verified],
         };
         let (mut counties, mut pools, mut released_verified) = Default::default();
         let mut results = Vec::with_capacity(Basis::ALL.len());
-        for released in view.released_results_on(bases)? {
-            if released.results.basis == Basis::Verified {
-                released_verified = released.units;
+        for released_results in view.released_results_on(bases)? {
+            if released_results.results.basis == Basis::Verified {
+                released_verified = released_results.units;
             }
-            counties = released.counties;
-            pools = released.pools;
-            results.push(released.results);
+            counties = released_results.counties;
+            pools = released_results.pools;
+            results.push(released_results.results);
         }
-        if shown == Visibility::Everything {
+        if visibility == Visibility::Everything {
             let sums = Basis::ALL.into_iter();
             let sums = sums.filter_map(|basis| view.results_for_readers(basis).transpose());
             results = sums.collect::<Result<_, _>>()?;
@@ -97,7 +97,7 @@ impl Night {
             };
             let units = roster.units();
             let units = units.filter_map(|unit| view.unit(&unit.id).transpose());
-            let units = units.map(|unit| Ok(NightUnit::of(unit?, &worth_inputs, shown)));
+            let units = units.map(|unit| Ok(NightUnit::of(unit?, &worth_inputs, visibility)));
             Some(units.collect::<Result<_, _>>()?)
         } else {
             None
@@ -115,7 +115,7 @@ impl Night {
                 size: view.tree_size()?,
                 root: view.root()?,
             },
-            visibility: shown,
+            visibility,
             counts: view.unit_counts()?,
             released_verified,
             certification: view.certification()?,
@@ -142,27 +142,29 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, shown: Visibility) -> Self {
+    pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, visibility: Visibility) -> Self {
         let UnitView { unit, release, .. } = unit_view;
         let head = unit_view.head.map(|head| Head {
             leaf: head.index,
             hash: head.hash,
             seq: head.seq,
         });
-        let may_show = shown == Visibility::Everything || release == Release::Released;
+        let may_show = visibility == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
-        let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
-            let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed);
-            let WorthInputs { roster, totals, .. } = worth_inputs;
-            let rules = worth_inputs.rules.of_unit(&unit);
-            let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
-            Box::new(Figures {
-                sde: sdes_of(&worksheet),
-                recomputed_sde: sdes_of(&recomputed_sheet),
-                worksheet,
-                recomputed,
-            })
-        });
+        let figures = sheet
+            .filter(|_| may_show)
+            .map(|(worksheet, recomputed_award)| {
+                let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed_award);
+                let WorthInputs { roster, totals, .. } = worth_inputs;
+                let rules = worth_inputs.rules.of_unit(&unit);
+                let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
+                Box::new(Figures {
+                    sde: sdes_of(&worksheet),
+                    recomputed_sde: sdes_of(&recomputed_sheet),
+                    worksheet,
+                    recomputed: recomputed_award,
+                })
+            });
         let findings = unit_view.findings.iter();
         Self {
             row: UnitRow {
@@ -177,7 +179,7 @@ impl NightUnit {
                 },
             },
             release,
-            held_for: unit_view.review_codes,
+            review_codes: unit_view.review_codes,
             rival_count: unit_view.other_records.len(),
         }
     }

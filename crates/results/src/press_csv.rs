@@ -166,9 +166,9 @@ fn extra_cells(
     place: PlaceId<'_>,
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
-    let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
+    let published_units = units.iter().filter(|(_, it)| it.report.figures().is_some());
     let [included, total] =
-        [published.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
+        [published_units.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
     let outcome = (place == PlaceId::STATE).then(|| publication.outcome_cells());
     let [text, elected, passed, is_final] = outcome.unwrap_or_default();
     let [passed, is_final] =
@@ -225,12 +225,12 @@ fn area_row(
     (name, place): (&str, PlaceId<'_>),
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
-    let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
-    let impossible = published
+    let published_units = units.iter().filter(|(_, it)| it.report.figures().is_some());
+    let impossible = published_units
         .clone()
         .filter(|(unit, it)| is_impossible(unit, it));
     let sums = area_rows(publication, Basis::Reported, place);
-    let sums = sums.filter(|_| published.clone().next().is_some());
+    let sums = sums.filter(|_| published_units.clone().next().is_some());
     let is_split = units.iter().any(|(unit, _)| rules.is_split_in(unit));
     let has_contest_sum = |column| !is_split || rules.has_total_of(column);
     let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
@@ -264,7 +264,7 @@ fn area_row(
     } else {
         "County"
     };
-    let counts = [published.clone().count(), units.len()].map(|count| count.to_string());
+    let counts = [published_units.clone().count(), units.len()].map(|count| count.to_string());
     let first_cells = [
         level.to_owned(),
         csv_name("County", name),

@@ -242,11 +242,11 @@ impl Publication {
         let Some(outcome) = self.outcome(&self.rules) else {
             return Default::default();
         };
-        let elected = outcome.elected_names.join("; ");
+        let elected_names = outcome.elected_names.join("; ");
         let passed = outcome.passed.map_or_default(|passed| passed.to_string());
         [
             outcome.text(),
-            elected,
+            elected_names,
             passed,
             outcome.is_final.to_string(),
         ]

@@ -34,17 +34,20 @@ pub struct Summary {
 
 impl Summary {
     /// The summary of the view's contest. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>, shown: Visibility) -> Result<Option<Self>, Fault> {
+    pub fn read<T: Tables>(
+        view: &View<'_, T>,
+        visibility: Visibility,
+    ) -> Result<Option<Self>, Fault> {
         let Some(roster) = view.shared_roster()? else {
             return Ok(None);
         };
-        Self::from_precincts(view, shown, &precincts(view, &roster)?)
+        Self::from_precincts(view, visibility, &precincts(view, &roster)?)
     }
 
     /// One summary for each contest in the order of the paper; one in all if the election has no contests.
     pub fn of_contests<T: Tables>(
         view: &View<'_, T>,
-        shown: Visibility,
+        visibility: Visibility,
     ) -> Result<Vec<Self>, Fault> {
         let Some(roster) = view.shared_roster()? else {
             return Ok(Vec::new());
@@ -53,14 +56,14 @@ impl Summary {
         let contests = view.contests()?;
         let summaries = contests
             .iter()
-            .map(|view| Self::from_precincts(view, shown, &units));
+            .map(|view| Self::from_precincts(view, visibility, &units));
         summaries.filter_map(Result::transpose).collect()
     }
 
     /// As [`Self::read`], for a caller that has the [`precincts`] of this view or of the whole election.
     pub fn from_precincts<T: Tables>(
         view: &View<'_, T>,
-        shown: Visibility,
+        visibility: Visibility,
         precincts: &[UnitSummary<'_>],
     ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
@@ -68,7 +71,7 @@ impl Summary {
         };
         let contest_units = precincts.iter();
         let contest_units = contest_units.filter(|it| roster.unit(&it.unit.id).is_some());
-        let results = match shown {
+        let results = match visibility {
             _ if rules.has_contests() => None,
             Visibility::Everything => view.results_for_readers(Basis::Reported)?,
             Visibility::Released if view.is_wholly_embargoed()? => None,
@@ -80,7 +83,8 @@ impl Summary {
         let mut doubtful_units = Vec::new();
         let mut open_units = Vec::new();
         for precinct in contest_units.clone() {
-            let is_shown = shown == Visibility::Everything || precinct.release == Release::Released;
+            let is_shown =
+                visibility == Visibility::Everything || precinct.release == Release::Released;
             let is_impossible = is_shown && precinct.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(precinct.unit)?;
             progress.add_unit(precinct.standing, is_shown, is_impossible);
@@ -101,9 +105,9 @@ impl Summary {
             };
             open_units.push((precinct.unit.id.clone(), reason));
         }
-        let mut reported = contest_units.filter(|it| it.standing != Standing::NotReported);
+        let mut reported_units = contest_units.filter(|it| it.standing != Standing::NotReported);
         let is_corrected = view.certification()?.map(|it| it.has_changed_since);
-        let is_any_withheld = reported.any(|it| it.release == Release::Withheld);
+        let is_any_withheld = reported_units.any(|it| it.release == Release::Withheld);
         Ok(Some(Self {
             official: OfficialStatus::new(is_corrected, is_any_withheld),
             withdrawn: view.withdrawn_groups()?,
@@ -142,8 +146,9 @@ impl Summary {
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
         let contest = (self.contest_rules()?, &*self.roster);
-        let doubted = self.doubtful_sheets();
-        let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted);
+        let doubtful_sheets = self.doubtful_sheets();
+        let ranking =
+            Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubtful_sheets);
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
 
@@ -177,8 +182,8 @@ impl Summary {
         let rules = self.contest_rules()?;
         let ranking = Ranking::of_area(rules, rows, &self.withdrawn);
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        let doubted = self.doubtful_sheets().filter(|(unit, ..)| is_inside(unit));
-        Some(ranking.with_doubtful_sheets(rules, doubted))
+        let doubtful_sheets = self.doubtful_sheets().filter(|(unit, ..)| is_inside(unit));
+        Some(ranking.with_doubtful_sheets(rules, doubtful_sheets))
     }
 
     fn doubtful_sheets(

@@ -328,18 +328,18 @@ mod tests {
                 files_with_own_passphrase(&dir, shared_passphrase).unwrap(),
             )
         });
-        let own = parse_passphrase(&one["passphrase"]).unwrap();
+        let own_passphrase = parse_passphrase(&one["passphrase"]).unwrap();
         let can_decrypt = |text: &str| {
             keyfile::KeyFile::parse(text)
                 .unwrap()
-                .open(Some(&own))
+                .open(Some(&own_passphrase))
                 .is_ok()
         };
         assert_eq!(
             [&one["log.key"], &other["log.key"], &key.sealed].map(|it| can_decrypt(it)),
             [true, false, false]
         );
-        let pem = keyfile::open_pem("api.key", &one["api.key"], &own).unwrap();
+        let pem = keyfile::open_pem("api.key", &one["api.key"], &own_passphrase).unwrap();
         assert_eq!(pem, ca.pair().key);
     }
 }

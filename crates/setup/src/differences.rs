@@ -9,10 +9,10 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     if after.takes_effect == VersionStart::OnceActivated {
         lines.push("takes effect only after two admins activate it".to_owned());
     }
-    if let Some(recovered) = &after.recovered_prefix {
+    if let Some(prefix) = &after.recovered_prefix {
         lines.push(format!(
             "recovers {} at {} leaves",
-            recovered.origin, recovered.size
+            prefix.origin, prefix.size
         ));
     }
     diff_fields(before, after, &mut lines);

@@ -53,7 +53,9 @@ impl Folder {
 
     /// Fills the folder, which must be new or empty, whole or not at all.
     pub fn fill<T>(&self, work: impl FnOnce(&Self) -> CliResult<T>) -> CliResult<T> {
-        file_io::write_folder(&self.0, Access::Owner, |hidden| work(&Self::at(hidden)))
+        file_io::write_folder(&self.0, Access::Owner, |temporary_folder| {
+            work(&Self::at(temporary_folder))
+        })
     }
 
     /// Fails if other users could read a secret file here, as on a Windows drive under WSL. The folder need not exist.
@@ -141,7 +143,10 @@ impl Folder {
     ) -> CliResult<()> {
         let marker = format!("{DONE_FOLDER}/{step}");
         let hash = tlog::sha256(inputs.as_bytes()).to_hex();
-        if self.read(&marker).is_ok_and(|saved| saved == hash) {
+        if self
+            .read(&marker)
+            .is_ok_and(|saved_hash| saved_hash == hash)
+        {
             return Ok(());
         }
         self.mark_undone(step)?;
@@ -169,10 +174,10 @@ mod tests {
     fn once_repeats_work_after_a_failure_or_with_other_inputs() {
         let temporary = tempfile::tempdir().unwrap();
         let folder = Folder::at(temporary.path());
-        let mut ran = Vec::new();
+        let mut executed_steps = Vec::new();
         for (run, inputs) in ["a", "a", "fails", "a", "b", "b"].into_iter().enumerate() {
             let _ = folder.run_if_changed("step", inputs, || {
-                ran.push(run);
+                executed_steps.push(run);
                 if inputs == "fails" {
                     Err(CliError::new(Exit::Failed, "stopped"))
                 } else {
@@ -180,6 +185,6 @@ mod tests {
                 }
             });
         }
-        assert_eq!(ran, [0, 2, 3, 4]);
+        assert_eq!(executed_steps, [0, 2, 3, 4]);
     }
 }

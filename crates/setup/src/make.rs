@@ -209,9 +209,9 @@ pub fn make_unit_keys(
             let name = key_name(&format!("{election}/{}/{slot}", unit.id))?;
             Ok::<_, Error>(SignerKey::from_seed(name, random.card_seed()))
         };
-        let a = key(Slot::A)?;
-        let b = key(Slot::B)?;
-        let s = key(Slot::S)?;
+        let key_a = key(Slot::A)?;
+        let key_b = key(Slot::B)?;
+        let key_s = key(Slot::S)?;
         let vouchers = (0..vouchers_per_unit)
             .map(|_| {
                 let mut bytes = [0; 10];
@@ -219,7 +219,15 @@ pub fn make_unit_keys(
                 VoucherCode::from_bytes(bytes)
             })
             .collect();
-        units.insert(unit.id.clone(), UnitKeys { a, b, s, vouchers });
+        units.insert(
+            unit.id.clone(),
+            UnitKeys {
+                a: key_a,
+                b: key_b,
+                s: key_s,
+                vouchers,
+            },
+        );
     }
     Ok(units)
 }
@@ -398,8 +406,10 @@ mod tests {
     #[test]
     fn no_secret_shows_in_debug_output() {
         let election = test_election(1);
-        let shown = format!("{election:?} {:?}", election.units.values().next());
-        assert!(!shown.contains("PRIVATE"), "{shown}");
-        assert!(!shown.contains(&election.units.values().next().unwrap().vouchers[0].to_string()));
+        let debug_text = format!("{election:?} {:?}", election.units.values().next());
+        assert!(!debug_text.contains("PRIVATE"), "{debug_text}");
+        assert!(
+            !debug_text.contains(&election.units.values().next().unwrap().vouchers[0].to_string())
+        );
     }
 }

@@ -27,20 +27,24 @@ pub fn person_names(manifest: &Manifest) -> NamesByRole {
 }
 
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
-pub fn carried_over(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> {
+pub fn carried_over(rehearsal: &[Version], live_election: &KeyedElection) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
-    let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_manifest = &live.parsed_manifest;
+    let live_roll = Roll::parse(&live_election.files.roll).unwrap_or_default();
+    let live_manifest = &live_election.parsed_manifest;
     let live_keys = public_keys(live_manifest, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live_manifest.header.election {
-            shared_items.insert(format!("the name of the election, {}", live.plan.election));
+            shared_items.insert(format!(
+                "the name of the election, {}",
+                live_election.plan.election
+            ));
         }
         if manifest.origin == live_manifest.origin {
             shared_items.insert(format!("the name of the log, {}", live_manifest.origin));
         }
-        if manifest.header.id == live_manifest.header.id || *version.hash() == live.genesis {
+        if manifest.header.id == live_manifest.header.id || *version.hash() == live_election.genesis
+        {
             shared_items.insert("the manifest itself".to_owned());
         }
         let old_keys = public_keys(manifest, version.roll());

@@ -59,9 +59,9 @@ pub fn recovery_version<L: AsRef<[u8]>>(
         let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
         is_after_leaves && version.manifest().origin == previous.origin
     };
-    let lost = election.versions().iter().filter(is_lost);
-    let mut lost: Vec<_> = lost.map(|version| *version.hash()).collect();
-    lost.sort_by_key(tlog::b64::encode_hash);
+    let lost_versions = election.versions().iter().filter(is_lost);
+    let mut lost_versions: Vec<_> = lost_versions.map(|version| *version.hash()).collect();
+    lost_versions.sort_by_key(tlog::b64::encode_hash);
     let mut manifest = Manifest {
         header: Header {
             genesis: Some(*election.genesis()),
@@ -77,7 +77,7 @@ pub fn recovery_version<L: AsRef<[u8]>>(
             size,
             root: frontier.root(),
         }),
-        lost_versions: lost,
+        lost_versions,
         origin,
         keys: restored_keys(&previous, leaves),
         nodes,
@@ -116,10 +116,10 @@ fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<P
             continue;
         };
         let key = enrol.key;
-        let replaced = enrol.replaces;
+        let replaced_key = enrol.replaces;
         people.retain(|person| {
-            let is_replaced = replaced.as_ref().is_some_and(|replaced| {
-                person.key.id() == replaced.id && *person.key.name() == replaced.name
+            let is_replaced = replaced_key.as_ref().is_some_and(|replaced_key| {
+                person.key.id() == replaced_key.id && *person.key.name() == replaced_key.name
             });
             person.key.name() != key.name() && (!is_replaced || person.role != role)
         });

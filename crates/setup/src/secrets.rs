@@ -57,14 +57,14 @@ pub fn read_text(path: &Path, warn: impl Fn(&str)) -> CliResult<String> {
 
 /// Warns if other users can read a secret file, and how to fix it. The file is still accepted: a chair's key may be on
 /// a memory stick without file permissions, and the report must be sent.
-pub fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>, warn: impl Fn(&str)) {
+pub fn warn_if_exposed(path: &Path, exposure: Option<&ExposedSecret>, warn: impl Fn(&str)) {
     /// How many warnings are printed, for example for a whole folder of keys.
     const MAX_WARNINGS: usize = 3;
     static WARNING_COUNT: AtomicUsize = AtomicUsize::new(0);
-    if let Some(exposed) = exposed
+    if let Some(exposure) = exposure
         && WARNING_COUNT.fetch_add(1, Ordering::Relaxed) < MAX_WARNINGS
     {
-        warn(&format!("`{}`: {exposed}", path.display()));
+        warn(&format!("`{}`: {exposure}", path.display()));
     }
 }
 

@@ -80,26 +80,28 @@ pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
         return Ok(());
     }
     let groups = rules.groups().len();
-    let fits = |columns: &usize| fits_in_note(longest_note(rules, *columns));
-    Err(Error::BadInput(match (1..columns).rev().find(fits) {
-        Some(max_columns) if rules.award().is_none() => format!(
-            "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {max_columns} columns fit"
-        ),
-        Some(_) | None => format!(
-            "the largest possible sheet would have {bytes} bytes and {lines} lines; a note has at most {} and {}",
-            Limits::NOTE.bytes,
-            Limits::NOTE.lines
-        ),
-    }))
+    let fits_columns = |columns: &usize| fits_in_note(longest_note(rules, *columns));
+    Err(Error::BadInput(
+        match (1..columns).rev().find(fits_columns) {
+            Some(max_columns) if rules.award().is_none() => format!(
+                "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {max_columns} columns fit"
+            ),
+            Some(_) | None => format!(
+                "the largest possible sheet would have {bytes} bytes and {lines} lines; a note has at most {} and {}",
+                Limits::NOTE.bytes,
+                Limits::NOTE.lines
+            ),
+        },
+    ))
 }
 
 fn check_sheets(rules: &ElectionRules) -> Result<(), Error> {
-    let named = rules
+    let named_sheets = rules
         .sheets()
         .map(|(id, sheet)| (format!("the sheet `{id}`"), sheet));
     let only_sheet = rules.sheets().next().is_none();
     let only_sheet = only_sheet.then(|| ("all contests".to_owned(), rules));
-    for (sheet, rules) in named.chain(only_sheet) {
+    for (sheet, rules) in named_sheets.chain(only_sheet) {
         let (bytes, lines) = longest_note(rules, rules.form().group_columns().len());
         if !fits_in_note((bytes, lines)) {
             return Err(Error::BadInput(format!(

@@ -51,13 +51,13 @@ pub fn successors(
             content.takes_effect = VersionStart::OnceActivated;
             let policies = set_policy_hashes(&mut content);
             check_manifest(&content)?;
-            let later = successors(&content, remaining_depth, random, now)?;
+            let later_manifests = successors(&content, remaining_depth, random, now)?;
             let first = Successor {
                 swaps: String::new(),
                 manifest: content,
                 policies,
             };
-            for mut successor in std::iter::once(first).chain(later) {
+            for mut successor in std::iter::once(first).chain(later_manifests) {
                 successor.swaps = format!("-{}-by-{}{}", old_node.id, spare.id, successor.swaps);
                 all.push(successor);
             }

@@ -57,13 +57,16 @@ pub fn write(
     now: UnixSeconds,
 ) -> Result<WrittenPaths, WriteError> {
     let unfinished = Unfinished::empty_folder(folder, Access::Everyone)?;
-    let hidden = unfinished.path();
-    write_files(&election.files, &election.genesis, hidden)?;
-    write_file(&hidden.join("manifest.note"), election.manifest.bytes())?;
-    bundle::write_folder(&election.bundle, &hidden.join("bundle"))?;
-    write_people(election, hidden)?;
-    write_chairs(&election.units, hidden)?;
-    let configs = write_nodes(election, hidden, now)?;
+    let temporary_folder = unfinished.path();
+    write_files(&election.files, &election.genesis, temporary_folder)?;
+    write_file(
+        &temporary_folder.join("manifest.note"),
+        election.manifest.bytes(),
+    )?;
+    bundle::write_folder(&election.bundle, &temporary_folder.join("bundle"))?;
+    write_people(election, temporary_folder)?;
+    write_chairs(&election.units, temporary_folder)?;
+    let configs = write_nodes(election, temporary_folder, now)?;
     if let Some((day, time_zone)) = calendar {
         let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
         for config in configs {
@@ -71,7 +74,10 @@ pub fn write(
             whole::refresh(&config, text.as_bytes())?;
         }
     }
-    write_file(&hidden.join("tally.env"), env_file_text(election, folder))?;
+    write_file(
+        &temporary_folder.join("tally.env"),
+        env_file_text(election, folder),
+    )?;
     unfinished.finish()?;
     let config = |node: &NodePlan| folder.join(format!("nodes/{}/node.toml", node.id));
     Ok(WrittenPaths {

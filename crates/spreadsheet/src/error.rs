@@ -68,8 +68,11 @@ pub enum TableError {
     NoSnapshot { folder: String },
     #[error("cannot create an election from these files: {what}")]
     InvalidElection { what: String },
-    #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
-    Field { place: Location, wrong: FieldError },
+    #[error("{}; {}", printable::line(&format!("{place}: {field_fault}")), .field_fault.advice())]
+    Field {
+        place: Location,
+        field_fault: FieldError,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -153,8 +156,8 @@ pub enum FieldError {
     #[error("{count} people, but only {attendees} signed in")]
     AboveAttendance { count: u64, attendees: u64 },
     /// The attendance differs from the unit's other rows.
-    #[error("`{here}`, but `{before}` in the unit's first row")]
-    AttendanceDiffers { here: String, before: String },
+    #[error("`{row_value}`, but `{before}` in the unit's first row")]
+    AttendanceDiffers { row_value: String, before: String },
     #[error("the row names no unit")]
     NoUnit,
     /// A unit that `precincts.csv` does not list.
@@ -162,8 +165,8 @@ pub enum FieldError {
     UnknownUnit(String),
     /// `precincts.csv` lists the unit with another county or code. The figures may belong to
     /// another unit.
-    #[error("`{here}`, but this unit is listed as `{listed}`")]
-    ListingDiffers { here: String, listed: String },
+    #[error("`{row_value}`, but this unit is listed as `{listed}`")]
+    ListingDiffers { row_value: String, listed: String },
     #[error("`{0}` is not a group of the rules")]
     UnknownGroup(String),
     #[error("the unit has `{0}` twice")]

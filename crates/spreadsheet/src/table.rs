@@ -117,7 +117,7 @@ impl Table {
         file: &str,
         source: TableSource,
         body: Body,
-        required: &[&str],
+        required_columns: &[&str],
     ) -> Result<Self, TableError> {
         let header = body.header;
         let widths = body.rows.iter().map(Record::filled_width);
@@ -138,15 +138,16 @@ impl Table {
                 last,
             }),
         };
-        for name in required {
+        for name in required_columns {
             match table.columns.iter().filter(|column| column == name).count() {
                 1 => {}
                 0 => return Err(table.field_error(header.line, name, FieldError::NoColumn)),
                 _ => return Err(table.field_error(header.line, name, FieldError::ColumnTwice)),
             }
         }
-        let is_short =
-            |row: &&mut Record| required.is_empty() && row.cells.len() < header.filled_width();
+        let is_short = |row: &&mut Record| {
+            required_columns.is_empty() && row.cells.len() < header.filled_width()
+        };
         for row in table.rows.iter_mut().filter(is_short) {
             row.cells.resize(header.filled_width(), String::new());
             table.short_lines.push(row.line);
@@ -161,12 +162,12 @@ impl Table {
     /// values after the last name are a column without a name only if the header has separators for them.
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
         let named_count = header.filled_width();
-        let named = self.columns.get(..named_count).unwrap_or_default();
-        if let Some(missing_column) = named.get(row.cells.len()) {
+        let named_columns = self.columns.get(..named_count).unwrap_or_default();
+        if let Some(missing_column) = named_columns.get(row.cells.len()) {
             return Err(self.field_error(row.line, missing_column, FieldError::RowTooShort));
         }
-        if row.filled_width() > named.len() && row.cells.len() > header.cells.len() {
-            let last_column = named.last().map_or("", String::as_str);
+        if row.filled_width() > named_columns.len() && row.cells.len() > header.cells.len() {
+            let last_column = named_columns.last().map_or("", String::as_str);
             return Err(self.field_error(row.line, last_column, FieldError::RowTooLong));
         }
         Ok(())
@@ -256,13 +257,13 @@ impl Table {
         self.column(column).any(|cell| !cell.is_empty())
     }
 
-    fn field_error(&self, line: u64, field: &str, wrong: FieldError) -> TableError {
+    fn field_error(&self, line: u64, field: &str, field_fault: FieldError) -> TableError {
         let place = Location {
             file: self.file.clone(),
             line,
             field: field.to_owned(),
         };
-        TableError::Field { place, wrong }
+        TableError::Field { place, field_fault }
     }
 }
 
@@ -325,7 +326,7 @@ impl<'a> Row<'a> {
     /// A count, as [`whole_number_digits`] reads it.
     pub fn count(self, field: &str) -> Result<u64, TableError> {
         parse_count(self.text(field), self.table.decimal_mark)
-            .map_err(|wrong| self.error(field, wrong))
+            .map_err(|field_fault| self.error(field, field_fault))
     }
 
     /// The same for a column that may be empty or missing.
@@ -377,8 +378,8 @@ impl<'a> Row<'a> {
         value.ok_or_else(|| self.error(field, to_error(text.to_owned())))
     }
 
-    pub fn error(self, field: &str, wrong: FieldError) -> TableError {
-        self.table.field_error(self.line(), field, wrong)
+    pub fn error(self, field: &str, field_fault: FieldError) -> TableError {
+        self.table.field_error(self.line(), field, field_fault)
     }
 }
 

@@ -49,15 +49,17 @@ impl DurableFile {
         let Some(bytes) = self.read()? else {
             return Ok(None);
         };
-        let damaged = |what: &str| {
+        let damage_error = |what: &str| {
             Error::damaged(
                 format!("`{}` is corrupt: {what}", self.path.display()),
                 "restore this file from the copy it was made from, or bring the node back as a new member",
             )
         };
-        let contents = String::from_utf8(bytes).map_err(|_| damaged("it is not text"))?;
+        let contents = String::from_utf8(bytes).map_err(|_| damage_error("it is not text"))?;
         let Some(text) = strip_check_line(&contents) else {
-            return Err(damaged("its check line does not match the lines before it"));
+            return Err(damage_error(
+                "its check line does not match the lines before it",
+            ));
         };
         fsync(&self.path)?;
         fsync(parent(&self.path))?;

@@ -81,8 +81,8 @@ impl HashedFiles {
         let part_file = self.path(hash).with_extension("part");
         let write_error = |error| Error::file("write", &part_file, error);
         let old_len = fs::metadata(&part_file).map_or(0, |metadata| metadata.len());
-        let added = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        let new_len = old_len.saturating_add(added);
+        let added_bytes = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
+        let new_len = old_len.saturating_add(added_bytes);
         if old_len != offset || new_len > size {
             return Ok(TransferState::Partial(old_len));
         }
@@ -110,18 +110,18 @@ impl HashedFiles {
     pub fn retain(&self, to_keep: &BTreeSet<[u8; 32]>) -> Result<usize, Error> {
         let _guard = self.writing.lock();
         let to_keep: BTreeSet<PathBuf> = to_keep.iter().map(|hash| self.path(hash)).collect();
-        let mut deleted = 0_usize;
+        let mut deleted_count = 0_usize;
         for file in files::list(&self.folder)? {
             if to_keep.contains(&file.with_extension("")) {
                 continue;
             }
             fs::remove_file(&file).map_err(|error| Error::file("remove", &file, error))?;
-            deleted = deleted.saturating_add(1);
+            deleted_count = deleted_count.saturating_add(1);
         }
-        if deleted > 0 {
+        if deleted_count > 0 {
             files::fsync(&self.folder)?;
         }
-        Ok(deleted)
+        Ok(deleted_count)
     }
 
     fn path(&self, hash: &[u8; 32]) -> PathBuf {
@@ -178,14 +178,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let directory = DataDir::lock(folder.path()).unwrap();
         let files = HashedFiles::open(&directory, "images").unwrap();
-        let [to_keep, gone] = [&b"kept"[..], b"gone"].map(|bytes| {
+        let [to_keep, to_delete] = [&b"kept"[..], b"gone"].map(|bytes| {
             let hash: [u8; 32] = Sha256::digest(bytes).into();
             assert!(files.put(&hash, bytes).unwrap());
             hash
         });
         files.append(&[7; 32], 9, 0, b"in part").unwrap();
         assert_eq!(files.retain(&BTreeSet::from([to_keep])).unwrap(), 2);
-        assert!(files.has(&to_keep) && !files.has(&gone));
+        assert!(files.has(&to_keep) && !files.has(&to_delete));
         assert_eq!(
             fs::read_dir(folder.path().join("images")).unwrap().count(),
             1

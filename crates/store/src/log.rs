@@ -185,7 +185,7 @@ impl LogDb {
     ) -> Result<Self, Error> {
         let log = check::open(directory, identity, options.boot)?;
         let tail_state = log.mark.tail_state;
-        let purged = log.stored_bounds.purged.as_ref().map(|it| it.position);
+        let purged_position = log.stored_bounds.purged.as_ref().map(|it| it.position);
         let disk = Arc::new(log.disk);
         let shared = Arc::new(SharedQueue::new(log.stored_bounds, log.metas));
         let writer = Writer::new(
@@ -194,7 +194,7 @@ impl LogDb {
             write_step,
             directory.log_mark_file(),
             log.mark,
-            purged,
+            purged_position,
             options.observer,
         );
         let thread = thread::Builder::new()
@@ -215,15 +215,15 @@ impl LogDb {
     }
 
     /// Appends entries after the last one. They are readable when this returns, and durable when
-    /// `done` gets `Ok`. Indexes continue the log without a gap; the first entry ever has index 0.
-    pub fn append(&self, entries: Vec<Entry>, done: Callback) {
-        self.shared.submit(Operation::Append(entries), done);
+    /// `on_done` gets `Ok`. Indexes continue the log without a gap; the first entry ever has index 0.
+    pub fn append(&self, entries: Vec<Entry>, on_done: Callback) {
+        self.shared.submit(Operation::Append(entries), on_done);
     }
 
     /// Writes a small value that must survive a power cut, such as a vote. Replaces the previous
     /// value.
-    pub fn save_meta(&self, key: &'static str, value: Bytes, done: Callback) {
-        self.shared.submit(Operation::SaveMeta(key, value), done);
+    pub fn save_meta(&self, key: &'static str, value: Bytes, on_done: Callback) {
+        self.shared.submit(Operation::SaveMeta(key, value), on_done);
     }
 
     /// Writes a small value that a crash may lose, such as the committed index. It is written
@@ -235,21 +235,21 @@ impl LogDb {
 
     /// Removes every entry after `after`, or all entries if it is `None`. The mark is lowered
     /// durably before that. [`LogDb::flushed_end`] is lower as soon as this returns.
-    pub fn truncate_after(&self, after: Option<u64>, done: Callback) {
+    pub fn truncate_after(&self, after: Option<u64>, on_done: Callback) {
         let end = after.map_or(0, |index| index.saturating_add(1));
-        self.shared.submit(Operation::Truncate { end }, done);
+        self.shared.submit(Operation::Truncate { end }, on_done);
     }
 
-    /// Removes every entry up to and including `upto`, and keeps its term and `caller_data` instead.
+    /// Removes every entry up to and including `last_position`, and keeps its term and `caller_data` instead.
     ///
-    /// `upto` may lie beyond the end. A snapshot then replaces the whole log, which continues at
+    /// `last_position` may lie beyond the end. A snapshot then replaces the whole log, which continues at
     /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
-    pub fn purge_to(&self, upto: Position, caller_data: Bytes, done: Callback) {
-        let upto = PurgePoint {
-            position: upto,
+    pub fn purge_to(&self, last_position: Position, caller_data: Bytes, on_done: Callback) {
+        let purge_point = PurgePoint {
+            position: last_position,
             caller_data,
         };
-        self.shared.submit(Operation::Purge(upto), done);
+        self.shared.submit(Operation::Purge(purge_point), on_done);
     }
 
     /// Rewrites the log's files, so that nothing of a purged entry is left on the disk. Returns
@@ -258,18 +258,18 @@ impl LogDb {
     pub fn rewrite(&self) -> Result<bool, Error> {
         // A rewrite needs a row that was written since the log was opened, and only the writer
         // writes.
-        let (done, written) = std::sync::mpsc::sync_channel(1);
-        let done = Box::new(move |result| drop(done.send(result)));
-        self.save_meta(REWRITE_KEY, Bytes::new(), done);
-        let ended = |_| Error::stopped("its writer has ended");
-        written.recv().map_err(ended)??;
+        let (sender, written) = std::sync::mpsc::sync_channel(1);
+        let on_done = Box::new(move |result| drop(sender.send(result)));
+        self.save_meta(REWRITE_KEY, Bytes::new(), on_done);
+        let writer_ended_error = |_| Error::stopped("its writer has ended");
+        written.recv().map_err(writer_ended_error)??;
         self.disk.rewrite()
     }
 
     /// Ends [`TailState::TornTail`] for good. The log and its small values must again have
     /// everything that this node may have acknowledged.
-    pub fn set_repaired(&self, done: Callback) {
-        self.shared.submit(Operation::SetRepaired, done);
+    pub fn set_repaired(&self, on_done: Callback) {
+        self.shared.submit(Operation::SetRepaired, on_done);
     }
 
     /// The ends of the log, including entries that are not yet durable.
@@ -304,8 +304,12 @@ impl LogDb {
                 return Err(self.disk.missing_entry_error(missing));
             }
             if read_end == ReadEnd::EndOfRange {
-                let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
-                cache::extend_in_budget(&mut entries, plan.cached, max_bytes.saturating_sub(used));
+                let used_bytes: usize = entries.iter().map(|entry| entry.payload.len()).sum();
+                cache::extend_in_budget(
+                    &mut entries,
+                    plan.cached,
+                    max_bytes.saturating_sub(used_bytes),
+                );
             }
             return Ok(entries);
         }

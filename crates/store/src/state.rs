@@ -71,8 +71,8 @@ impl StateStore {
         let path = generation_path(&folder, generation);
         let database = StateDb::open(&path, tables, &cache, false)?;
         database.verify_rows()?;
-        for unused in files::list(&folder)?.iter().filter(|it| **it != path) {
-            files::remove_tree(unused)?;
+        for unused_path in files::list(&folder)?.iter().filter(|it| **it != path) {
+            files::remove_tree(unused_path)?;
         }
         Ok(Self {
             folder,

@@ -85,14 +85,15 @@ fn nothing_acknowledged_is_missing_after_sigkill() {
 
         let (log, _directory) = open(folder.path());
         assert_eq!(log.tail_state(), TailState::Clean);
-        let kept = log.read(0..u64::MAX, usize::MAX).expect("read");
-        let last = kept.last().map(|entry| entry.index);
+        let surviving_entries = log.read(0..u64::MAX, usize::MAX).expect("read");
+        let last = surviving_entries.last().map(|entry| entry.index);
         assert!(
             last >= acknowledged,
             "acknowledged up to {acknowledged:?}, found up to {last:?}"
         );
         assert!(
-            kept.iter()
+            surviving_entries
+                .iter()
                 .zip(0..)
                 .all(|(found, index)| *found == entry(index))
         );

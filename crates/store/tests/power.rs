@@ -169,12 +169,12 @@ fn flaw(image: &Path, acked: u64) -> Option<String> {
         Ok(opened) => opened,
         Err(error) => return (acked > 0).then(|| format!("refused: {error}")),
     };
-    let kept = match log.read(0..u64::MAX, usize::MAX) {
-        Ok(kept) => kept,
+    let surviving_entries = match log.read(0..u64::MAX, usize::MAX) {
+        Ok(surviving_entries) => surviving_entries,
         Err(error) => return Some(format!("unreadable: {error}")),
     };
-    let entry_count = u64::try_from(kept.len()).expect("a number");
-    let is_intact = kept
+    let entry_count = u64::try_from(surviving_entries.len()).expect("a number");
+    let is_intact = surviving_entries
         .iter()
         .zip(0..)
         .all(|(found, index)| *found == entry(index));

@@ -95,7 +95,11 @@ fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, TableError> {
         }
         let candidate = row.name("candidate")?;
         for contest in contests.iter_mut().filter(|contest| contest.id == id) {
-            if contest.groups.values().any(|known| *known == candidate) {
+            if contest
+                .groups
+                .values()
+                .any(|known_name| *known_name == candidate)
+            {
                 return Err(row.error("candidate", FieldError::DuplicateId(candidate)));
             }
             let max_length = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
@@ -113,20 +117,20 @@ fn parse_method(row: Row<'_>) -> Result<Method, TableError> {
         "" => 1,
         _ => u8::try_from(row.count("seats")?).unwrap_or(u8::MAX),
     };
-    let needs = match row.text("needs") {
+    let threshold = match row.text("needs") {
         "" => None,
         text => Some(
             RequiredShare::read(text)
                 .ok_or_else(|| line_error("`needs` is not such as `2/3 of ballots`"))?,
         ),
     };
-    Method::new(seats, seats, needs).map_err(line_error)
+    Method::new(seats, seats, threshold).map_err(line_error)
 }
 
 fn parse_delegation(row: Row<'_>) -> Result<Option<DelegateRule>, TableError> {
     let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
-    let plain = text.and_then(text::without_exponent);
-    let parsed = plain
+    let plain_number = text.and_then(text::without_exponent);
+    let parsed = plain_number
         .as_deref()
         .or(text)
         .map(|it| DelegateRule::default().with_parsed_seats(it, &[]));
@@ -137,9 +141,9 @@ fn parse_delegation(row: Row<'_>) -> Result<Option<DelegateRule>, TableError> {
 
 /// An id of at most `max_length` bytes for a name. It ends in a number if the name alone gives none that is free.
 fn new_id(name: &str, max_length: usize, is_taken: impl Fn(&str) -> bool) -> String {
-    let plain = text::words(name).join("-");
+    let slug = text::words(name).join("-");
     let with_ending = |ending: String| -> String {
-        let letters = plain.chars().filter(char::is_ascii);
+        let letters = slug.chars().filter(char::is_ascii);
         let letters = letters.take(max_length.saturating_sub(ending.len()));
         letters.chain(ending.chars()).collect()
     };
@@ -172,7 +176,7 @@ fn parse_roster(
     let mut units = BTreeMap::new();
     for (row, indexes) in table.rows().zip(&indexes) {
         let county = row.name("county")?;
-        let is_taken = |id: &str| counties.values().any(|known| known.as_str() == id);
+        let is_taken = |id: &str| counties.values().any(|known_id| known_id.as_str() == id);
         let id = counties.get(&county).cloned();
         let id = id.or_else(|| CountyId::parse(&new_id(&county, TOKEN_MAX, is_taken)).ok());
         let id = row.parse("county", |_| id, FieldError::NotAName)?;
@@ -285,12 +289,15 @@ impl<'a> Figures<'a> {
             let contest = row.text("contest").to_owned();
             return Err(row.error("contest", FieldError::GroupTwice(contest)));
         }
-        let here = row.count("ballots")?;
+        let row_value = row.count("ballots")?;
         match self.store_figure(row, subject, "ballots", None)? {
-            Some(before) if before != here => {
-                let here = here.to_string();
+            Some(before) if before != row_value => {
+                let row_value = row_value.to_string();
                 let before = before.to_string();
-                Err(row.error("ballots", FieldError::AttendanceDiffers { here, before }))
+                Err(row.error(
+                    "ballots",
+                    FieldError::AttendanceDiffers { row_value, before },
+                ))
             }
             Some(_) | None => Ok(()),
         }

@@ -115,9 +115,9 @@ impl NightKind {
                 let votes = cast_votes(random, rules, &strengths, attendees);
                 let mut cells = vec![(Cell::total(column_id("ballots")), attendees.get())];
                 for (group, number) in votes {
-                    let early = number * random.below(60) / 100;
-                    cells.push((Cell::of(column_id("early"), &group), early));
-                    cells.push((Cell::of(column_id("hall"), &group), number - early));
+                    let early_votes = number * random.below(60) / 100;
+                    cells.push((Cell::of(column_id("early"), &group), early_votes));
+                    cells.push((Cell::of(column_id("hall"), &group), number - early_votes));
                 }
                 Worksheet::new(cells, Vec::new())
             }

@@ -82,14 +82,14 @@ mod tests {
 
     #[test]
     fn next_free_gives_two_reservations_no_common_port() {
-        let mut both = [(); 2].map(|()| ReservedPorts {
+        let mut reservations = [(); 2].map(|()| ReservedPorts {
             locks: Vec::new(),
             unused: 0..0,
         });
-        let mut seen = std::collections::BTreeSet::new();
+        let mut used_ports = std::collections::BTreeSet::new();
         for _ in 0..3 * BLOCK_SIZE {
-            for reserved in &mut both {
-                assert!(seen.insert(reserved.next_free().unwrap()));
+            for reserved in &mut reservations {
+                assert!(used_ports.insert(reserved.next_free().unwrap()));
             }
         }
     }

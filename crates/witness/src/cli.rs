@@ -127,20 +127,20 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
         return Ok(());
     };
     let source = BundleSource::from_args(&args)?;
-    let followed = Arc::new(FollowedLog::new(source.open(fingerprint).await?));
-    let memory = open_memory(&followed.origin)?;
+    let followed_log = Arc::new(FollowedLog::new(source.open(fingerprint).await?));
+    let memory = open_memory(&followed_log.origin)?;
     let listener = TcpListener::bind(listen).await;
     let listener = listener.map_err(|error| StartFailure::Serve(listen, error))?;
     let address = listener.local_addr().unwrap_or(listen);
     print_key(&memory);
     let text = format!(
         "follows {} at http://{address}; the line above is the witness's key for the manifest",
-        followed.origin
+        followed_log.origin
     );
     log(Priority::Info, &text);
-    let reloads = tokio::spawn(reload(source, Arc::clone(&followed)));
+    let reloads = tokio::spawn(reload(source, Arc::clone(&followed_log)));
     let stop = shutdown_signal().map_err(StartFailure::Start)?;
-    let server = axum::serve(listener, router(memory, followed));
+    let server = axum::serve(listener, router(memory, followed_log));
     // Requests that have begun are still answered.
     let result = server.with_graceful_shutdown(stop).await;
     reloads.abort();
@@ -186,14 +186,14 @@ impl BundleSource {
     }
 
     /// Reads the election again. Asks several nodes if necessary, because one may be behind.
-    async fn reopen(&self, known: &Election) -> Result<Option<Election>, StartFailure> {
+    async fn reopen(&self, known_election: &Election) -> Result<Option<Election>, StartFailure> {
         match self {
             Self::Folder(_) => {
-                let fingerprint = Fingerprint::of(*known.genesis());
+                let fingerprint = Fingerprint::of(*known_election.genesis());
                 self.open(fingerprint).await.map(Some)
             }
             Self::Nodes(connections) => {
-                let newer = bundle::fetch_newer(connections, known).await?;
+                let newer = bundle::fetch_newer(connections, known_election).await?;
                 Ok(newer.map(|(_, election)| election))
             }
         }
@@ -202,14 +202,14 @@ impl BundleSource {
 
 /// Reads the bundle at regular intervals. A bundle that is not valid, or that has no more versions in
 /// force, is ignored.
-async fn reload(source: BundleSource, followed: Arc<FollowedLog>) {
+async fn reload(source: BundleSource, followed_log: Arc<FollowedLog>) {
     loop {
         tokio::time::sleep(RELOAD_INTERVAL).await;
-        let known = Arc::clone(&followed.election.read());
-        match source.reopen(&known).await {
+        let known_election = Arc::clone(&followed_log.election.read());
+        match source.reopen(&known_election).await {
             Ok(None) => {}
             Ok(Some(election)) => {
-                let mut current = followed.election.write();
+                let mut current = followed_log.election.write();
                 if election.in_force_count() > current.in_force_count() {
                     *current = Arc::new(election);
                 }

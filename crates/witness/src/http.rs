@@ -137,7 +137,7 @@ async fn metrics(State(service): State<Arc<Service>>) -> Response {
     let witness = service.witness.lock();
     let size = witness.memory.last_seen().map_or(0, |last| last.size.get());
     let contradictions = witness.memory.contradictions().map_or(0, |it| it.len());
-    let stopped = u8::from(witness.stop_reason.is_some());
+    let stopped_flag = u8::from(witness.stop_reason.is_some());
     drop(witness);
     let mut text = format!(
         "# HELP tally_outside_witness_size Leaves in the largest tree cosigned.\n\
@@ -145,7 +145,7 @@ async fn metrics(State(service): State<Arc<Service>>) -> Response {
          tally_outside_witness_size {size}\n\
          # HELP tally_outside_witness_stopped 1 if it signs nothing until a person has checked it.\n\
          # TYPE tally_outside_witness_stopped gauge\n\
-         tally_outside_witness_stopped {stopped}\n\
+         tally_outside_witness_stopped {stopped_flag}\n\
          # HELP tally_outside_witness_contradictions Files of contradictions signed by the log.\n\
          # TYPE tally_outside_witness_contradictions gauge\n\
          tally_outside_witness_contradictions {contradictions}\n\

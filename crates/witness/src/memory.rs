@@ -119,13 +119,13 @@ impl Memory {
                 .ok_or(MemoryError::Damaged { file: CHECKPOINT })
         };
         let newest = read_if_any(&disk, CHECKPOINT)?.map(parse).transpose()?;
-        let remembered = size_and_root(newest.as_ref());
-        if remembered.size < signed.size
-            || (remembered.size == signed.size && remembered.root != signed.root)
+        let remembered_head = size_and_root(newest.as_ref());
+        if remembered_head.size < signed.size
+            || (remembered_head.size == signed.size && remembered_head.root != signed.root)
         {
             return Err(MemoryError::Older {
                 signed: signed.size,
-                remembered: remembered.size,
+                remembered: remembered_head.size,
             });
         }
         Ok(Self {

@@ -100,11 +100,11 @@ impl WitnessService {
 
 /// Adds the own line to the checkpoint, in place of a line of the same key. If there is no room, other
 /// lines are dropped, because the stored checkpoint must have the own line.
-fn with_own_line(signed: &SignedCheckpoint, own: &SignatureLine) -> SignedCheckpoint {
-    let cosigned = SignedCheckpoint::new(signed.checkpoint().clone(), own.clone());
+fn with_own_line(signed: &SignedCheckpoint, own_line: &SignatureLine) -> SignedCheckpoint {
+    let cosigned = SignedCheckpoint::new(signed.checkpoint().clone(), own_line.clone());
     let lines = signed.lines().iter();
     lines
-        .filter(|line| !(line.name == own.name && line.id == own.id))
+        .filter(|line| !(line.name == own_line.name && line.id == own_line.id))
         .take(tlog::MAX_SIGNATURES.saturating_sub(1))
         .cloned()
         .fold(cosigned, SignedCheckpoint::with_line)

@@ -61,7 +61,8 @@ fn watcher_panels() -> [Panel; 8] {
 
 /// For the room from which the night is run.
 fn night() -> Dashboard {
-    let reported = "max(sum by (instance) (tally_units{job=\"tally\", standing!=\"silent\"}))";
+    let reported_query =
+        "max(sum by (instance) (tally_units{job=\"tally\", standing!=\"silent\"}))";
     let reports_per_minute =
         "max(sum by (instance) (delta(tally_units{job=\"tally\", standing!=\"silent\"}[5m]))) / 5";
     let longest_wait = "max(tally_clock_timestamp_seconds{job=\"tally\"} - tally_receipts_pending_since_timestamp_seconds{job=\"tally\"} and tally_receipts_pending{job=\"tally\"} > 0 and tally_raft_has_leader{job=\"tally\"} == 1) or 0 * (max(tally_raft_has_leader{job=\"tally\"}) == 1)";
@@ -76,7 +77,7 @@ fn night() -> Dashboard {
             )
             .unit("percentunit")
             .decimals(1),
-            Panel::stat(["Precincts reported", "Precincts with a report. The number only rises."], reported),
+            Panel::stat(["Precincts reported", "Precincts with a report. The number only rises."], reported_query),
             Panel::stat(["Precincts a minute", "Over the last five minutes. It is 0 before and after the rush."], reports_per_minute)
                 .decimals(1),
             Panel::stat(

@@ -32,8 +32,7 @@ pub fn generated(root: &Path) -> anyhow::Result<Vec<(PathBuf, String)>> {
 /// Writes one rule file per dashboard into `folder`, each expression as a recording rule.
 pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
     for path in dashboard_files(root)? {
-        let rule =
-            |(n, expr)| json!({ "record": format!("dashboard:expression_{n}"), "expr": expr });
+        let rule = |(number, expr)| json!({ "record": format!("dashboard:expression_{number}"), "expr": expr });
         let rules: Vec<Value> = expressions(&path)?.iter().enumerate().map(rule).collect();
         ensure!(!rules.is_empty(), "`{}` has no expressions", path.display());
         let name = path.file_stem().unwrap_or_default().to_string_lossy();

@@ -58,31 +58,34 @@ pub(crate) fn run(shell: &Shell, options: &Options) -> anyhow::Result<()> {
         [] => Check::value_variants(),
         named => named,
     };
-    let began = Instant::now();
-    let mut passed = 0;
-    let mut failed = Vec::new();
+    let started = Instant::now();
+    let mut passed_count = 0;
+    let mut failed_checks = Vec::new();
     for check in checks {
-        anstream::eprintln!("\n== lint {check} ({} s)", began.elapsed().as_secs());
+        anstream::eprintln!("\n== lint {check} ({} s)", started.elapsed().as_secs());
         match check.run(shell, &options.packages) {
-            Ok(()) => passed += 1,
+            Ok(()) => passed_count += 1,
             Err(error) if error.is::<Unavailable>() && shell.var_os("TALLY_STRICT").is_none() => {
                 anstream::eprintln!("skipped: {error}");
             }
             Err(error) => {
                 anstream::eprintln!("error: {error:#}");
-                failed.push(check.to_string());
+                failed_checks.push(check.to_string());
             }
         }
     }
-    let seconds = began.elapsed().as_secs();
+    let seconds = started.elapsed().as_secs();
     let total = checks.len();
-    anstream::eprintln!("\nlint: {passed} of {total} checks passed in {seconds} s");
+    anstream::eprintln!("\nlint: {passed_count} of {total} checks passed in {seconds} s");
     ensure!(
-        failed.is_empty(),
+        failed_checks.is_empty(),
         "to repeat the failed checks, run `./ops/lint {}`; `./ops/lint --fix` fixes the format and simple findings",
-        failed.join(" ")
+        failed_checks.join(" ")
     );
-    ensure!(passed > 0, "this machine can run none of these checks");
+    ensure!(
+        passed_count > 0,
+        "this machine can run none of these checks"
+    );
     Ok(())
 }
 

@@ -128,7 +128,7 @@ impl Panel {
     }
 
     fn json(&self, id: usize, (x, y): (u64, u64)) -> Value {
-        let (w, h) = self.size;
+        let (width, height) = self.size;
         let is_table = self.kind == PanelKind::Table;
         let targets = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
             json!({
@@ -149,7 +149,7 @@ impl Panel {
             },
             "title": self.title,
             "description": self.description,
-            "gridPos": { "x": x, "y": y, "w": w, "h": h },
+            "gridPos": { "x": x, "y": y, "w": width, "h": height },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
             "fieldConfig": { "defaults": self.field_defaults(), "overrides": self.column_overrides() },
             "options": match self.kind {
@@ -192,9 +192,10 @@ impl Panel {
             json!({ "matcher": matcher, "properties": properties })
         };
         let hide = json!([{ "id": "custom.hidden", "value": true }]);
-        let hidden = ["Time", "job", "__name__"].map(|column| by_name(column, hide.clone()));
+        let hidden_columns =
+            ["Time", "job", "__name__"].map(|column| by_name(column, hide.clone()));
         let legends = self.queries.iter().map(|query| query.legend);
-        let named = legends.zip('A'..='Z').map(|(legend, ref_id)| {
+        let named_legends = legends.zip('A'..='Z').map(|(legend, ref_id)| {
             let (name, unit) = legend.split_once('|').unwrap_or((legend, "locale"));
             let title = json!({ "id": "displayName", "value": name });
             let unit = json!({ "id": "unit", "value": unit });
@@ -203,7 +204,11 @@ impl Panel {
         let url = "http://127.0.0.1:7310/runbooks/${__value.raw}";
         let link = json!({ "title": "What to do", "url": url, "targetBlank": true });
         let runbook = by_name("alertname", json!([{ "id": "links", "value": [link] }]));
-        hidden.into_iter().chain(named).chain([runbook]).collect()
+        hidden_columns
+            .into_iter()
+            .chain(named_legends)
+            .chain([runbook])
+            .collect()
     }
 }
 
@@ -214,15 +219,15 @@ impl Dashboard {
         let mut y = 0;
         let mut row_height = 0;
         let panels = self.panels.iter().enumerate().map(|(index, panel)| {
-            let (w, h) = panel.size;
-            if x + w > GRID_WIDTH {
+            let (width, height) = panel.size;
+            if x + width > GRID_WIDTH {
                 x = 0;
                 y += row_height;
                 row_height = 0;
             }
             let position = (x, y);
-            row_height = row_height.max(h);
-            x += w;
+            row_height = row_height.max(height);
+            x += width;
             panel.json(index + 1, position)
         });
         let panels: Vec<Value> = panels.collect();

@@ -63,7 +63,7 @@ struct Run<'r> {
     options: &'r Options,
     /// The folder of the built programs.
     bin_folder: PathBuf,
-    began: Instant,
+    started: Instant,
     summary: Summary,
 }
 
@@ -76,7 +76,7 @@ pub(crate) fn run(shell: &Shell, options: &Options) -> anyhow::Result<()> {
         options,
         summary: Summary::new(shell, bin_folder.join("test-reports"))?,
         bin_folder,
-        began: Instant::now(),
+        started: Instant::now(),
     };
     run.set_variables()?;
     let changes = Changes::read(shell, options)?;
@@ -162,14 +162,14 @@ impl Run<'_> {
         if filter.is_empty() {
             return Ok(None);
         }
-        let began = self.print_heading("tools and build");
+        let started = self.print_heading("tools and build");
         self.mode.install_tools(shell, &filter, self.options.list)?;
         let targets = targets::of(shell, self.mode, &filter)?;
         let choice = ChosenTests::new(shell, self.mode, targets, &filter)?;
         if !self.options.list {
             choice.build_programs(shell)?;
         }
-        self.summary.add_step("tools and build", began, true);
+        self.summary.add_step("tools and build", started, true);
         self.summary.notes.extend(choice.remarks.iter().cloned());
         self.summary.skipped.clone_from(&choice.skipped);
         Ok(Some(choice))
@@ -268,10 +268,11 @@ impl Run<'_> {
         let xtask = std::env::current_exe()?;
         let command = if self.options.lint || self.mode == Mode::Ci {
             // Linux may share the cores among sessions first, so the lint gets its own, with the lowest priority.
-            let idle = "echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 \"$0\" lint";
+            let idle_script =
+                "echo 19 2>/dev/null >/proc/self/autogroup; exec chrt --idle 0 \"$0\" lint";
             cmd!(
                 shell,
-                "setsid setpriv --pdeathsig TERM sh -c {idle} {xtask}"
+                "setsid setpriv --pdeathsig TERM sh -c {idle_script} {xtask}"
             )
         } else if self.mode == Mode::Quick && !changes.crates_to_lint.is_empty() {
             let packages = changes
@@ -287,16 +288,16 @@ impl Run<'_> {
 
     /// The run continues after a failed step.
     fn step(&mut self, name: &str, work: impl FnOnce(&Shell) -> anyhow::Result<()>) {
-        let began = self.print_heading(name);
+        let started = self.print_heading(name);
         let result = work(self.shell);
         if let Err(error) = &result {
             anstream::eprintln!("error: {error:#}");
         }
-        self.summary.add_step(name, began, result.is_ok());
+        self.summary.add_step(name, started, result.is_ok());
     }
 
     fn print_heading(&self, name: &str) -> Instant {
-        anstream::println!("\n== {name} ({} s)", self.began.elapsed().as_secs());
+        anstream::println!("\n== {name} ({} s)", self.started.elapsed().as_secs());
         Instant::now()
     }
 }

@@ -135,9 +135,9 @@ fn compare_dependencies(documented: &Dependencies, actual: &Dependencies) -> Vec
                 "`{name}` depends on `{extra}`, but docs/dev/dependencies.md has no arrow for that"
             ));
         }
-        for unused in documented.difference(actual) {
+        for unused_dependency in documented.difference(actual) {
             problems.push(format!(
-                "docs/dev/dependencies.md has an arrow from `{name}` to `{unused}`, which is not a dependency"
+                "docs/dev/dependencies.md has an arrow from `{name}` to `{unused_dependency}`, which is not a dependency"
             ));
         }
     }

@@ -87,8 +87,8 @@ impl InitialMembers {
                 node.incarnation
             )));
         }
-        let admitted = core.disk.membership.admit(self.hash());
-        admitted.map_err(|error| to_status(core, &error))
+        let admission = core.disk.membership.admit(self.hash());
+        admission.map_err(|error| to_status(core, &error))
     }
 
     /// Founds the cluster, unless that was done before. Returns the highest rule level that every member supports. It
@@ -102,8 +102,8 @@ impl InitialMembers {
         let hash = self.hash();
         let is_founded = core.is_initialized();
         if !is_founded {
-            let agreed = core.disk.membership.agree(hash);
-            agreed.map_err(|error| to_status(core, &error))?;
+            let agreement = core.disk.membership.agree(hash);
+            agreement.map_err(|error| to_status(core, &error))?;
         }
         let peers = self.0.iter();
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
@@ -127,8 +127,8 @@ impl InitialMembers {
         if !is_founded {
             tracing::info!(members = self.0.len(), "founding the cluster");
             core.disk.allowed_builds.mark_up_to_date();
-            let founded = core.replica.initialize(self.0.clone()).await;
-            founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
+            let init_result = core.replica.initialize(self.0.clone()).await;
+            init_result.map_err(|error| Status::failed_precondition(error.to_string()))?;
         }
         Ok(level)
     }
@@ -141,8 +141,8 @@ pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
             "this node belongs to a cluster already; a node that lost its directory must be replaced",
         ));
     }
-    let agreed = core.disk.membership.agree(members_hash);
-    agreed.map_err(|error| to_status(core, &error))?;
+    let agreement = core.disk.membership.agree(members_hash);
+    agreement.map_err(|error| to_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
     core.disk.allowed_builds.mark_up_to_date();
     Ok(())

@@ -99,12 +99,13 @@ fn check_all_signed(
     // The number of authorities that the remaining versions were already checked against.
     let mut tried_count = 0;
     while !unverified.is_empty() {
-        let untried = authorities.get(tried_count..).unwrap_or_default();
-        let (signed, rest): (Vec<_>, Vec<_>) = unverified.into_iter().partition(|note| {
-            let mut untried = untried.iter();
-            untried.any(|version| version.check_endorsement(note).is_ok())
-        });
-        unverified = rest;
+        let untried_authorities = authorities.get(tried_count..).unwrap_or_default();
+        let (signed, still_unverified): (Vec<_>, Vec<_>) =
+            unverified.into_iter().partition(|note| {
+                let mut untried_authorities = untried_authorities.iter();
+                untried_authorities.any(|version| version.check_endorsement(note).is_ok())
+            });
+        unverified = still_unverified;
         tried_count = authorities.len();
         let Some(unverified_note) = unverified.first() else {
             return Ok(());
@@ -133,9 +134,8 @@ fn same_authority(one: &Manifest, other: &Manifest) -> bool {
 }
 
 fn parse_manifest(note: &SignedNote) -> Result<Manifest, Status> {
-    let leaf = receipt::Leaf::parse(note).map_err(|malformed| {
-        Status::invalid_argument(format!("a manifest of the bundle: {malformed}"))
-    })?;
+    let leaf = receipt::Leaf::parse(note)
+        .map_err(|error| Status::invalid_argument(format!("a manifest of the bundle: {error}")))?;
     let manifest = leaf.manifest().cloned();
     manifest.ok_or_else(|| Status::invalid_argument("a note of the bundle is not a manifest"))
 }

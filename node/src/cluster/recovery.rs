@@ -76,8 +76,8 @@ pub(crate) fn check(
     let note = bundle
         .manifests
         .iter()
-        .find(|bundled| bundled.note.text_hash() == *version.hash())
-        .map(|bundled| bundled.note.bytes().to_vec())
+        .find(|bundled_manifest| bundled_manifest.note.text_hash() == *version.hash())
+        .map(|bundled_manifest| bundled_manifest.note.bytes().to_vec())
         .ok_or_else(|| Status::invalid_argument("the recovering version is not in the bundle"))?;
     let amendments = bundle.lost_amendments(&election).into_iter();
     Ok(RecoveryPlan {
@@ -118,7 +118,7 @@ impl RecoveryPlan {
             };
         }
         let (leaf, note) = Leaf::parse_entry(&entry)
-            .map_err(|malformed| conflict(&format!("it is not a valid leaf: {malformed}")))?;
+            .map_err(|error| conflict(&format!("it is not a valid leaf: {error}")))?;
         if note.is_none() {
             return Err(conflict("no earlier leaf derives it"));
         }
@@ -147,12 +147,12 @@ impl RecoveryPlan {
     pub(crate) async fn finish(
         &self,
         core: &Arc<Core>,
-        imported: TreeSize,
+        imported_size: TreeSize,
         level: RuleLevel,
     ) -> Result<Outcome, Status> {
         // The stream of a caller that is interrupted just ends. A refused version would raise the level too, and the
         // remaining leaves would then meet rules that may refuse them.
-        if imported != self.recovered.size {
+        if imported_size != self.recovered.size {
             return Err(Status::invalid_argument(
                 "there are fewer leaves than the recovering version names",
             ));

@@ -107,8 +107,8 @@ impl PeerClocks {
     /// The current times of the peers that were heard lately.
     pub(crate) fn times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
         let samples = self.samples.values();
-        let fresh = samples.filter(move |sample| sample.age(uptime) <= MAX_ANSWER_AGE);
-        fresh.map(move |sample| sample.time_at(uptime))
+        let fresh_samples = samples.filter(move |sample| sample.age(uptime) <= MAX_ANSWER_AGE);
+        fresh_samples.map(move |sample| sample.time_at(uptime))
     }
 
     /// The cluster's time, by the table at the head of this file.
@@ -140,21 +140,21 @@ mod tests {
     }
 
     /// Each message is the second in which it arrives, the peer, the peer's error and this node's error. `expected` is
-    /// the error of the cluster's time in second 100, when this node's error is `own`.
+    /// the error of the cluster's time in second 100, when this node's error is `own_error`.
     #[track_caller]
-    fn check(messages: &[(u64, u64, i64, i64)], own: i64, expected: Option<i64>) {
+    fn check(messages: &[(u64, u64, i64, i64)], own_error: i64, expected: Option<i64>) {
         let mut clocks = PeerClocks::default();
-        for &(second, peer, error, own) in messages {
+        for &(second, peer, error, own_error) in messages {
             let peer_time = UnixSeconds::new(clock(second, error).as_secs());
             clocks.record(
                 peer,
                 peer_time,
-                clock(second, own),
+                clock(second, own_error),
                 Duration::from_secs(second),
             );
         }
         assert_eq!(
-            clocks.cluster_time(clock(100, own), Duration::from_secs(100)),
+            clocks.cluster_time(clock(100, own_error), Duration::from_secs(100)),
             expected.map(|error| clock(100, error))
         );
     }
@@ -217,10 +217,13 @@ mod tests {
     #[test]
     fn cluster_time_keeps_the_milliseconds_of_a_right_clock() {
         let mut clocks = PeerClocks::default();
-        let own = Duration::from_millis(9_750);
+        let own_time = Duration::from_millis(9_750);
         for peer in [2, 3] {
-            clocks.record(peer, UnixSeconds::new(9), own, Duration::ZERO);
+            clocks.record(peer, UnixSeconds::new(9), own_time, Duration::ZERO);
         }
-        assert_eq!(clocks.cluster_time(own, Duration::ZERO), Some(own));
+        assert_eq!(
+            clocks.cluster_time(own_time, Duration::ZERO),
+            Some(own_time)
+        );
     }
 }

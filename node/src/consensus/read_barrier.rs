@@ -17,9 +17,11 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 /// same reason as in `Core::read_with`.
 pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
-        let asked_at = core.uptime();
+        let requested_at = core.uptime();
         match timeout(TIMEOUT, catch_up(core)).await {
-            Ok(result) => result.inspect(|()| core.observations().record_confirmation(asked_at)),
+            Ok(result) => {
+                result.inspect(|()| core.observations().record_confirmation(requested_at))
+            }
             Err(_elapsed) => Err(replica::Error::Unavailable {
                 what: "no leader confirmed the state within a second",
             }),
@@ -33,12 +35,14 @@ async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
             let index = core.peers.read_index(leader).await?;
             core.observations().record_leader(index, core.uptime());
             let mut applied = core.replica.applied_watch();
-            let reached = applied
+            let wait_result = applied
                 .wait_for(|progress| progress.log_index >= Some(index))
                 .await;
-            reached.map(drop).map_err(|_ended| replica::Error::Fatal {
-                what: "consensus has ended".to_owned(),
-            })
+            wait_result
+                .map(drop)
+                .map_err(|_ended| replica::Error::Fatal {
+                    what: "consensus has ended".to_owned(),
+                })
         }
         result => result.inspect(|()| {
             let committed = core.replica.read_status(|status| status.committed);

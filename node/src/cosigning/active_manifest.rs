@@ -149,8 +149,8 @@ impl ActiveManifest {
             return CheckpointLevel::Final;
         }
         let nodes = self.nodes().iter();
-        let cosigned = nodes.filter(|node| self.is_signed_by(signed, &node.cosigner));
-        if cosigned.count() >= self.manifest.final_quorum() {
+        let cosigning_nodes = nodes.filter(|node| self.is_signed_by(signed, &node.cosigner));
+        if cosigning_nodes.count() >= self.manifest.final_quorum() {
             CheckpointLevel::Witnessable
         } else {
             CheckpointLevel::Majority
@@ -177,10 +177,10 @@ mod tests {
         let ordinals: Vec<u64> = active.nodes().iter().map(|node| node.ordinal).collect();
         let signed = |nodes: &[u64]| fixture.checkpoint(TreeSize::new(7), EMPTY_ROOT, nodes);
         for count in 0..=ordinals.len() {
-            let enough = count > ordinals.len() / 2;
+            let is_majority = count > ordinals.len() / 2;
             assert_eq!(
                 active.has_quorum(&signed(&ordinals[..count])),
-                enough,
+                is_majority,
                 "{count}"
             );
         }
@@ -189,8 +189,8 @@ mod tests {
             id: tlog::KeyId::from_bytes([7; 4]),
             body: vec![7; 2_428],
         };
-        let crowded = signed(&ordinals).with_line(stranger);
-        assert_eq!(active.retain_known_lines(crowded), signed(&ordinals));
+        let with_stranger = signed(&ordinals).with_line(stranger);
+        assert_eq!(active.retain_known_lines(with_stranger), signed(&ordinals));
         // The lines of all nodes do not replace an outside witness.
         assert_eq!(
             active.level_of(&signed(&ordinals)),

@@ -90,8 +90,8 @@ pub(crate) fn parse_response(response: &CosignResponse) -> Option<CosignAnswer> 
 
 async fn wait_flushed(core: &Core, size: TreeSize) -> bool {
     let mut flushed = core.replica.flushed_watch();
-    let reached = flushed.wait_for(|flushed| *flushed >= size.get());
-    matches!(timeout(DISK_TIMEOUT, reached).await, Ok(Ok(_)))
+    let flush_wait = flushed.wait_for(|flushed| *flushed >= size.get());
+    matches!(timeout(DISK_TIMEOUT, flush_wait).await, Ok(Ok(_)))
 }
 
 /// Reads everything that the decision needs from the state and the disk in one step, because this runs for every

@@ -132,8 +132,8 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 Some(last)
             }
         };
-        let stopped = stop.read_checksummed()?;
-        let stopped = stopped.as_deref().map(CosigningStop::parse);
+        let stored_stop = stop.read_checksummed()?;
+        let stored_stop = stored_stop.as_deref().map(CosigningStop::parse);
         Ok(Self {
             key,
             origin,
@@ -143,7 +143,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 line: None,
                 flush_start: None,
                 signed_at: None,
-                stopped,
+                stopped: stored_stop,
             }),
         })
     }
@@ -176,20 +176,20 @@ impl<F: ChecksummedFile> Cosigner<F> {
             }
         };
         let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
-        let own = OwnRoots {
+        let own_roots = OwnRoots {
             at_asked: own_root(tree.size)?,
             at_signed: at_last,
         };
-        match gate::consider(last.as_ref(), &tree, &own, &clocks) {
+        match gate::consider(last.as_ref(), &tree, &own_roots, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
                 warn_of_clock(clock);
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
                 // directory was then replaced, the node could sign another root for the same size.
                 if last != Some(state) {
                     self.memory.lock().flush_start = Some(Instant::now());
-                    let flushed = files.state.overwrite_checksummed(&state.to_text());
+                    let write_result = files.state.overwrite_checksummed(&state.to_text());
                     self.memory.lock().flush_start = None;
-                    flushed?;
+                    write_result?;
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
                 // one round is lost, but there is never a second root for this size.
@@ -305,11 +305,11 @@ fn warn_of_clock(clock: ClockStatus) {
 }
 
 /// The clocks for the gate: this node's own, and the upper median of all clocks.
-pub fn clocks(own: UnixSeconds, mut peer_times: Vec<UnixSeconds>) -> Clocks {
-    peer_times.push(own);
+pub fn clocks(own_time: UnixSeconds, mut peer_times: Vec<UnixSeconds>) -> Clocks {
+    peer_times.push(own_time);
     Clocks {
-        own,
-        median: gate::upper_median(&mut peer_times).unwrap_or(own),
+        own: own_time,
+        median: gate::upper_median(&mut peer_times).unwrap_or(own_time),
     }
 }
 
@@ -337,14 +337,20 @@ mod tests {
         Cosigner::open(key, origin, (state, stop), is_new_directory)
     }
 
-    fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> SignOutcome {
+    fn ask(cosigner: &Cosigner, size: u64, requested_root: Hash) -> SignOutcome {
         let tree = ProposedHead {
             size: TreeSize::new(size),
-            root: asked_root,
+            root: requested_root,
         };
-        let own = |size| Ok(Some(root(size)));
+        let own_root = |size| Ok(Some(root(size)));
         cosigner
-            .sign_if_allowed(tree, TreeSize::new(50), own, clocks(NOW, vec![NOW]), |_| {})
+            .sign_if_allowed(
+                tree,
+                TreeSize::new(50),
+                own_root,
+                clocks(NOW, vec![NOW]),
+                |_| {},
+            )
             .unwrap()
     }
 
@@ -375,8 +381,11 @@ mod tests {
     fn nothing_beyond_this_nodes_own_disk_is_signed() {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
-        let beyond = ask(&cosigner, 51, root(TreeSize::new(51)));
-        assert!(matches!(beyond, SignOutcome::Declined(Decision::NotYet)));
+        let outcome_beyond_tree = ask(&cosigner, 51, root(TreeSize::new(51)));
+        assert!(matches!(
+            outcome_beyond_tree,
+            SignOutcome::Declined(Decision::NotYet)
+        ));
         assert!(matches!(
             ask(&cosigner, 50, root(TreeSize::new(50))),
             SignOutcome::Signed(_)

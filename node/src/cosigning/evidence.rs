@@ -143,11 +143,11 @@ mod tests {
         (folder, metrics, evidence)
     }
 
-    /// The number of files in the folder whose names begin with `beginning`.
-    fn saved_files(evidence: &Evidence, beginning: &str) -> usize {
+    /// The number of files in the folder whose names begin with `prefix`.
+    fn saved_files(evidence: &Evidence, prefix: &str) -> usize {
         let files = std::fs::read_dir(&evidence.folder).unwrap();
         let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
-        names.filter(|name| name.starts_with(beginning)).count()
+        names.filter(|name| name.starts_with(prefix)).count()
     }
 
     #[test]

@@ -283,8 +283,8 @@ fn receive_checkpoint<T: Tables>(
 ) -> Result<bool, Fault> {
     let size = signed.checkpoint().size;
     let root = signed.checkpoint().root;
-    let known = core.disk.checkpoints.at_size(size).unwrap_or_default();
-    if known.is_some_and(|known| known == signed) {
+    let stored = core.disk.checkpoints.at_size(size).unwrap_or_default();
+    if stored.is_some_and(|stored| stored == signed) {
         return Ok(true);
     }
     let Some(active) = core.manifests.at(view, size)? else {
@@ -312,7 +312,7 @@ fn receive_checkpoint<T: Tables>(
 fn end_this_node(core: &Core, evidence: StaleEvidence) {
     match evidence {
         StaleEvidence::Signed(reason) => exclude_this_node(core, &reason),
-        StaleEvidence::Hearsay(error) => {
+        StaleEvidence::Unproven(error) => {
             core.disk.membership.stop_taking_part();
             core.fatal.set(error);
         }
@@ -354,8 +354,8 @@ fn store_checkpoint<T: Tables>(
         Ok(InsertResult::Known) => Ok(false),
         Err(InsertError::Contradiction { size }) => {
             core.metrics.root_mismatch.increment();
-            let known = log_if_unreadable(checkpoints.at_size(size));
-            let mut pair = known.iter().chain([&signed]);
+            let stored = log_if_unreadable(checkpoints.at_size(size));
+            let mut pair = stored.iter().chain([&signed]);
             let result = pair.try_for_each(|head| tree_heads::evaluate(core, view, head).map(drop));
             let reason = "two checkpoints of one size with different roots are published";
             core.stop_cosigning(StopKind::TwoCheckpoints, reason);

@@ -36,12 +36,12 @@ pub(crate) async fn run(core: Arc<Core>) {
         let checkpoint = newest.borrow_and_update().clone();
         let leads = status.borrow_and_update().role == Role::Leader;
         let to_send = checkpoint.filter(|_| leads);
-        let due = to_send.and_then(|checkpoint| transfers.send_due(&core, &checkpoint));
+        let next_send_at = to_send.and_then(|checkpoint| transfers.send_due(&core, &checkpoint));
         tokio::select! {
             changed = newest.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
-            Some(result) = transfers.sending.join_next() => transfers.finish(result),
-            () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {}
+            Some(result) = transfers.sends.join_next() => transfers.finish(result),
+            () = sleep_until(next_send_at.unwrap_or_else(Instant::now)), if next_send_at.is_some() => {}
         }
     }
 }
@@ -53,26 +53,26 @@ const FLUSH_PAUSE: Duration = Duration::from_secs(1);
 /// explains why.
 pub(crate) async fn flush(core: Arc<Core>) {
     let written = Notify::new();
-    let writing = async {
+    let write_loop = async {
         loop {
             core.disk.checkpoints.wait_for_insert().await;
             run_disk_io(&core, Checkpoints::write).await;
             written.notify_one();
         }
     };
-    let flushing = async {
+    let flush_loop = async {
         loop {
             written.notified().await;
             sleep(FLUSH_PAUSE).await;
             run_disk_io(&core, Checkpoints::flush).await;
         }
     };
-    tokio::select! { () = writing => {}, () = flushing => {} }
+    tokio::select! { () = write_loop => {}, () = flush_loop => {} }
 }
 
 async fn run_disk_io(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
-    let working = core.run_blocking(move |core| work(&core.disk.checkpoints));
-    if let Ok(Err(error)) = working.await {
+    let task = core.run_blocking(move |core| work(&core.disk.checkpoints));
+    if let Ok(Err(error)) = task.await {
         tracing::error!(%error, "the published checkpoints could not be written to disk");
         core.fail_on_disk_error(&error);
     }
@@ -81,7 +81,7 @@ async fn run_disk_io(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>)
 /// The checkpoint that each node has, and the transfers in progress: at most one for each node.
 #[derive(Default)]
 struct Transfers {
-    sending: JoinSet<(u64, Option<Arc<SignedCheckpoint>>)>,
+    sends: JoinSet<(u64, Option<Arc<SignedCheckpoint>>)>,
     deliveries: BTreeMap<u64, Delivery>,
     /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
     grace_deadlines: BTreeMap<u64, (TreeSize, Instant)>,
@@ -104,7 +104,7 @@ impl Transfers {
         core: &Arc<Core>,
         checkpoint: &Arc<SignedCheckpoint>,
     ) -> Option<Instant> {
-        let mut due: Option<Instant> = None;
+        let mut next_send_at: Option<Instant> = None;
         let peers = core.other_members();
         let is_small = peers.len() < SMALL_CLUSTER;
         let now = Instant::now();
@@ -138,7 +138,9 @@ impl Transfers {
                         now
                     };
                     if newest.is_some() && now < send_at {
-                        due = Some(due.map_or(send_at, |due| due.min(send_at)));
+                        next_send_at = Some(
+                            next_send_at.map_or(send_at, |next_send_at| next_send_at.min(send_at)),
+                        );
                         continue;
                     }
                 }
@@ -147,7 +149,7 @@ impl Transfers {
             self.deliveries.insert(peer, Delivery::InFlight);
             let core = Arc::clone(core);
             let checkpoint = Arc::clone(checkpoint);
-            self.sending.spawn(async move {
+            self.sends.spawn(async move {
                 let bytes = checkpoint.to_bytes().into();
                 if core.peers.publish(peer, bytes).await.is_ok() {
                     return (peer, Some(checkpoint));
@@ -156,7 +158,7 @@ impl Transfers {
                 (peer, None)
             });
         }
-        due
+        next_send_at
     }
 
     fn finish(&mut self, result: Result<(u64, Option<Arc<SignedCheckpoint>>), JoinError>) {

@@ -56,10 +56,10 @@ pub(crate) async fn find(
     leaf: LeafIndex,
     level: ReceiptLevel,
 ) -> Result<ReceiptLookup, ReadError> {
-    let reading = core.read_with(ReadPriority::High, move |core, view| {
+    let lookup = core.read_with(ReadPriority::High, move |core, view| {
         build(core, view, leaf, level)
     });
-    reading.await
+    lookup.await
 }
 
 /// Like [`find`], from a state that is already being read.
@@ -76,11 +76,11 @@ pub(crate) fn build<T: Tables>(
         ReceiptLevel::Receipt => versions::activation_checkpoint(core, view, leaf, &entry)?,
         ReceiptLevel::Final => None,
     };
-    let covering = match activation {
+    let covering_checkpoint = match activation {
         Some(signed) => Ok(Some((signed.checkpoint().size, signed.to_bytes()))),
         None => core.disk.checkpoints.bytes_covering(leaf, level),
     };
-    let Some((size, checkpoint)) = log_if_unreadable(covering) else {
+    let Some((size, checkpoint)) = log_if_unreadable(covering_checkpoint) else {
         return Ok(ReceiptLookup::Pending);
     };
     if view.tree_size()? < size {

@@ -66,7 +66,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         let mut by_peer = gossip::round(core).await;
         let is_listed = |peer: &u64| nodes.iter().any(|node| node.ordinal == *peer);
         by_peer.retain(|peer, matches| is_listed(peer) && covers_whole_state(matches));
-        let compared = by_peer.len();
+        let compared_count = by_peer.len();
         let is_same = |matches: &&DigestMatches| matches.values().all(|is_equal| *is_equal);
         let equal_count = by_peer.values().filter(is_same).count();
         match core.state_agreement(nodes.len()) {
@@ -82,7 +82,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         if Instant::now() >= deadline {
             let peer_count = nodes.len().saturating_sub(1);
             let message = format!(
-                "its state could be compared with {compared} of the {peer_count} other nodes, and {equal_count} of them have the same"
+                "its state could be compared with {compared_count} of the {peer_count} other nodes, and {equal_count} of them have the same"
             );
             let advice =
                 "start the other nodes, upgrade them to this release, and give the order again";

@@ -80,7 +80,7 @@ pub(crate) async fn run(core: Arc<Core>) {
             repeat_at = Instant::now() + REPEAT_INTERVAL;
             continue;
         }
-        let idle = leads && late_rounds.rounds.is_empty() && open_sizes.is_empty();
+        let is_idle = leads && late_rounds.rounds.is_empty() && open_sizes.is_empty();
         tokio::select! {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
@@ -96,7 +96,7 @@ pub(crate) async fn run(core: Arc<Core>) {
             Some(_ended) = late_rounds.rounds.join_next() => {}
             Some(extended) = late_rounds.receiver.recv() => late_rounds.keep_if_newest(extended),
             () = sleep_until(late_rounds.due), if late_rounds.extended.is_some() => {}
-            () = sleep_until(repeat_at), if idle => {
+            () = sleep_until(repeat_at), if is_idle => {
                 repeat_at = Instant::now() + REPEAT_INTERVAL;
                 late_rounds.repeat_last_round(&core).await;
             }
@@ -209,8 +209,8 @@ impl LateRounds {
 
     fn keep_if_newest(&mut self, extended: ExtendedCheckpoint) {
         let size = |extended: &ExtendedCheckpoint| extended.signed.checkpoint().size;
-        let known = self.extended.as_ref().map(size);
-        if known <= Some(size(&extended)) {
+        let newest_size = self.extended.as_ref().map(size);
+        if newest_size <= Some(size(&extended)) {
             self.extended = Some(extended);
         }
     }
@@ -287,15 +287,15 @@ impl Round {
     async fn request_all(&mut self, core: &Arc<Core>, tree: ProposedHead, max_wait: Duration) {
         let active = Arc::clone(&self.active);
         let is_own = |node: &&NodeLine| node.ordinal == core.whoami.ordinal;
-        if let Some(own) = active.nodes().iter().find(is_own) {
+        if let Some(own_node) = active.nodes().iter().find(is_own) {
             let task_core = Arc::clone(core);
-            let ordinal = own.ordinal;
+            let ordinal = own_node.ordinal;
             let mut own_task =
                 tokio::spawn(
                     async move { cosign_request::handle(&task_core, ordinal, tree).await },
                 );
-            let name = own.id.to_string();
-            let key = own.cosigner.clone();
+            let name = own_node.id.to_string();
+            let key = own_node.cosigner.clone();
             // A timeout of zero would still wait for the timer's next millisecond.
             let own_answer = if max_wait.is_zero() {
                 None

@@ -65,10 +65,10 @@ impl PeerRecords {
     /// Records what the followers have acknowledged, if this node leads.
     pub(crate) fn record_acknowledged(&self, status: &ReplicaStatus) {
         let mut records = self.0.lock();
-        for (peer, matched) in &status.matched_indexes {
+        for (peer, matched_index) in &status.matched_indexes {
             let record = records.entry(*peer).or_default();
-            let acknowledged = status.committed.min(*matched).unwrap_or(0);
-            record.stored_index = record.stored_index.max(acknowledged);
+            let acknowledged_index = status.committed.min(*matched_index).unwrap_or(0);
+            record.stored_index = record.stored_index.max(acknowledged_index);
         }
     }
 
@@ -87,7 +87,7 @@ pub(crate) enum StaleEvidence {
     /// Its own signature proves it, so the directory is marked for good.
     Signed(String),
     /// One node says so. That ends this process, and marks nothing.
-    Hearsay(NodeError),
+    Unproven(NodeError),
 }
 
 /// Why the answer of the node with the ordinal `peer` shows that this directory is an old copy; `None` if it does not.
@@ -114,12 +114,12 @@ pub(crate) fn detect(
     }
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
     let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
-    let acknowledged = answer.caller_stored;
-    (log.tail_state() == TailState::Clean && own_end < acknowledged).then(|| {
-        StaleEvidence::Hearsay(NodeError::Identity {
+    let acknowledged_index = answer.caller_stored;
+    (log.tail_state() == TailState::Clean && own_end < acknowledged_index).then(|| {
+        StaleEvidence::Unproven(NodeError::Identity {
             what: format!(
                 "this data directory is an old copy, says the node with the ordinal {peer}: it has acknowledged log \
-                 entry {acknowledged}, and its log ends at {own_end}"
+                 entry {acknowledged_index}, and its log ends at {own_end}"
             ),
             advice: "if this machine was restored, replace the node with `tally cluster replace`; if not, the other \
                      node is wrong: stop that one, start this one, and replace that one",

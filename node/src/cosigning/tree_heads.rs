@@ -28,11 +28,11 @@ pub(crate) fn evaluate<T: Tables>(
     let Some(active) = active else {
         return Ok(None);
     };
-    let own = own_head(core, view, size)?;
+    let local_head = own_head(core, view, size)?;
     let keys = active.node_keys();
     let verdict = core
         .gossip()
-        .receive_head(&keys, own.as_ref(), head, core.uptime());
+        .receive_head(&keys, local_head.as_ref(), head, core.uptime());
     if let Some(verdict) = &verdict {
         if verdict.with_own_tree == Some(Comparison::Differs)
             && let Some(contradiction) = find_contradiction(core, view, &active, head)?
@@ -111,8 +111,8 @@ fn find_contradiction<T: Tables>(
     let keys: Vec<_> = nodes
         .flat_map(|node| [node.log_key, node.cosigner])
         .collect();
-    let beginning = TreePrefix { root, proof };
-    Ok(Contradiction::across_sizes(&keys, head, beginning, &larger))
+    let prefix = TreePrefix { root, proof };
+    Ok(Contradiction::across_sizes(&keys, head, prefix, &larger))
 }
 
 pub(super) fn warn_if_unreadable(

@@ -195,10 +195,10 @@ impl WitnessClient {
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
-        let waited = since.map(|since| core.uptime().saturating_sub(since));
+        let wait_time = since.map(|since| core.uptime().saturating_sub(since));
         let witness = proto::v1::node_activity::Witness {
             name: self.id.clone(),
-            waiting_seconds: waited.unwrap_or_default().as_secs(),
+            waiting_seconds: wait_time.unwrap_or_default().as_secs(),
             conflict: self.suspects_split_view,
         };
         core.observations()

@@ -261,11 +261,11 @@ mod tests {
         membership.admit(members(2)).unwrap();
         membership.agree(members(1)).unwrap_err();
         membership.agree(members(2)).unwrap();
-        let again = open();
-        again.admit(members(2)).unwrap();
-        again.agree(members(2)).unwrap();
-        again.admit(members(1)).unwrap_err();
-        again.agree(members(1)).unwrap_err();
+        let reopened = open();
+        reopened.admit(members(2)).unwrap();
+        reopened.agree(members(2)).unwrap();
+        reopened.admit(members(1)).unwrap_err();
+        reopened.agree(members(1)).unwrap_err();
     }
 
     #[test]

@@ -18,20 +18,22 @@ pub(super) fn check_headquarters(state: &RocksState) -> Result<(), Fault> {
 
 /// The kind of a stop whose file has only the sentence, by the beginnings of the reasons in earlier releases.
 pub(crate) fn stop_kind(reason: &str) -> StopKind {
-    let begins = |start: &str| reason.starts_with(start);
+    let has_prefix = |start: &str| reason.starts_with(start);
     match reason {
-        _ if begins("a majority of the nodes holds another state") => StopKind::OtherState,
-        _ if begins("a majority of the nodes holds another tree") => StopKind::OtherTree,
-        _ if begins("a majority of the nodes computes another root") => StopKind::OtherTree,
-        _ if begins("a majority has cosigned another root") => StopKind::OtherTree,
-        _ if begins("two checkpoints of one size with different roots") => StopKind::TwoCheckpoints,
-        _ if begins("its own tree no longer begins with the tree it signed") => {
+        _ if has_prefix("a majority of the nodes holds another state") => StopKind::OtherState,
+        _ if has_prefix("a majority of the nodes holds another tree") => StopKind::OtherTree,
+        _ if has_prefix("a majority of the nodes computes another root") => StopKind::OtherTree,
+        _ if has_prefix("a majority has cosigned another root") => StopKind::OtherTree,
+        _ if has_prefix("two checkpoints of one size with different roots") => {
+            StopKind::TwoCheckpoints
+        }
+        _ if has_prefix("its own tree no longer begins with the tree it signed") => {
             StopKind::TreeRewritten
         }
-        _ if begins("this node's own key has signed two histories") => StopKind::KeyMisused,
-        _ if begins("it has signed a tree of ") => StopKind::MemoryLost,
-        _ if begins("the snapshot this node was sent is wrong") => StopKind::SnapshotWrong,
-        _ if begins("the log `") => StopKind::LogReplaced,
+        _ if has_prefix("this node's own key has signed two histories") => StopKind::KeyMisused,
+        _ if has_prefix("it has signed a tree of ") => StopKind::MemoryLost,
+        _ if has_prefix("the snapshot this node was sent is wrong") => StopKind::SnapshotWrong,
+        _ if has_prefix("the log `") => StopKind::LogReplaced,
         _ => StopKind::Unknown,
     }
 }

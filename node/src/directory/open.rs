@@ -226,15 +226,15 @@ pub(crate) async fn check_with_members(
         .iter()
         .map(|(peer, answer)| (*peer, answer.rule_level));
     levels.try_for_each(|(peer, level)| check_release(peer, RuleLevel::new(level)))?;
-    let mut hearsay = None;
+    let mut unconfirmed_error = None;
     for (peer, answer) in &answers {
         match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
             Some(StaleEvidence::Signed(reason)) => return Err(disk.membership.exclude(&reason)),
-            Some(StaleEvidence::Hearsay(error)) => hearsay = Some(error),
+            Some(StaleEvidence::Unproven(error)) => unconfirmed_error = Some(error),
             None => {}
         }
     }
-    hearsay.map_or(Ok(()), Err)?;
+    unconfirmed_error.map_or(Ok(()), Err)?;
     for (_, answer) in answers {
         if let Ok(signed) = SignedBuildFreeze::parse(&answer.freeze) {
             let view = View::new(&*disk.state);
@@ -291,8 +291,8 @@ pub(crate) async fn start_replica(
         let log = Arc::clone(&log);
         let state = Arc::clone(&state);
         let transport = Arc::clone(transport);
-        let starting = consensus.spawn(replica::rocks::start(settings, log, state, transport));
-        match starting.await {
+        let start_task = consensus.spawn(replica::rocks::start(settings, log, state, transport));
+        match start_task.await {
             Ok(Ok(replica)) => return Ok(replica),
             Ok(Err(Error::Unavailable { .. })) if Instant::now() < deadline => {
                 tokio::time::sleep(RETRY_PAUSE).await;

@@ -22,7 +22,7 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
     }
     let checkpoints = &core.disk.checkpoints;
     let size_at_opening = checkpoints.first_size_since(opens).unwrap_or(size);
-    let mut early = Vec::new();
+    let mut early_reports = Vec::new();
     for unit in roster.units() {
         let report = view.head(&unit.id)?;
         let Some(report) = report.filter(|report| report.index.get() < size_at_opening.get())
@@ -35,14 +35,14 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
         if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
             && has_figures(view, &report)?
         {
-            early.push(EarlyReport {
+            early_reports.push(EarlyReport {
                 unit: unit.id.to_string(),
                 name: unit.name.clone(),
                 time: time.get(),
             });
         }
     }
-    Ok(early)
+    Ok(early_reports)
 }
 
 /// When a leaf was signed, as its signer states it.

@@ -89,7 +89,7 @@ pub(crate) async fn read(
     priority: ReadPriority,
     query: EffectQuery,
 ) -> Result<ActEffect, ReadError> {
-    let reading = core.read_tables(priority, move |core, tables| {
+    let lookup = core.read_tables(priority, move |core, tables| {
         let mut node = NodeFacts {
             now: core.clock.seconds(),
             early_reports: Vec::new(),
@@ -100,7 +100,7 @@ pub(crate) async fn read(
         }
         compute(tables, query, &node)
     });
-    reading.await
+    lookup.await
 }
 
 fn compute<T: Tables>(
@@ -424,8 +424,8 @@ fn list_units<B: Tables, A: Tables>(
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
     let changes = index.map(|index| after.unit_changes(index)).transpose()?;
-    let changed = changes.into_iter().flatten().map(|change| change.unit);
-    let units: BTreeSet<UnitId> = changed.chain(leaf.unit().cloned()).collect();
+    let changed_units = changes.into_iter().flatten().map(|change| change.unit);
+    let units: BTreeSet<UnitId> = changed_units.chain(leaf.unit().cloned()).collect();
     effect.unit_count = to_u64(units.len());
     for id in units.into_iter().take(MAX_UNITS) {
         let (standing_before, report_before) = unit_state(before, &id)?;

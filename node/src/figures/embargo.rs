@@ -15,12 +15,13 @@ pub(crate) fn status<T: Tables>(
     }
     let planned_release = view.planned_release_time()?;
     // A day that does not exist counts as past, so that the alert cannot stay silent.
-    let due = planned_release
+    let release_time = planned_release
         .as_ref()
         .map(|time| Moment::of_local(time).map_or(0, Moment::unix_seconds));
     Ok(Some(Embargo {
         expected: planned_release.map_or_else(String::new, |time| time.to_string()),
-        overdue_seconds: due.map_or(0, |due| now.get().saturating_sub(due)),
+        overdue_seconds: release_time
+            .map_or(0, |release_time| now.get().saturating_sub(release_time)),
         readers: u64::try_from(view.keys_of(Role::Reader)?.len()).unwrap_or(u64::MAX),
     }))
 }

@@ -117,11 +117,13 @@ pub(crate) async fn file(
         return Ok(file);
     }
     let source = Arc::clone(export_set);
-    let writing = blocking::run(move || {
+    let write_task = blocking::run(move || {
         let bytes = format.write_checked(&source.publication);
         bytes.map(CompressedBytes::new)
     });
-    let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
+    let written = write_task
+        .await
+        .map_err(|_panicked| ReadError::Interrupted)?;
     let file = written.map_err(|fault| report_failure(core, format, &fault))?;
     let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
     export_set.files.lock().insert(format, file.clone());
@@ -217,7 +219,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let Some(active) = core.manifests.current(view)? else {
         return Ok(None);
     };
-    let Some(generated) = Moment::from_unix(core.clock.seconds().get()) else {
+    let Some(generated_at) = Moment::from_unix(core.clock.seconds().get()) else {
         return Ok(None);
     };
     let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
@@ -238,7 +240,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let info = PublicationInfo {
         issuer,
         day,
-        generated,
+        generated: generated_at,
         build: format!("tally {}", files::VERSION),
     };
     Publication::of(view, info)

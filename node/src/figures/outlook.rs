@@ -99,8 +99,8 @@ fn count_open_units(
     roster: &Roster,
     open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
-    let listed = outlook.questions.iter().map(|it| (&it.unit, it.reason));
-    let mut reasons: BTreeMap<&UnitId, OpenReason> = listed.collect();
+    let unit_reasons = outlook.questions.iter().map(|it| (&it.unit, it.reason));
+    let mut reasons: BTreeMap<&UnitId, OpenReason> = unit_reasons.collect();
     let in_area = open_units.unit_inputs().filter(|it| match &outlook.area {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
@@ -234,7 +234,7 @@ mod tests {
         let progress = summary.progress();
         assert_eq!(statewide.questions["held"], progress.under_review);
         assert_eq!(statewide.questions["silent"], progress.not_reported);
-        let listed = u64::try_from(statewide.units.len()).unwrap();
-        assert!(listed < progress.under_review, "some have no effect");
+        let listed_count = u64::try_from(statewide.units.len()).unwrap();
+        assert!(listed_count < progress.under_review, "some have no effect");
     }
 }

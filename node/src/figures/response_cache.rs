@@ -164,7 +164,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn newest_never_answers_with_a_state_from_before_the_call() {
         let tree = Tree::default();
-        let begun = Instant::now();
+        let started = Instant::now();
         for size in 1..=20 {
             tree.size.set(size);
             assert!(tree.get(SHORT).await >= size);
@@ -172,20 +172,20 @@ mod tests {
             assert!(tree.get(SHORT).await >= size);
         }
         assert_eq!(tree.computations.get(), 20);
-        assert!(begun.elapsed() >= MIN_GAP * 19, "{:?}", begun.elapsed());
+        assert!(started.elapsed() >= MIN_GAP * 19, "{:?}", started.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
     async fn making_answers_takes_a_small_part_of_the_time_however_long_one_takes() {
         let tree = Tree::default();
-        let long = Duration::from_secs(1);
-        let begun = Instant::now();
+        let long_time = Duration::from_secs(1);
+        let started = Instant::now();
         for size in 1..=20 {
             tree.size.set(size);
-            tree.get(long).await;
+            tree.get(long_time).await;
         }
-        let min_elapsed = long * PAUSE_FACTOR * (tree.computations.get() - 1);
-        assert!(begun.elapsed() >= min_elapsed, "{:?}", begun.elapsed());
+        let min_elapsed = long_time * PAUSE_FACTOR * (tree.computations.get() - 1);
+        assert!(started.elapsed() >= min_elapsed, "{:?}", started.elapsed());
     }
 
     #[tokio::test(start_paused = true)]

@@ -86,8 +86,8 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
         let is_shown =
             night.visibility == Visibility::Everything || unit_summary.release == Release::Released;
         let impossible = u64::from(unit_summary.is_impossible && is_shown);
-        let held = u64::from(unit_summary.standing == Standing::UnderReview);
-        if impossible + held == 0 {
+        let under_review = u64::from(unit_summary.standing == Standing::UnderReview);
+        if impossible + under_review == 0 {
             continue;
         }
         total_impossible += impossible;
@@ -103,7 +103,7 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
             .filter(|area| area.id == night.roster.area_of(unit_summary.unit));
         let districts = snapshot.districts.iter_mut();
         for area in own_areas.chain(districts.filter(|area| Some(area.id.as_str()) == district)) {
-            area.units_held += held;
+            area.units_held += under_review;
             area.units_impossible += impossible;
         }
     }

@@ -100,8 +100,9 @@ impl Timeline {
     pub(crate) fn seconds_since_last_report(&self, now: u64) -> Option<u64> {
         let reported = self.moments.last()?.units_reported;
         let newest_first = self.moments.iter().rev();
-        let unchanged = newest_first.take_while(|it| it.units_reported == reported && reported > 0);
-        Some(now.saturating_sub(unchanged.last()?.time))
+        let unchanged_moments =
+            newest_first.take_while(|it| it.units_reported == reported && reported > 0);
+        Some(now.saturating_sub(unchanged_moments.last()?.time))
     }
 
     /// Reads on to the tree of `size` leaves, which was published at `time`.

@@ -196,9 +196,9 @@ fn findings<T: Tables>(view: &View<'_, T>, unit: &UnitView) -> Result<Vec<v1::Fi
 
 fn encode_unit_finding(unit_finding: &UnitFinding, comparisons: &[ComparedFinding]) -> v1::Finding {
     let UnitFinding { finding, state } = unit_finding;
-    let compared = comparisons.iter().find(|it| it.finding == *finding);
-    let units = compared.iter().flat_map(|it| &it.duplicate_units);
-    let differences = compared.iter().flat_map(|it| &it.differences);
+    let comparison = comparisons.iter().find(|it| it.finding == *finding);
+    let units = comparison.iter().flat_map(|it| &it.duplicate_units);
+    let differences = comparison.iter().flat_map(|it| &it.differences);
     let differences = differences.map(|it| v1::CellPair {
         column: it.cell.column.to_string(),
         group: it.cell.group.iter().map(ToString::to_string).collect(),

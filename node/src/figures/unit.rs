@@ -18,7 +18,7 @@ pub(crate) fn encode_result(
     let NightUnit { row, release, .. } = night_unit;
     let head = row.report.head();
     let rules = rules.of_unit(unit);
-    let findings = night_unit.held_for.iter().map(ToString::to_string);
+    let findings = night_unit.review_codes.iter().map(ToString::to_string);
     let mut result = UnitResult {
         unit: unit.id.to_string(),
         name: unit.name.clone(),

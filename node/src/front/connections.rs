@@ -242,13 +242,14 @@ impl Connection {
 
     fn is_expired(&self, limits: &ConnectionLimits, now: Instant) -> bool {
         let activity = self.activity.lock();
-        let idle = now.saturating_duration_since(activity.idle_since);
+        let idle_time = now.saturating_duration_since(activity.idle_since);
         if activity.calls.is_empty() {
-            idle >= if activity.has_called {
-                limits.idle_timeout
-            } else {
-                limits.first_call_timeout
-            }
+            idle_time
+                >= if activity.has_called {
+                    limits.idle_timeout
+                } else {
+                    limits.first_call_timeout
+                }
         } else {
             let calls = activity.calls.values();
             let deadlines = calls.flat_map(|call| [call.response, call.next_chunk]);

@@ -331,8 +331,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_request_that_does_not_come_is_not_waited_for() {
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
-        let silent = read_length(Body::from_stream(silence)).await;
-        assert_eq!(silent, Err(CallError::TimedOut));
+        let silent_result = read_length(Body::from_stream(silence)).await;
+        assert_eq!(silent_result, Err(CallError::TimedOut));
     }
 
     #[tokio::test]

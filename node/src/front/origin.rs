@@ -79,8 +79,8 @@ mod tests {
                 headers.insert(header::ORIGIN, origin.parse().unwrap());
             }
             let uri = Uri::from_static("/v1/headquarters/acts");
-            let own = is_own_page(&headers, &uri, || hosts.clone().into());
-            assert_eq!(own, expected, "{site:?} {origin:?}");
+            let is_own = is_own_page(&headers, &uri, || hosts.clone().into());
+            assert_eq!(is_own, expected, "{site:?} {origin:?}");
         }
     }
 }

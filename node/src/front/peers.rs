@@ -40,14 +40,14 @@ const ERROR_PAUSE: Duration = Duration::from_millis(50);
 /// A connection from a caller with a node's certificate.
 pub(crate) type PeerStream = TlsStream<GuardedStream>;
 
-/// Accepts connections on the current runtime until `stopping` is cancelled.
+/// Accepts connections on the current runtime until `stop_token` is cancelled.
 pub(crate) fn incoming(
     listener: TcpListener,
     identity: TlsIdentity,
-    stopping: CancellationToken,
+    stop_token: CancellationToken,
 ) -> ReceiverStream<io::Result<PeerStream>> {
     let (sender, receiver) = mpsc::channel(ACCEPT_QUEUE);
-    let accepting = async move {
+    let accept_loop = async move {
         let connections = Connections::new(LIMITS);
         // The limits for handshakes of one source, and of all sources together.
         let rate = RateLimit::new(quota(20, 100), quota(100, 200));
@@ -78,7 +78,7 @@ pub(crate) fn incoming(
             }
         }
     };
-    tokio::spawn(async move { stopping.run_until_cancelled(accepting).await });
+    tokio::spawn(async move { stop_token.run_until_cancelled(accept_loop).await });
     ReceiverStream::new(receiver)
 }
 

@@ -177,7 +177,7 @@ impl From<RejectReason> for Problem {
         let too_many = |message| {
             Self::new(StatusCode::TOO_MANY_REQUESTS, message).with_advice("try again in a moment")
         };
-        let unable = |message, code| {
+        let node_problem = |message, code| {
             let problem = Self::unavailable(message).with_code(code);
             problem.with_advice("send the same request to another node")
         };
@@ -187,13 +187,15 @@ impl From<RejectReason> for Problem {
             RejectReason::Rate => {
                 too_many("too many requests without a known key, card or session")
             }
-            RejectReason::Backlog => unable("this node is catching up", Code::ResourceExhausted),
+            RejectReason::Backlog => {
+                node_problem("this node is catching up", Code::ResourceExhausted)
+            }
             RejectReason::DiskFloor => {
                 let message = "this node's disk is nearly full and it only serves reads";
-                unable(message, Code::ResourceExhausted)
+                node_problem(message, Code::ResourceExhausted)
                     .with_grpc_message("this node's disk is nearly full; it only serves reads")
             }
-            RejectReason::Draining => unable("this node is shutting down", Code::Unavailable),
+            RejectReason::Draining => node_problem("this node is shutting down", Code::Unavailable),
         };
         problem.with_pushback(retry_after(reason))
     }

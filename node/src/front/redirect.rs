@@ -86,8 +86,8 @@ impl Redirector {
     async fn ready_node(&self, core: &Arc<Core>) -> Option<Url> {
         // Other visitors wait for this search.
         let mut last_search = self.last_search.lock().await;
-        if let Some((ended, node)) = &*last_search
-            && ended.elapsed() < ANSWER_LIFETIME
+        if let Some((searched_at, node)) = &*last_search
+            && searched_at.elapsed() < ANSWER_LIFETIME
         {
             return node.clone();
         }
@@ -98,8 +98,8 @@ impl Redirector {
 
     /// The addresses on the cards come first, because security keys work only there.
     async fn search(&self, core: &Arc<Core>) -> Option<Url> {
-        let reading = core.run_blocking(|core| read_files(&core.config));
-        let (client, node_list) = reading.await.ok()??;
+        let read_task = core.run_blocking(|core| read_files(&core.config));
+        let (client, node_list) = read_task.await.ok()??;
         let parse = |address: &str| Url::parse(address).ok();
         let on_cards = core.page_origins.iter().filter_map(|it| parse(it));
         let members = core.api_addresses().into_iter();

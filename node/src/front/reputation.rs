@@ -119,32 +119,32 @@ mod tests {
     fn the_third_failure_makes_a_claim_suspect_until_a_minute_has_passed() {
         let reputation = Reputation::default();
         let now = Instant::now();
-        let here = source(1);
+        let network = source(1);
         for n in 0..MAX_FAILURES {
-            assert!(!reputation.is_suspect(here, CHAIR, now), "after {n}");
-            reputation.record_failure(here, CHAIR, now);
+            assert!(!reputation.is_suspect(network, CHAIR, now), "after {n}");
+            reputation.record_failure(network, CHAIR, now);
         }
-        assert!(reputation.is_suspect(here, CHAIR, now));
-        assert!(!reputation.is_suspect(here, NEIGHBOUR, now));
+        assert!(reputation.is_suspect(network, CHAIR, now));
+        assert!(!reputation.is_suspect(network, NEIGHBOUR, now));
         assert!(!reputation.is_suspect(source(2), CHAIR, now));
-        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT_PERIOD));
+        assert!(!reputation.is_suspect(network, CHAIR, now + SUSPECT_PERIOD));
         // An old invalid signature does not count together with a new one.
-        reputation.record_failure(here, CHAIR, now + SUSPECT_PERIOD);
-        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT_PERIOD));
+        reputation.record_failure(network, CHAIR, now + SUSPECT_PERIOD);
+        assert!(!reputation.is_suspect(network, CHAIR, now + SUSPECT_PERIOD));
     }
 
     #[test]
     fn reputation_keeps_an_authentic_caller_in_its_lane() {
         let reputation = Reputation::default();
         let now = Instant::now();
-        let here = source(1);
-        assert!(!reputation.sent_authentic(here, now));
-        reputation.record_authentic(here, Some(CHAIR), now);
-        assert!(reputation.sent_authentic(here, now));
+        let network = source(1);
+        assert!(!reputation.sent_authentic(network, now));
+        reputation.record_authentic(network, Some(CHAIR), now);
+        assert!(reputation.sent_authentic(network, now));
         for _ in 0..MAX_FAILURES {
-            reputation.record_failure(here, CHAIR, now);
+            reputation.record_failure(network, CHAIR, now);
         }
-        assert!(!reputation.is_suspect(here, CHAIR, now));
-        assert!(!reputation.sent_authentic(here, now + PROVEN_PERIOD));
+        assert!(!reputation.is_suspect(network, CHAIR, now));
+        assert!(!reputation.sent_authentic(network, now + PROVEN_PERIOD));
     }
 }

@@ -84,13 +84,13 @@ impl HttpBody for ResponseBody {
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
-        let polled = self.poll_chunk(context);
-        let deadline = match &polled {
+        let poll_result = self.poll_chunk(context);
+        let deadline = match &poll_result {
             Poll::Pending => None,
             Poll::Ready(_) => next_deadline(self.deadline, Instant::now()),
         };
         self.set_deadline(deadline);
-        polled
+        poll_result
     }
 
     fn is_end_stream(&self) -> bool {
@@ -128,18 +128,18 @@ mod tests {
         let permit = permits.take(source(1)).unwrap();
         let mut body = Body::new(ResponseBody::new(Body::from(whole.clone()), None, permit));
         assert_eq!(body.size_hint().exact(), Some(100_000));
-        let mut got = Vec::new();
+        let mut received = Vec::new();
         while let Some(frame) =
             std::future::poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await
         {
             let data = frame.unwrap().into_data().unwrap();
             assert!(data.len() <= CHUNK_BYTES);
-            got.extend_from_slice(&data);
-            let left = u64::try_from(whole.len() - got.len()).unwrap();
-            assert_eq!(body.size_hint().exact(), Some(left));
+            received.extend_from_slice(&data);
+            let remaining = u64::try_from(whole.len() - received.len()).unwrap();
+            assert_eq!(body.size_hint().exact(), Some(remaining));
             assert!(permits.take_for_node().is_err());
         }
-        assert_eq!(got, whole);
+        assert_eq!(received, whole);
         drop(body);
         permits.take_for_node().unwrap();
     }

@@ -84,8 +84,8 @@ fn no_class_takes_the_places_of_another() {
     let admission = admission();
     let _read = admit_read(&admission, 1).unwrap();
     let _stranger = admit_note(&admission, 1, None).unwrap();
-    let more = admit_note(&admission, 2, None);
-    assert_eq!(more.unwrap_err(), RejectReason::InFlight);
+    let next_admission = admit_note(&admission, 2, None);
+    assert_eq!(next_admission.unwrap_err(), RejectReason::InFlight);
     let _chair = admit_chair(&admission).unwrap();
     for class in [
         Class::Page,

@@ -60,10 +60,10 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
 }
 
 fn desk_activity<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
-    let waiting = work::waiting_work(core, tables)?;
+    let waiting_work = work::waiting_work(core, tables)?;
     let queue = |kind| {
-        let matching = waiting.queues.iter().find(|queue| queue.queue == kind);
-        matching.map(|queue| node_activity::Queue {
+        let matching_queue = waiting_work.queues.iter().find(|queue| queue.queue == kind);
+        matching_queue.map(|queue| node_activity::Queue {
             waiting: queue.waiting,
             oldest_seconds: queue.oldest_seconds.unwrap_or_default(),
         })
@@ -72,6 +72,6 @@ fn desk_activity<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::De
         calls: queue(Queue::Calls),
         photographs: queue(Queue::Photos),
         reviews: queue(Queue::Review),
-        mailbox_silent_seconds: waiting.mailbox_idle_seconds,
+        mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
     })
 }

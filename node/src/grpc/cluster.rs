@@ -46,7 +46,7 @@ impl Service {
 impl Cluster for Service {
     async fn obey(&self, request: Request<OrderRequest>) -> Reply<OrderResponse> {
         let result = match self.handle_order(&request.into_inner().order).await {
-            Ok(obeyed) => order_response::Result::Obeyed(obeyed),
+            Ok(response) => order_response::Result::Obeyed(response),
             Err(OrderError::Refused(why)) => {
                 tracing::warn!(code = why.code, %why, "an order was refused");
                 order_response::Result::Refused(why.into())

@@ -68,8 +68,8 @@ impl Service {
             };
             for entry in leaves.entries {
                 let leaf = LeafIndex::new(index);
-                let importing = plan.import_leaf(&self.core, leaf, entry.into());
-                importing.await?;
+                let import_future = plan.import_leaf(&self.core, leaf, entry.into());
+                import_future.await?;
                 index = index.saturating_add(1);
             }
         }
@@ -97,7 +97,7 @@ impl Election for Service {
     }
 
     async fn admit(&self, request: Request<InitRequest>) -> Reply<InitResponse> {
-        let admitting = async {
+        let admit_future = async {
             let mut request = request.into_inner();
             let refill = request.refill.take();
             let (bundle, members, order) = split_request(request)?;
@@ -125,7 +125,7 @@ impl Election for Service {
             }
             Ok(initialized_response(&self.core))
         };
-        to_response(admitting.await)
+        to_response(admit_future.await)
     }
 
     async fn init(&self, request: Request<InitRequest>) -> Reply<InitResponse> {

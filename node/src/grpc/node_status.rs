@@ -155,6 +155,6 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
 
 /// The build that is installed on this machine, if it differs from the running one.
 fn installed_build() -> Option<String> {
-    let installed = SavedBuilds::for_this_program()?.installed();
-    installed.filter(|build| build != crate::build_name())
+    let installed_build = SavedBuilds::for_this_program()?.installed();
+    installed_build.filter(|build| build != crate::build_name())
 }

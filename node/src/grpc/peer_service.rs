@@ -40,7 +40,7 @@ pub(crate) async fn serve(
     core: Arc<Core>,
     guard: PeerGuard,
     client_runtime: Handle,
-    stopping: CancellationToken,
+    stop_token: CancellationToken,
 ) -> Result<(), tonic::transport::Error> {
     let raft = RaftService::new(core.replica.inbound(), guard.clone());
     let peer = PeerServer::new(PeerService {
@@ -49,7 +49,7 @@ pub(crate) async fn serve(
         client_runtime,
     });
     let incoming = match tokio::net::TcpListener::from_std(listener) {
-        Ok(listener) => incoming(listener, identity, stopping.clone()),
+        Ok(listener) => incoming(listener, identity, stop_token.clone()),
         Err(error) => {
             tracing::error!(%error, "the peer listener cannot be served");
             return Ok(());
@@ -63,7 +63,7 @@ pub(crate) async fn serve(
         .add_service(raft.links_server())
         .add_service(raft.into_server())
         .add_service(peer.max_decoding_message_size(MAX_MESSAGE_BYTES))
-        .serve_with_incoming_shutdown(incoming, stopping.cancelled_owned())
+        .serve_with_incoming_shutdown(incoming, stop_token.cancelled_owned())
         .await
 }
 

@@ -147,20 +147,20 @@ async fn truncate_log(core: &Arc<Core>) -> Result<(), EraseError> {
     }
     // The status does not show a new snapshot that ends at the same entry as the old one, so it may still be in the
     // making. And a snapshot that is being sent to another node is kept until the transfer ends.
-    let replaced = async {
+    let replacement = async {
         while !snapshots(core).await?.is_disjoint(&old_snapshots) {
             sleep(POLL_PAUSE).await;
         }
         Ok(())
     };
-    let replaced = timeout(SNAPSHOT_TIMEOUT, replaced).await;
-    replaced.unwrap_or(Err(EraseError::StillRead))
+    let replacement = timeout(SNAPSHOT_TIMEOUT, replacement).await;
+    replacement.unwrap_or(Err(EraseError::StillRead))
 }
 
 /// Waits until the replica's status satisfies the condition. Returns false if that takes too long.
 async fn wait_for_status(core: &Core, condition: impl Fn(&ReplicaStatus) -> bool + Send) -> bool {
-    let waiting = core.replica.wait_for_status(condition);
-    timeout(SNAPSHOT_TIMEOUT, waiting).await.is_ok()
+    let status_wait = core.replica.wait_for_status(condition);
+    timeout(SNAPSHOT_TIMEOUT, status_wait).await.is_ok()
 }
 
 async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {

@@ -59,17 +59,18 @@ pub(crate) async fn append_part(
     offset: u64,
     part: Bytes,
 ) -> Result<UploadState, ImageError> {
-    let announced = announcement(core, hash).await?;
-    let announced = announced.ok_or(ImageError::Unknown)?;
-    if announced.stored {
+    let announced_image = announcement(core, hash).await?;
+    let announced_image = announced_image.ok_or(ImageError::Unknown)?;
+    if announced_image.stored {
         return Ok(UploadState::Stored);
     }
     if offset == 0 && !part.is_empty() && !is_picture(&part) {
         return Err(ImageError::NotAPicture);
     }
     check_space(core)?;
-    let append =
-        move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
+    let append = move |images: &HashedFiles| {
+        images.append(hash.as_bytes(), announced_image.bytes, offset, &part)
+    };
     match run_disk_io(core, append).await? {
         TransferState::Partial(received) => Ok(UploadState::Partial(received)),
         TransferState::HashMismatch => Ok(UploadState::HashMismatch),
@@ -137,15 +138,15 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     let bytes = bytes.ok_or(ImageError::NotWritten)?;
     let voters = core.replica.read_status(|it| it.members.voters.clone());
     let majority = voters.len() / 2 + 1;
-    let mut sending = JoinSet::new();
+    let mut sends = JoinSet::new();
     for &peer in voters.iter().filter(|peer| **peer != core.whoami.ordinal) {
         let core = Arc::clone(core);
         let bytes = bytes.clone();
-        sending.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
+        sends.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
     }
     let mut copies = usize::from(voters.contains(&core.whoami.ordinal));
     while copies < majority {
-        match sending.join_next().await {
+        match sends.join_next().await {
             Some(Ok(Ok(()))) => copies = copies.saturating_add(1),
             Some(Ok(Err(error))) => tracing::debug!(error, "a node did not store an image"),
             Some(Err(_interrupted)) => {}
@@ -153,7 +154,7 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
         }
     }
     // The remaining transfers continue, so that every node soon has the image.
-    sending.detach_all();
+    sends.detach_all();
     let image = b64::encode_hash(&hash);
     match record(core, &Command::ImageStored { image }).await? {
         DeskReply::Done { .. } => Ok(()),

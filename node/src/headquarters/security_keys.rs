@@ -81,8 +81,8 @@ impl Challenges {
     }
 
     /// The key that a signed-in person adds, if its challenge is valid.
-    pub(crate) fn accept_key(&self, added: &AddedKey, now: Instant) -> Option<SecurityKey> {
-        let (key, challenge) = SecurityKey::from_credential(added)?;
+    pub(crate) fn accept_key(&self, added_key: &AddedKey, now: Instant) -> Option<SecurityKey> {
+        let (key, challenge) = SecurityKey::from_credential(added_key)?;
         self.redeem(&challenge, now).then_some(key)
     }
 
@@ -163,10 +163,14 @@ mod tests {
         let challenges = Challenges::default();
         let now = Instant::now();
         let challenge = challenges.new_challenge(now).unwrap();
-        let added = fake_key.register(&challenge);
-        let credential = challenges.accept_key(&added, now).unwrap();
+        let added_key = fake_key.register(&challenge);
+        let credential = challenges.accept_key(&added_key, now).unwrap();
         assert_eq!(credential.site, "report.example");
-        assert_eq!(challenges.accept_key(&added, now), None, "answered twice");
+        assert_eq!(
+            challenges.accept_key(&added_key, now),
+            None,
+            "answered twice"
+        );
         let late = challenges.new_challenge(now).unwrap();
         let after = now + LIFETIME;
         assert_eq!(
@@ -184,12 +188,12 @@ mod tests {
 
         // A signature of other bytes is not valid.
         let challenge = challenges.new_challenge(now).unwrap();
-        let touch = KeyAssertion {
+        let assertion = KeyAssertion {
             id: credential.id.clone(),
             client_data: b64::encode(FakeKey::client_data("webauthn.get", &challenge)),
             authenticator_data: b64::encode(FakeKey::authenticator_data()),
             signature: b64::encode([0; 64]),
         };
-        assert!(!challenges.verify_assertion(&touch, &credential, now));
+        assert!(!challenges.verify_assertion(&assertion, &credential, now));
     }
 }

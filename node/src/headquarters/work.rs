@@ -105,10 +105,10 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
         let held_units = View::new(tables).unit_counts()?.held;
         // `review.held` counts the items that reviewers are working on.
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
-        let unattended = held_units > 0 && review.held == 0;
+        let is_unattended = held_units > 0 && review.held == 0;
         let unattended_for = core
             .observations()
-            .track_unattended_reviews(unattended, core.uptime());
+            .track_unattended_reviews(is_unattended, core.uptime());
         let unattended_for = unattended_for.map(|time| time.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(unattended_for);
     }

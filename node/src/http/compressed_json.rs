@@ -41,10 +41,10 @@ impl CompressedJson {
     }
 
     fn json(value: &impl Serialize) -> io::Result<Self> {
-        let plain = serde_json::to_vec(value)?;
+        let json_bytes = serde_json::to_vec(value)?;
         Ok(Self {
-            tag: tlog::sha256(&plain),
-            bytes: CompressedBytes::new(plain)?,
+            tag: tlog::sha256(&json_bytes),
+            bytes: CompressedBytes::new(json_bytes)?,
         })
     }
 

@@ -24,7 +24,7 @@ use crate::front::problem::Problem;
 use crate::front::response::{self, ReceiptFormat, Reply};
 use crate::{Core, ReadPriority};
 
-const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
+const NO_SUCH_LEAF: &str = "this node has no such leaf; if it was sent a moment ago, try again";
 
 /// `GET /v1/receipts/{leaf hash or code}?level=receipt|final`
 pub(super) async fn receipt(
@@ -43,7 +43,7 @@ pub(super) async fn receipt(
         LeafId::Code(code) => find_by_code(&core, code).await?,
         LeafId::Hash(hash) => match receipts::locate(&core, hash).await? {
             LeafLocation::At(index) => LeafRef { index, hash },
-            LeafLocation::NotOnThisNode => return Err(Problem::not_found(NOT_HERE)),
+            LeafLocation::NotOnThisNode => return Err(Problem::not_found(NO_SUCH_LEAF)),
             LeafLocation::NotInLog => {
                 let problem = Problem::not_found("the log has no such leaf");
                 return Ok(([(proto::ABSENCE_CONFIRMED_HEADER, "1")], problem).into_response());
@@ -137,7 +137,7 @@ async fn find_by_code(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Prob
     });
     match found.await?.as_slice() {
         [leaf] => Ok(*leaf),
-        [] => Err(Problem::not_found(NOT_HERE)),
+        [] => Err(Problem::not_found(NO_SUCH_LEAF)),
         [..] => Err(Problem::new(
             StatusCode::CONFLICT,
             "several leaves have that code; use the leaf hash",
@@ -263,12 +263,12 @@ mod tests {
         let hash = tlog::leaf_hash(b"a report");
         assert_eq!(LeafId::parse(&hash.to_hex()).unwrap(), LeafId::Hash(hash));
         let code = ShortCode::of_leaf(&hash);
-        let spoken = code.to_string();
+        let code_text = code.to_string();
         for text in [
-            spoken.clone(),
-            spoken.to_lowercase(),
-            spoken.replace('-', " "),
-            spoken.replace('-', ""),
+            code_text.clone(),
+            code_text.to_lowercase(),
+            code_text.replace('-', " "),
+            code_text.replace('-', ""),
         ] {
             assert_eq!(LeafId::parse(&text).unwrap(), LeafId::Code(code), "{text}");
         }

@@ -130,8 +130,8 @@ pub(super) async fn precinct(
         let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {
             return Ok(None);
         };
-        let released = scans::released_scans(tables, &id)?.into_iter();
-        precinct.scans.extend(released.map(|scan| Scan {
+        let released_scans = scans::released_scans(tables, &id)?.into_iter();
+        precinct.scans.extend(released_scans.map(|scan| Scan {
             original: scan.original,
             copy: scan.copy,
         }));

@@ -42,7 +42,7 @@ pub(super) async fn desk(
 ) -> Response {
     match networks::check(&state.config.desks, &extensions) {
         Ok(()) => page(state, uri, headers).await,
-        Err(outside) => outside.page(),
+        Err(refusal) => refusal.page(),
     }
 }
 

@@ -34,7 +34,7 @@ impl UnitSearch {
                 text.contains(word.as_str()).then_some(1)
             }
         });
-        ranks.try_fold(0, |worst: u8, rank| Some(worst.max(rank?)))
+        ranks.try_fold(0, |worst_rank: u8, rank| Some(worst_rank.max(rank?)))
     }
 }
 

@@ -94,9 +94,9 @@ pub(super) async fn unit(
     ContestOrAll(contest): ContestOrAll,
 ) -> Reply {
     let id = unit_id(&unit)?;
-    let traced = trace::read(&core, id.clone(), contest, access.read_access().clone()).await?;
+    let unit_trace = trace::read(&core, id.clone(), contest, access.read_access().clone()).await?;
     access.check_unit(&core, &id)?;
-    let mut trace = traced.ok_or_else(|| match contest {
+    let mut trace = unit_trace.ok_or_else(|| match contest {
         None => unknown_unit(&unit),
         Some(id) => Problem::not_found(format!("the contest `{id}` has no unit `{unit}`")),
     })?;
@@ -186,8 +186,8 @@ pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let awards_delegates = rules.award().is_some();
         let head = view.head(&id)?;
-        let settled = view.is_settled(unit)?;
-        let suspended = view.suspended_keys(&id)?;
+        let is_settled = view.is_settled(unit)?;
+        let suspended_keys = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
@@ -208,8 +208,11 @@ pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String
             voters: delegates_or_voters.filter(|_| !awards_delegates),
             rules: rules.of_unit(unit).to_string(),
             head: head.map(HeadJson::from),
-            settled,
-            suspended: suspended.iter().map(|key| key.id.to_string()).collect(),
+            settled: is_settled,
+            suspended: suspended_keys
+                .iter()
+                .map(|key| key.id.to_string())
+                .collect(),
             closed: view.first_close()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,

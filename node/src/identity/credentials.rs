@@ -42,7 +42,7 @@ pub(crate) struct Credentials {
 #[derive(Debug, Clone, Copy)]
 struct FileHashes {
     /// The content that was tried last, with or without success.
-    tried: Hash,
+    last_tried: Hash,
     /// The content at the last check.
     last: Hash,
 }
@@ -80,7 +80,7 @@ impl Credentials {
             api_identity: TlsIdentity::new(api_certificate),
             peers_identity: TlsIdentity::new(credentials.server.clone()),
             hashes: Mutex::new(hashes.map(|hash| FileHashes {
-                tried: hash,
+                last_tried: hash,
                 last: hash,
             })),
         })
@@ -161,10 +161,10 @@ impl FileHashes {
     fn should_reload(&mut self, current: Hash, timing: ReloadTiming) -> bool {
         let is_stable = current == self.last || timing == ReloadTiming::AtOnce;
         self.last = current;
-        if current == self.tried || !is_stable {
+        if current == self.last_tried || !is_stable {
             return false;
         }
-        self.tried = current;
+        self.last_tried = current;
         true
     }
 }
@@ -195,7 +195,7 @@ mod tests {
     fn files_are_tried_once_and_when_they_have_settled() {
         let hash = |byte: u8| sha256(&[byte]);
         let mut hashes = FileHashes {
-            tried: hash(0),
+            last_tried: hash(0),
             last: hash(0),
         };
         for (current, timing, expected) in [

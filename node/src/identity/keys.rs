@@ -164,13 +164,18 @@ mod tests {
     fn no_node_begins_with_a_secret_that_everybody_may_read() {
         use std::os::unix::fs::PermissionsExt as _;
 
-        for exposed in ["log.key", "cosigner.key", "right"] {
+        for exposed_file in ["log.key", "cosigner.key", "right"] {
             let (folder, config) = node_folder("right");
-            let exposed = folder.path().join(exposed);
-            std::fs::set_permissions(&exposed, std::fs::Permissions::from_mode(0o644)).unwrap();
+            let exposed_file = folder.path().join(exposed_file);
+            std::fs::set_permissions(&exposed_file, std::fs::Permissions::from_mode(0o644))
+                .unwrap();
             let error = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap_err();
             assert!(error.to_string().contains("`chmod 600 "), "{error}");
-            assert!(error.to_string().contains(&exposed.display().to_string()));
+            assert!(
+                error
+                    .to_string()
+                    .contains(&exposed_file.display().to_string())
+            );
             NodeKeys::load(&config, SecretFilePolicy::Warn).unwrap();
         }
     }

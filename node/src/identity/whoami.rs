@@ -43,9 +43,9 @@ pub(crate) fn check_manifest_entry(
         return mismatch(format!("the manifest has no node {ordinal}"), advice);
     };
     if line.id.as_str() != id {
-        let listed = &line.id;
+        let manifest_id = &line.id;
         let what =
-            format!("the manifest calls node {ordinal} `{listed}`, the configuration `{id}`");
+            format!("the manifest calls node {ordinal} `{manifest_id}`, the configuration `{id}`");
         return mismatch(what, "check `id` and the certificate in `[peers]`");
     }
     if manifest.origin != whoami.origin {

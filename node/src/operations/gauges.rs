@@ -94,12 +94,12 @@ async fn measure_queues(core: &Arc<Core>) {
     let lookup = core.read_tables(ReadPriority::Immediate, |core, tables| {
         work::waiting_work(core, tables)
     });
-    let Ok(waiting) = lookup.await else {
+    let Ok(waiting_work) = lookup.await else {
         return;
     };
-    let idle_seconds = waiting.mailbox_idle_seconds.unwrap_or_default();
+    let idle_seconds = waiting_work.mailbox_idle_seconds.unwrap_or_default();
     core.metrics.mailbox_silent.set(idle_seconds);
-    for queue in waiting.queues {
+    for queue in waiting_work.queues {
         let label = queue.queue.name();
         core.metrics.queue_waiting.set(label, queue.waiting);
         let oldest = queue.oldest_seconds.unwrap_or_default();
@@ -116,10 +116,10 @@ async fn measure_units(core: &Arc<Core>) {
     if let Ok((progress, stalled, active)) = read.await {
         core.metrics.reports_stalled.set(stalled);
         let verified_or_held = progress.verified.saturating_add(progress.held);
-        let received = progress.reported.saturating_sub(verified_or_held);
+        let received_count = progress.reported.saturating_sub(verified_or_held);
         let counts = [
             (Standing::NotReported, progress.missing()),
-            (Standing::ReportedOnce, received),
+            (Standing::ReportedOnce, received_count),
             (Standing::Confirmed, progress.verified),
             (Standing::UnderReview, progress.held),
         ];
@@ -138,8 +138,8 @@ async fn measure_units(core: &Arc<Core>) {
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let applied = core.applied_size();
     let cosigned_size = core.disk.checkpoints.newest_size();
-    let mut observed = core.observations();
-    let receipts = &mut observed.unreceipted;
+    let mut observations = core.observations();
+    let receipts = &mut observations.unreceipted;
     receipts.update(applied.get(), cosigned_size.get(), core.uptime())
 }
 
@@ -190,8 +190,8 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
 }
 
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
-    let matched = status.matched_indexes.get(&peer).copied().flatten();
-    let peer_end = matched.map_or(0, |index| index.saturating_add(1));
+    let matched_index = status.matched_indexes.get(&peer).copied().flatten();
+    let peer_end = matched_index.map_or(0, |index| index.saturating_add(1));
     let leader_end = status.last_log.map_or(0, |index| index.saturating_add(1));
     leader_end.saturating_sub(peer_end)
 }
@@ -200,8 +200,8 @@ fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
 fn reachable_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
     let reachable = || {
         let voters = &status.members.voters;
-        let observed = core.observations();
-        observed.count_present(voters, status.ordinal, core.uptime())
+        let observations = core.observations();
+        observations.count_present(voters, status.ordinal, core.uptime())
     };
     core.has_leader().then(reachable)
 }
@@ -215,7 +215,8 @@ fn quorum_margin(
 ) -> i64 {
     let voters = status.members.voters.len();
     let to_signed = |count: usize| i64::try_from(count).unwrap_or(i64::MAX);
-    let beyond_majority = |present| to_signed(present).saturating_sub(to_signed(voters / 2 + 1));
+    let beyond_majority =
+        |present_count| to_signed(present_count).saturating_sub(to_signed(voters / 2 + 1));
     if status.role != Role::Leader {
         return reachable.map_or(-1, |reachable| beyond_majority(reachable).max(0));
     }

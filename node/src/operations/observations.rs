@@ -140,8 +140,8 @@ impl Observations {
             let silence = self.clocks.last_contact_age(*voter, now);
             silence.is_some_and(|silence| silence <= PRESENCE_WINDOW)
         };
-        let present = voters.iter().filter(|it| **it == own_id || is_present(it));
-        present.count()
+        let present_voters = voters.iter().filter(|it| **it == own_id || is_present(it));
+        present_voters.count()
     }
 
     pub(crate) fn record_peer_call(&mut self, now: Duration) {
@@ -180,9 +180,9 @@ impl Observations {
         self.committed
     }
 
-    /// Records that a leader confirmed this node's state, which then had everything from before `asked_at`.
-    pub(crate) fn record_confirmation(&mut self, asked_at: Duration) {
-        self.confirmed_at = self.confirmed_at.max(Some(asked_at));
+    /// Records that a leader confirmed this node's state, which then had everything from before `requested_at`.
+    pub(crate) fn record_confirmation(&mut self, requested_at: Duration) {
+        self.confirmed_at = self.confirmed_at.max(Some(requested_at));
     }
 
     /// The time since the last such confirmation; `None` if there was none since the start.
@@ -218,45 +218,46 @@ mod tests {
 
     #[test]
     fn present_counts_nodes_that_answered_lately() {
-        let mut observed = Observations::default();
+        let mut observations = Observations::default();
         let voters = BTreeSet::from([1, 2, 3]);
-        assert_eq!(observed.count_present(&voters, 1, at(9)), 1);
+        assert_eq!(observations.count_present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
-            let sent = tlog::UnixSeconds::new(0);
-            observed.clocks.record(peer, sent, at(0), at(9));
+            let sent_at = tlog::UnixSeconds::new(0);
+            observations.clocks.record(peer, sent_at, at(0), at(9));
         }
-        assert_eq!(observed.count_present(&voters, 1, at(11)), 2);
-        assert_eq!(observed.count_present(&voters, 1, at(12)), 1);
+        assert_eq!(observations.count_present(&voters, 1, at(11)), 2);
+        assert_eq!(observations.count_present(&voters, 1, at(12)), 1);
     }
 
     #[test]
     fn a_rule_level_is_common_once_every_node_has_said_so_lately() {
-        let mut observed = Observations::default();
+        let mut observations = Observations::default();
         let newest = RuleLevel::NEWEST;
-        observed.record_rule_level(2, newest, at(1));
-        let common =
-            |observed: &mut Observations, now| observed.common_level([2, 3].into_iter(), now);
-        assert_eq!(common(&mut observed, at(1)).0, RuleLevel::FIRST);
-        observed.record_rule_level(3, newest, at(2));
-        assert_eq!(common(&mut observed, at(2)), (newest, at(0)));
-        assert_eq!(common(&mut observed, at(6)), (newest, at(4)));
-        observed.record_rule_level(2, newest, at(6));
+        observations.record_rule_level(2, newest, at(1));
+        let common = |observations: &mut Observations, now| {
+            observations.common_level([2, 3].into_iter(), now)
+        };
+        assert_eq!(common(&mut observations, at(1)).0, RuleLevel::FIRST);
+        observations.record_rule_level(3, newest, at(2));
+        assert_eq!(common(&mut observations, at(2)), (newest, at(0)));
+        assert_eq!(common(&mut observations, at(6)), (newest, at(4)));
+        observations.record_rule_level(2, newest, at(6));
         assert_eq!(
-            common(&mut observed, at(8)).0,
+            common(&mut observations, at(8)).0,
             RuleLevel::FIRST,
             "3 is silent"
         );
-        observed.record_rule_level(3, newest, at(9));
+        observations.record_rule_level(3, newest, at(9));
         assert_eq!(
-            common(&mut observed, at(9)),
+            common(&mut observations, at(9)),
             (newest, at(0)),
             "counted anew"
         );
-        assert!(!observed.has_fresh_levels([2, 3].into_iter(), at(9)));
-        assert!(observed.has_fresh_levels([3].into_iter(), at(10)));
-        observed.record_rule_level(3, RuleLevel::FIRST, at(10));
+        assert!(!observations.has_fresh_levels([2, 3].into_iter(), at(9)));
+        assert!(observations.has_fresh_levels([3].into_iter(), at(10)));
+        observations.record_rule_level(3, RuleLevel::FIRST, at(10));
         assert_eq!(
-            common(&mut observed, at(10)).0,
+            common(&mut observations, at(10)).0,
             RuleLevel::FIRST,
             "it went back"
         );
@@ -265,28 +266,34 @@ mod tests {
     /// Nodes that have just become reachable again may not have called yet. That is no fault.
     #[test]
     fn a_node_that_others_answer_and_never_call_is_unreached() {
-        let mut observed = Observations::default();
-        observed.record_peer_answer(at(1));
-        assert!(!observed.is_self_unreachable(at(2)));
-        assert!(observed.is_self_unreachable(at(6)));
-        observed.record_peer_call(at(7));
-        assert!(!observed.is_self_unreachable(at(7)));
-        observed.record_peer_answer(at(12));
-        assert!(!observed.is_self_unreachable(at(100)), "called until then");
-        observed.record_peer_answer(at(100));
-        assert!(!observed.is_self_unreachable(at(101)));
-        assert!(observed.is_self_unreachable(at(105)));
+        let mut observations = Observations::default();
+        observations.record_peer_answer(at(1));
+        assert!(!observations.is_self_unreachable(at(2)));
+        assert!(observations.is_self_unreachable(at(6)));
+        observations.record_peer_call(at(7));
+        assert!(!observations.is_self_unreachable(at(7)));
+        observations.record_peer_answer(at(12));
+        assert!(
+            !observations.is_self_unreachable(at(100)),
+            "called until then"
+        );
+        observations.record_peer_answer(at(100));
+        assert!(!observations.is_self_unreachable(at(101)));
+        assert!(observations.is_self_unreachable(at(105)));
     }
 
     #[test]
     fn one_signature_ends_a_refusal_and_one_refusal_is_none_yet() {
-        let mut observed = Observations::default();
-        observed.record_cosigning(Some(Refusal::NotYet), at(10));
-        assert_eq!(observed.refusal_streak(), None);
-        observed.record_cosigning(Some(Refusal::NotYet), at(16));
-        assert_eq!(observed.refusal_streak(), Some((Refusal::NotYet, at(6))));
-        observed.record_cosigning(None, at(17));
-        observed.record_cosigning(Some(Refusal::NotYet), at(18));
-        assert_eq!(observed.refusal_streak(), None);
+        let mut observations = Observations::default();
+        observations.record_cosigning(Some(Refusal::NotYet), at(10));
+        assert_eq!(observations.refusal_streak(), None);
+        observations.record_cosigning(Some(Refusal::NotYet), at(16));
+        assert_eq!(
+            observations.refusal_streak(),
+            Some((Refusal::NotYet, at(6)))
+        );
+        observations.record_cosigning(None, at(17));
+        observations.record_cosigning(Some(Refusal::NotYet), at(18));
+        assert_eq!(observations.refusal_streak(), None);
     }
 }

@@ -111,7 +111,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
     let is_stopping = core.shutdown.is_cancelled();
-    let running = Verdict::failed_if(is_stopping, Cause::Stopping, "shutting down");
+    let running_verdict = Verdict::failed_if(is_stopping, Cause::Stopping, "shutting down");
     let lost_directory = core.has_lost_directory.load(Ordering::Relaxed);
     let directory = check_initialized(initialized, lost_directory, &core.whoami.id);
     let lacks_vote = initialized && !status.members.voters.contains(&status.ordinal);
@@ -120,7 +120,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let why = "this log was replaced by a recovery and continues under another origin";
     let log = Verdict::failed_if(core.disk.log_replaced.is_set(), Cause::LogReplaced, why);
     vec![
-        check(NodeCheck::Running, running),
+        check(NodeCheck::Running, running_verdict),
         check(NodeCheck::TakingSubmissions, check_intake(core)),
         check(NodeCheck::Store, check_store(core)),
         check(NodeCheck::Initialized, directory),
@@ -221,15 +221,16 @@ fn check_store(core: &Core) -> Verdict {
 
 fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let applied = status.applied.unwrap_or_default();
-    let observed = core.observations();
-    let committed = status.committed.unwrap_or(0).max(observed.committed());
+    let observations = core.observations();
+    let committed = status.committed.unwrap_or(0).max(observations.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
-    let stuck = observed.has_leader(core.uptime()) && observed.confirmation_error.is_some();
-    check_lag(committed.saturating_sub(applied), stuck)
+    let is_stuck =
+        observations.has_leader(core.uptime()) && observations.confirmation_error.is_some();
+    check_lag(committed.saturating_sub(applied), is_stuck)
 }
 
-fn check_lag(entries: u64, stuck: bool) -> Verdict {
-    let is_behind = entries > MAX_LAG || (stuck && entries > 0);
+fn check_lag(entries: u64, is_stuck: bool) -> Verdict {
+    let is_behind = entries > MAX_LAG || (is_stuck && entries > 0);
     let why = format!("{entries} entries behind the leader");
     Verdict::failed_if(is_behind, Cause::Behind, &why)
 }
@@ -311,9 +312,11 @@ fn compare_addresses(whoami: &NodeIdentity, member: &PeerNode, is_unreachable: b
     let api = (whoami.api_address.to_string(), &member.api_address);
     let mismatches = [("peers", peers), ("api", api)].into_iter();
     let mismatches: Vec<String> = mismatches
-        .filter(|(_, (configured, listed))| configured != *listed)
-        .map(|(section, (configured, listed))| {
-            format!("`{section}.advertise` is {configured}, but the member list has {listed}")
+        .filter(|(_, (configured, listed_address))| configured != *listed_address)
+        .map(|(section, (configured, listed_address))| {
+            format!(
+                "`{section}.advertise` is {configured}, but the member list has {listed_address}"
+            )
         })
         .collect();
     let mismatches = mismatches.join("; ");
@@ -359,45 +362,45 @@ fn check_expiry(core: &Core) -> Verdict {
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
     let last_index = status.last_log.unwrap_or_default();
     let now = core.uptime();
-    let mut observed = core.observations();
-    let committed = status.committed.unwrap_or(0).max(observed.committed());
-    let since = observed.uncommitted.update(last_index, committed, now);
-    let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
-    let waiting = last_index.saturating_sub(committed);
-    let seconds = waited.as_secs();
+    let mut observations = core.observations();
+    let committed = status.committed.unwrap_or(0).max(observations.committed());
+    let since = observations.uncommitted.update(last_index, committed, now);
+    let wait_time = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
+    let uncommitted_count = last_index.saturating_sub(committed);
+    let seconds = wait_time.as_secs();
     let why = format!(
-        "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
+        "{uncommitted_count} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
     );
-    Verdict::failed_if(waited >= STALL_LIMIT, Cause::Uncommitted, &why)
+    Verdict::failed_if(wait_time >= STALL_LIMIT, Cause::Uncommitted, &why)
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
 fn check_receipts(core: &Core) -> Verdict {
     let since = core.observations().unreceipted.stalled_since();
-    let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
-    if waited <= MAX_RECEIPT_WAIT {
+    let wait_time = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
+    if wait_time <= MAX_RECEIPT_WAIT {
         return Verdict::Passed;
     }
     let cosigned_size = core.disk.checkpoints.newest_size().get();
-    let waiting = core.applied_size().get().saturating_sub(cosigned_size);
-    let seconds = waited.as_secs();
+    let uncosigned_count = core.applied_size().get().saturating_sub(cosigned_size);
+    let seconds = wait_time.as_secs();
     let why = format!(
-        "{waiting} recorded reports have waited {seconds} s for a majority of cosignatures"
+        "{uncosigned_count} recorded reports have waited {seconds} s for a majority of cosignatures"
     );
     Verdict::Warning(Cause::ReceiptsPending, why)
 }
 
 fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
     let now = core.uptime();
-    let observed = core.observations();
+    let observations = core.observations();
     let leader = match status.leader {
         None => LeaderStatus::Unknown,
-        Some(_) if observed.has_leader(now) => LeaderStatus::Active,
+        Some(_) if observations.has_leader(now) => LeaderStatus::Active,
         Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
-    let present = observed.count_present(voters, status.ordinal, now);
-    check_leader_status(leader, present, voters.len())
+    let present_count = observations.count_present(voters, status.ordinal, now);
+    check_leader_status(leader, present_count, voters.len())
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -409,13 +412,15 @@ enum LeaderStatus {
     Active,
 }
 
-fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> Verdict {
-    let without_majority = voters > 0 && present <= voters / 2;
+fn check_leader_status(leader: LeaderStatus, present_count: usize, voters: usize) -> Verdict {
+    let without_majority = voters > 0 && present_count <= voters / 2;
     match leader {
         LeaderStatus::Active => Verdict::Passed,
         LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Verdict::Failed(
             Cause::NoMajority,
-            format!("no majority: nothing can be recorded; {present} of {voters} nodes respond"),
+            format!(
+                "no majority: nothing can be recorded; {present_count} of {voters} nodes respond"
+            ),
         ),
         LeaderStatus::Unknown => Verdict::Failed(Cause::NoLeader, "no leader is known".to_owned()),
         LeaderStatus::Silent => Verdict::Failed(
@@ -467,7 +472,7 @@ mod tests {
     #[test]
     fn without_a_majority_nobody_is_called_leader() {
         let no_majority = "no majority: nothing can be recorded; 1 of 3 nodes respond";
-        for (leader, present, verdict) in [
+        for (leader, present_count, verdict) in [
             (LeaderStatus::Active, 2, Verdict::Passed),
             (
                 LeaderStatus::Silent,
@@ -490,7 +495,7 @@ mod tests {
                 failed(Cause::NoLeader, "no leader has shown lately that it leads"),
             ),
         ] {
-            assert_eq!(check_leader_status(leader, present, 3), verdict);
+            assert_eq!(check_leader_status(leader, present_count, 3), verdict);
         }
         assert_eq!(
             check_leader_status(LeaderStatus::Unknown, 0, 0),
@@ -561,15 +566,16 @@ mod tests {
             compare_addresses(&identity(7_121), &member, false),
             Verdict::Passed
         );
-        let moved = "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
+        let moved_message =
+            "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
         let verdict = compare_addresses(&identity(9_121), &member, false);
         assert!(
-            matches!(&verdict, Verdict::Warning(_, why) if why.starts_with(moved)),
+            matches!(&verdict, Verdict::Warning(_, why) if why.starts_with(moved_message)),
             "{verdict:?}"
         );
         let verdict = compare_addresses(&identity(9_121), &member, true);
         assert!(
-            matches!(&verdict, Verdict::Failed(_, why) if why.starts_with(moved)),
+            matches!(&verdict, Verdict::Failed(_, why) if why.starts_with(moved_message)),
             "{verdict:?}"
         );
         let verdict = compare_addresses(&identity(7_121), &member, true);

@@ -22,10 +22,10 @@ struct SecondBucket {
 }
 
 impl RecentAnswers {
-    pub(crate) fn add_receipt(&self, now: Duration, waited: Duration) {
+    pub(crate) fn add_receipt(&self, now: Duration, wait_time: Duration) {
         self.add(now, |bucket| {
             bucket.receipts += 1;
-            bucket.longest_wait = bucket.longest_wait.max(waited);
+            bucket.longest_wait = bucket.longest_wait.max(wait_time);
         });
     }
 
@@ -41,9 +41,10 @@ impl RecentAnswers {
         let mut sum = node_activity::LastMinute::default();
         let mut refusals = BTreeMap::<_, u64>::new();
         for bucket in self.0.lock().iter().filter(|it| it.is_recent(now)) {
-            let waited = u64::try_from(bucket.longest_wait.as_millis()).unwrap_or(u64::MAX);
+            let longest_wait_ms =
+                u64::try_from(bucket.longest_wait.as_millis()).unwrap_or(u64::MAX);
             sum.receipts += bucket.receipts;
-            sum.longest_wait_ms = sum.longest_wait_ms.max(waited);
+            sum.longest_wait_ms = sum.longest_wait_ms.max(longest_wait_ms);
             sum.unanswered += bucket.unanswered;
             for (code, count) in &bucket.refusals {
                 *refusals.entry(*code).or_default() += count;

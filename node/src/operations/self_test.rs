@@ -44,7 +44,7 @@ pub(crate) struct SelfTestResult {
     pub(crate) failed_step: Option<(Cause, &'static str)>,
     /// The members to which no new connection could be opened, with the reason.
     pub(crate) connection_errors: BTreeMap<u64, String>,
-    ended: Instant,
+    ended_at: Instant,
 }
 
 /// Runs one test at a time.
@@ -80,10 +80,10 @@ pub(crate) fn recent_result(
         let mut last = core.self_tester.last.lock().await;
         let (start, result) = &mut *last;
         let is_current = |test: &SelfTestResult| {
-            let age = test.ended.elapsed();
+            let age = test.ended_at.elapsed();
             let signature_age = core.disk.cosigner.signature_age();
             let is_refuted = test.failed_step.is_some() && signature_age.is_some_and(|it| it < age);
-            test.ended >= call_time || (age < max_age && !is_refuted)
+            test.ended_at >= call_time || (age < max_age && !is_refuted)
         };
         if !result.as_ref().is_some_and(is_current) {
             sleep_until(start.map_or(call_time, |start| start + MIN_GAP)).await;
@@ -114,7 +114,7 @@ async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
     SelfTestResult {
         failed_step: steps_result.err(),
         connection_errors: errors.into_iter().flatten().collect(),
-        ended: Instant::now(),
+        ended_at: Instant::now(),
     }
 }
 
@@ -161,7 +161,7 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
 /// in other work.
 async fn write_files(core: &Arc<Core>, test_file: Option<DurableFile>) -> bool {
     let task_core = Arc::clone(core);
-    let writing = core.self_tester.disk.run(move || {
+    let write_task = core.self_tester.disk.run(move || {
         let write = || {
             task_core.replica.state().write_pending()?;
             task_core.disk.checkpoints.write()?;
@@ -170,15 +170,15 @@ async fn write_files(core: &Arc<Core>, test_file: Option<DurableFile>) -> bool {
         let written = write().inspect_err(|error| task_core.fail_on_disk_error(error));
         written.is_ok()
     });
-    writing.await.unwrap_or(false)
+    write_task.await.unwrap_or(false)
 }
 
 /// Repeats a step until it succeeds. Returns false at the deadline.
 async fn retry_until<F: Future<Output = bool>>(deadline: Instant, step: impl Fn() -> F) -> bool {
-    let repeating = async {
+    let repeat_loop = async {
         while !step().await {
             sleep(RETRY_PAUSE).await;
         }
     };
-    timeout_at(deadline, repeating).await.is_ok()
+    timeout_at(deadline, repeat_loop).await.is_ok()
 }

@@ -266,11 +266,11 @@ mod tests {
     #[test]
     fn an_order_is_new_once_and_forgotten_when_it_has_run_out() {
         let at = UnixSeconds::new;
-        let seen = SeenOrders::default();
-        assert!(seen.insert_new([1; 32], at(10), at(5)));
-        assert!(!seen.insert_new([1; 32], at(10), at(10)));
-        assert!(seen.insert_new([2; 32], at(20), at(11)));
-        assert_eq!(seen.orders.lock().len(), 1);
+        let seen_orders = SeenOrders::default();
+        assert!(seen_orders.insert_new([1; 32], at(10), at(5)));
+        assert!(!seen_orders.insert_new([1; 32], at(10), at(10)));
+        assert!(seen_orders.insert_new([2; 32], at(20), at(11)));
+        assert_eq!(seen_orders.orders.lock().len(), 1);
     }
 
     #[test]

@@ -34,9 +34,9 @@ impl ManifestMembers {
         let mut current = BTreeSet::new();
         let mut departed = BTreeSet::new();
         for manifest in &versions {
-            let listed = ordinals(manifest);
-            departed.extend(current.difference(&listed).copied());
-            current = listed;
+            let listed_ordinals = ordinals(manifest);
+            departed.extend(current.difference(&listed_ordinals).copied());
+            current = listed_ordinals;
         }
         let manifest = versions.into_iter().next_back()?;
         Some(Self { manifest, departed })
@@ -86,8 +86,8 @@ impl ManifestMembers {
                 return Err(OrderRefusal::new("no_node_line", message, advice));
             }
         }
-        let mut dropped = current_voters.difference(voters);
-        if let Some(ordinal) = dropped.find(|voter| self.line_kind(**voter) == "node") {
+        let mut dropped_voters = current_voters.difference(voters);
+        if let Some(ordinal) = dropped_voters.find(|voter| self.line_kind(**voter) == "node") {
             let message = format!(
                 "node {ordinal} has a node line in manifest version {version}: receipts count it, so it keeps its vote"
             );
@@ -243,10 +243,14 @@ mod tests {
         assert_eq!(manifest.check_join(9).unwrap_err().code, "no_line");
         assert_eq!(manifest.check_join(4).unwrap().ordinal, 4);
         let first = Fixture::small().parsed_manifest;
-        let mut without = first.clone();
-        without.nodes.pop();
-        let back = ManifestMembers::from_versions(vec![first.clone(), without, first]).unwrap();
-        assert_eq!(back.check_join(3).unwrap_err().code, "has_left");
+        let mut without_node = first.clone();
+        without_node.nodes.pop();
+        let members_after_return =
+            ManifestMembers::from_versions(vec![first.clone(), without_node, first]).unwrap();
+        assert_eq!(
+            members_after_return.check_join(3).unwrap_err().code,
+            "has_left"
+        );
     }
 
     #[test]

@@ -20,7 +20,7 @@ pub(crate) async fn change(
 ) -> Result<(), OrderRefusal> {
     let replica = &core.replica;
     let status = cluster_status(core, Some(manifest));
-    let changed = match verb {
+    let change_result = match verb {
         OrderVerb::Add {
             ordinal,
             incarnation,
@@ -52,7 +52,7 @@ pub(crate) async fn change(
         | OrderVerb::ResumeCosigning(_)
         | OrderVerb::Transfer(_) => Ok(()),
     };
-    changed.map_err(|error| order_refusal(core, &error))
+    change_result.map_err(|error| order_refusal(core, &error))
 }
 
 /// Converts an error of consensus into the answer to an order.
@@ -80,8 +80,8 @@ pub(crate) fn order_refusal(core: &Core, error: &replica::Error) -> OrderRefusal
 }
 
 fn describe_members(status: &NodeStatus) -> String {
-    let names_of = |voting: bool| {
-        let members = status.members.iter().filter(|it| it.voter == voting);
+    let names_of = |is_voter: bool| {
+        let members = status.members.iter().filter(|it| it.voter == is_voter);
         let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
         names.join(", ")
     };
@@ -122,7 +122,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
             ..Member::default()
         }];
     }
-    let observed = core.observations();
+    let observations = core.observations();
     let links = core.replica.links();
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
@@ -133,7 +133,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         matched_index: status.matched_indexes.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
         line: manifest.map_or("", |it| it.line_kind(*ordinal)).to_owned(),
-        excluded: observed.is_build_excluded(*ordinal),
+        excluded: observations.is_build_excluded(*ordinal),
         unreached: links.probes_fail(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
             && links.should_not_lead(*ordinal)

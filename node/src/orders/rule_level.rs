@@ -28,8 +28,8 @@ pub(crate) enum NextLevel {
 pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     let peers = core.other_members();
     let (level, supported_for) = {
-        let mut observed = core.observations();
-        observed.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
+        let mut observations = core.observations();
+        observations.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
         NextLevel::Unsupported

@@ -41,30 +41,30 @@ mod tests {
     #[tokio::test]
     async fn work_that_panics_is_cut_short() {
         assert_eq!(run(|| 7).await, Ok(7));
-        let broken = run(|| std::panic::resume_unwind(Box::new("on purpose")));
-        assert_eq!(broken.await.map(|()| 0), Err(Interrupted));
+        let panicking_task = run(|| std::panic::resume_unwind(Box::new("on purpose")));
+        assert_eq!(panicking_task.await.map(|()| 0), Err(Interrupted));
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
     async fn in_place_lets_other_tasks_of_the_only_worker_run() {
-        let waiting = tokio::spawn(async {
+        let task = tokio::spawn(async {
             let (sender, receiver) = std::sync::mpsc::channel();
             tokio::spawn(async move { sender.send(7) });
             in_place(|| receiver.recv())
         });
-        assert_eq!(waiting.await.unwrap(), Ok(7));
+        assert_eq!(task.await.unwrap(), Ok(7));
     }
 
     #[tokio::test]
     async fn work_goes_on_when_nobody_waits() {
         let (sender, receiver) = oneshot::channel();
         let (start_sender, start_receiver) = std::sync::mpsc::channel::<()>();
-        let waiting = tokio::spawn(run(move || {
+        let task = tokio::spawn(run(move || {
             start_receiver.recv().ok();
             sender.send(7).ok();
         }));
         tokio::task::yield_now().await;
-        waiting.abort();
+        task.abort();
         start_sender.send(()).unwrap();
         assert_eq!(receiver.await, Ok(7));
     }

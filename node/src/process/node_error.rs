@@ -220,9 +220,9 @@ mod tests {
         let failed = 5;
         let full = 28;
         let read_only = 30;
-        let stale = 116;
+        let stale_errno = 116;
         let quota = 122;
-        for errno in [failed, full, read_only, stale, quota] {
+        for errno in [failed, full, read_only, stale_errno, quota] {
             assert_eq!(exit_codes(errno), [74; 6], "error {errno}");
         }
         let missing = 2;
@@ -241,11 +241,11 @@ mod tests {
             action: "open `/var/lib/tally/lock`".to_owned(),
             source: denied().into(),
         });
-        let cure = "Permission denied (os error 13); the user that runs the node may not use it; \
+        let advice = "Permission denied (os error 13); the user that runs the node may not use it; \
                     `chown` gives it to that user";
         assert_eq!(
             directory.to_string(),
-            format!("open `/var/lib/tally/lock`: {cure}")
+            format!("open `/var/lib/tally/lock`: {advice}")
         );
         let file = NodeError::File {
             action: "open the published checkpoints",
@@ -254,7 +254,7 @@ mod tests {
         };
         assert_eq!(
             file.to_string(),
-            format!("open the published checkpoints `/var/lib/tally/checkpoints.log`: {cure}")
+            format!("open the published checkpoints `/var/lib/tally/checkpoints.log`: {advice}")
         );
         let key = NodeError::Credential {
             what: "secret key",

@@ -13,16 +13,21 @@ const BASE_FILES: u64 = 2_048;
 /// fit, which is lower if the system allows fewer files.
 pub(crate) fn raise_limit(connections: usize) -> Result<usize, NodeError> {
     let connection_files = u64::try_from(connections).unwrap_or(u64::MAX);
-    let wanted = connection_files.saturating_add(BASE_FILES);
+    let required_files = connection_files.saturating_add(BASE_FILES);
     let mut limit = getrlimit(Resource::Nofile);
-    if limit.current.is_none_or(|current| current >= wanted) {
+    if limit
+        .current
+        .is_none_or(|current| current >= required_files)
+    {
         return Ok(connections);
     }
-    let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
+    let allowed = limit
+        .maximum
+        .map_or(required_files, |maximum| maximum.min(required_files));
     limit.current = Some(allowed);
-    let raised = setrlimit(Resource::Nofile, limit).map_err(io::Error::from);
-    raised.map_err(|error| NodeError::system("raise the limit of open files", error))?;
-    if allowed >= wanted {
+    let raise_result = setrlimit(Resource::Nofile, limit).map_err(io::Error::from);
+    raise_result.map_err(|error| NodeError::system("raise the limit of open files", error))?;
+    if allowed >= required_files {
         return Ok(connections);
     }
     let capacity = allowed
@@ -30,7 +35,7 @@ pub(crate) fn raise_limit(connections: usize) -> Result<usize, NodeError> {
         .max(allowed.div_euclid(4));
     tracing::warn!(
         allowed,
-        wanted,
+        wanted = required_files,
         room = capacity,
         "the system allows fewer open files than `limits.connections` needs"
     );

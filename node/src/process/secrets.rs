@@ -32,18 +32,18 @@ impl SecretFilePolicy {
         self,
         what: &'static str,
         file: &Path,
-        exposed: Option<&ExposedSecret>,
+        exposed_secret: Option<&ExposedSecret>,
     ) -> Result<(), NodeError> {
-        let Some(exposed) = exposed else {
+        let Some(exposed_secret) = exposed_secret else {
             return Ok(());
         };
         // Containers get their secrets as files that are mounted read-only. The operator who starts the container
         // chooses their mode, and often no other user exists in it.
-        if self == Self::Refuse && !exposed.is_read_only() {
-            return Err(NodeError::credential(what, file, exposed));
+        if self == Self::Refuse && !exposed_secret.is_read_only() {
+            return Err(NodeError::credential(what, file, exposed_secret));
         }
         let file = file.display();
-        tracing::warn!(what, %file, reason = %exposed, "every user of this machine can read a secret");
+        tracing::warn!(what, %file, reason = %exposed_secret, "every user of this machine can read a secret");
         Ok(())
     }
 

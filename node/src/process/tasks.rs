@@ -18,7 +18,7 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Debug)]
 pub(crate) struct Tasks {
     stop: CancellationToken,
-    running: Mutex<Vec<(&'static str, JoinHandle<()>)>>,
+    handles: Mutex<Vec<(&'static str, JoinHandle<()>)>>,
     /// Set when a task panics.
     fatal: Arc<FatalError>,
 }
@@ -27,7 +27,7 @@ impl Tasks {
     pub(crate) fn new(fatal: &Arc<FatalError>) -> Self {
         Self {
             stop: CancellationToken::new(),
-            running: Mutex::new(Vec::new()),
+            handles: Mutex::new(Vec::new()),
             fatal: Arc::clone(fatal),
         }
     }
@@ -49,14 +49,14 @@ impl Tasks {
             let _guard = guard;
             stop.run_until_cancelled(work).await;
         });
-        self.running.lock().push((name, handle));
+        self.handles.lock().push((name, handle));
     }
 
     /// Stops every task and waits for it. A task that does not stop in time is aborted.
     pub(crate) async fn finish(&self) {
         self.stop.cancel();
-        let running = std::mem::take(&mut *self.running.lock());
-        for (task, mut handle) in running {
+        let handles = std::mem::take(&mut *self.handles.lock());
+        for (task, mut handle) in handles {
             if timeout(STOP_TIMEOUT, &mut handle).await.is_err() {
                 tracing::warn!(task, "a task did not stop in time");
                 handle.abort();

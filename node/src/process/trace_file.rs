@@ -85,9 +85,9 @@ impl replica::Observer for TracingObserver {
         self.metrics.apply_duration.observe(duration);
     }
 
-    fn on_accused(&self, leader: u64, term: u64, waited: Duration) {
+    fn on_accused(&self, leader: u64, term: u64, wait_time: Duration) {
         self.metrics.raft_leader_accusations.increment();
-        let elapsed_seconds = waited.as_secs();
+        let elapsed_seconds = wait_time.as_secs();
         tracing::warn!(
             leader,
             term,

@@ -151,19 +151,19 @@ mod tests {
         let summary_line =
             |checks: &[ReadinessCheck]| status_line("leader", &["n1", "n2"], Some((3, 24)), checks);
         let check = |name, verdict| ReadinessCheck { name, verdict };
-        let beginning = "leader; members n1, n2; 3 of 24 units have reported";
-        assert_eq!(summary_line(&[]), format!("{beginning}; healthy"));
+        let prefix = "leader; members n1, n2; 3 of 24 units have reported";
+        assert_eq!(summary_line(&[]), format!("{prefix}; healthy"));
         let late = check(
             NodeCheck::Clock,
             Verdict::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
         );
-        let expected = format!("{beginning}; ready, with a warning: clock: 61 s behind");
+        let expected = format!("{prefix}; ready, with a warning: clock: 61 s behind");
         assert_eq!(summary_line(std::slice::from_ref(&late)), expected);
-        let alone = check(
+        let without_majority = check(
             NodeCheck::Leader,
             Verdict::Failed(Cause::NoMajority, "no majority".to_owned()),
         );
-        let expected = format!("{beginning}; not ready: leader: no majority");
-        assert_eq!(summary_line(&[late, alone]), expected);
+        let expected = format!("{prefix}; not ready: leader: no majority");
+        assert_eq!(summary_line(&[late, without_majority]), expected);
     }
 }

@@ -45,7 +45,7 @@ pub(super) async fn propose(
     {
         return core.replica.propose_with_level(command, level).await;
     }
-    let (outcome, received) = oneshot::channel();
+    let (outcome, receiver) = oneshot::channel();
     let is_first = {
         let mut proposals = core.next_batch.0.lock();
         proposals.push(Proposal {
@@ -60,7 +60,7 @@ pub(super) async fn propose(
         let consensus = core.replica.runtime();
         consensus.spawn(propose_batch(Arc::clone(core)));
     }
-    received.await.unwrap_or(Err(replica::Error::Unavailable {
+    receiver.await.unwrap_or(Err(replica::Error::Unavailable {
         what: "the node is stopping",
     }))
 }
@@ -69,9 +69,9 @@ pub(super) async fn propose(
 pub(super) fn pending_entries(core: &Core) -> u64 {
     let applied = *core.replica.applied_watch().borrow();
     let last_index = core.replica.last_log_index().unwrap_or_default();
-    let unapplied = last_index.saturating_sub(applied.log_index.unwrap_or_default());
+    let unapplied_count = last_index.saturating_sub(applied.log_index.unwrap_or_default());
     let published = core.disk.checkpoints.newest_size().get();
-    unapplied.saturating_add(applied.tree_size.saturating_sub(published))
+    unapplied_count.saturating_add(applied.tree_size.saturating_sub(published))
 }
 
 async fn propose_batch(core: Arc<Core>) {
@@ -86,20 +86,20 @@ async fn propose_batch(core: Arc<Core>) {
     }
     let batch = std::mem::take(&mut *core.next_batch.0.lock());
     let replica = &core.replica;
-    let proposing = batch.into_iter().map(|proposal| async move {
+    let proposals = batch.into_iter().map(|proposal| async move {
         let outcome = replica.propose_with_level(proposal.command, proposal.level);
         // This fails if the caller has given up.
         let _ = proposal.outcome.send(outcome.await);
     });
-    join_all(proposing).await;
+    join_all(proposals).await;
 }
 
 /// Returns when all entries that are in the log now have their receipts. `None` if the node stops before that.
 async fn wait_for_receipts(core: &Core) -> Option<()> {
     let last_index = core.replica.last_log_index();
     let mut applied = core.replica.applied_watch();
-    let applying = applied.wait_for(|applied| applied.log_index >= last_index);
-    let size = applying.await.ok()?.tree_size;
+    let apply_wait = applied.wait_for(|applied| applied.log_index >= last_index);
+    let size = apply_wait.await.ok()?.tree_size;
     let mut published = core.disk.checkpoints.watch();
     while core.disk.checkpoints.newest_size().get() < size {
         published.changed().await.ok()?;

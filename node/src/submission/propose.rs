@@ -73,7 +73,7 @@ pub(super) async fn screen_and_record(
     }
     let command = &command;
     let local = || {
-        let proposed = async move {
+        let proposal = async move {
             if authentic {
                 batches::propose(core, command.clone(), level).await
             } else {
@@ -81,23 +81,26 @@ pub(super) async fn screen_and_record(
                 recheck_and_propose(core, command.clone(), level).await
             }
         };
-        let proposed = proposed.instrument(trace_span!(target: TARGET, "propose"));
+        let proposal = proposal.instrument(trace_span!(target: TARGET, "propose"));
         async {
-            let outcome = core.replica.await_answer(proposed).await;
+            let outcome = core.replica.await_answer(proposal).await;
             outcome.unwrap_or(Err(replica::Error::NotLeader { hint: None }))
         }
     };
     let remote = |peer| async move {
         let span = trace_span!(target: TARGET, "forward", otel.kind = "client", peer);
-        let forwarding = core.peers.forward(peer, command, level, authentic);
-        let forwarded = core.replica.await_answer(forwarding.instrument(span)).await;
-        let forwarded = forwarded.unwrap_or(ForwardAnswer::NotLeader);
-        core.metrics.forwarded.increment(match &forwarded {
+        let forward_future = core.peers.forward(peer, command, level, authentic);
+        let forward_answer = core
+            .replica
+            .await_answer(forward_future.instrument(span))
+            .await;
+        let forward_answer = forward_answer.unwrap_or(ForwardAnswer::NotLeader);
+        core.metrics.forwarded.increment(match &forward_answer {
             ForwardAnswer::Answer(_) => ForwardResult::Answered,
             ForwardAnswer::NotLeader => ForwardResult::NotLeader,
             ForwardAnswer::Rejected(_) | ForwardAnswer::NoAnswer(_) => ForwardResult::Failed,
         });
-        forwarded
+        forward_answer
     };
     let outcome = run_on_leader(core, local, remote).await;
     outcome.inspect_err(|_| core.replica.record_unanswered_report())
@@ -164,9 +167,9 @@ pub(crate) fn record_forwarded(
             command.at = core.command_time();
         }
         if !authentic {
-            let (screened, early_outcome) =
+            let (screened_command, early_outcome) =
                 screen_blocking(core, command).await.map_err(to_fatal)?;
-            command = screened;
+            command = screened_command;
             match early_outcome {
                 Some(outcome) if is_conclusive(&outcome) => return Ok(outcome),
                 Some(_doubtful) => return recheck_and_propose(core, command, level).await,
@@ -195,16 +198,16 @@ pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: 
 /// the leader decides ([`crate::orders::rule_level`]).
 fn founding_level(
     core: &Arc<Core>,
-    requested: Option<RuleLevel>,
+    requested_level: Option<RuleLevel>,
 ) -> Result<RuleLevel, replica::Error> {
-    let Some(requested) = requested else {
+    let Some(requested_level) = requested_level else {
         return Ok(RuleLevel::FIRST);
     };
     let has_log_begun = core.has_log_begun().map_err(RecordError::stopped);
     Ok(if has_log_begun.map_err(to_fatal)? {
         RuleLevel::FIRST
     } else {
-        requested.min(RuleLevel::NEWEST)
+        requested_level.min(RuleLevel::NEWEST)
     })
 }
 
@@ -232,9 +235,10 @@ async fn screen_blocking(
         early_outcome.map(|early_outcome| (command, early_outcome))
     });
     let span = trace_span!(target: TARGET, "examine");
-    let screened = screening.instrument(span).await;
-    let screened = screened.map_err(|_interrupted| RecordError::stopped(ReadError::Interrupted))?;
-    screened.map_err(RecordError::stopped)
+    let screen_result = screening.instrument(span).await;
+    let screen_result =
+        screen_result.map_err(|_interrupted| RecordError::stopped(ReadError::Interrupted))?;
+    screen_result.map_err(RecordError::stopped)
 }
 
 /// Handles a note that this node's state does not accept. The leader first makes sure that its state is current, then
@@ -313,8 +317,11 @@ mod tests {
         let command = Command::note(NOW, note.bytes());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
-        let known = screen(&memory, note.bytes()).unwrap();
-        assert!(known.leaf().is_some() && is_conclusive(&known), "{known:?}");
+        let screened_note = screen(&memory, note.bytes()).unwrap();
+        assert!(
+            screened_note.leaf().is_some() && is_conclusive(&screened_note),
+            "{screened_note:?}"
+        );
     }
 
     /// If any bit is flipped, the note stays out of the log.
@@ -341,8 +348,8 @@ mod tests {
     fn note_of_an_unknown_manifest_is_doubtful_and_not_junk() {
         let fixture = Fixture::small();
         let note = fixture.submission(&fixture.night.reports[0]);
-        let doubtful = screen(&Memory::new(), note.bytes()).unwrap();
-        assert!(!is_conclusive(&doubtful), "{doubtful:?}");
+        let screened_note = screen(&Memory::new(), note.bytes()).unwrap();
+        assert!(!is_conclusive(&screened_note), "{screened_note:?}");
         let junk = screen(&Memory::new(), b"not a note").unwrap();
         assert!(is_conclusive(&junk), "{junk:?}");
     }

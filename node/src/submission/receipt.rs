@@ -23,7 +23,7 @@ type Waiters = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
 
 #[derive(Debug, Default)]
 pub(crate) struct AwaitedReceipts {
-    waiting: Mutex<Waiters>,
+    waiters: Mutex<Waiters>,
     /// Notified when a caller was added, because its leaf may already be covered.
     added: Notify,
     /// Each caller holds a clone from the arrival of its note to the answer.
@@ -43,23 +43,23 @@ impl AwaitedReceipts {
 
     fn add(&self, leaf: LeafIndex) -> oneshot::Receiver<Bytes> {
         let (sender, receiver) = oneshot::channel();
-        self.waiting.lock().entry(leaf).or_default().push(sender);
+        self.waiters.lock().entry(leaf).or_default().push(sender);
         self.added.notify_one();
         receiver
     }
 
     /// Removes and returns the callers whose leaves are in a tree of this size.
     fn take_within(&self, size: TreeSize) -> Waiters {
-        let mut waiting = self.waiting.lock();
-        let uncovered = waiting.split_off(&LeafIndex::new(size.get()));
-        std::mem::replace(&mut *waiting, uncovered)
+        let mut waiters = self.waiters.lock();
+        let uncovered_waiters = waiters.split_off(&LeafIndex::new(size.get()));
+        std::mem::replace(&mut *waiters, uncovered_waiters)
     }
 
     /// Adds callers again, except those that have given up.
     fn put_back(&self, leaf: LeafIndex, mut senders: Vec<oneshot::Sender<Bytes>>) {
         senders.retain(|sender| !sender.is_closed());
         if !senders.is_empty() {
-            self.waiting
+            self.waiters
                 .lock()
                 .entry(leaf)
                 .or_default()
@@ -87,9 +87,9 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
         // This is the newest checkpoint that this node has applied, not the newest of all. Under load, a node may
         // always be slightly behind.
         let covered_size = core.disk.checkpoints.newest_size_within(size);
-        let due = core.awaited_receipts.take_within(covered_size);
-        if !due.is_empty() {
-            send_receipts(&core, due).await;
+        let due_waiters = core.awaited_receipts.take_within(covered_size);
+        if !due_waiters.is_empty() {
+            send_receipts(&core, due_waiters).await;
         }
         tokio::select! {
             changed = published.changed() => if changed.is_err() { return },
@@ -100,12 +100,13 @@ pub(crate) async fn deliver_receipts(core: Arc<Core>) {
 }
 
 /// Builds the receipts of covered leaves. The receipt of a manifest may need a later checkpoint than the first.
-async fn send_receipts(core: &Arc<Core>, due: Waiters) {
-    let result = if due.len() <= MAX_INLINE {
-        core.read_on_this_thread(|core, tables| send_each(core, &View::new(tables), due))
+async fn send_receipts(core: &Arc<Core>, due_waiters: Waiters) {
+    let result = if due_waiters.len() <= MAX_INLINE {
+        core.read_on_this_thread(|core, tables| send_each(core, &View::new(tables), due_waiters))
             .map_err(ReadError::from)
     } else {
-        core.read(|core, view| send_each(core, view, due)).await
+        core.read(|core, view| send_each(core, view, due_waiters))
+            .await
     };
     // The note is recorded nevertheless. Its caller gets the outcome without a receipt.
     if let Err(error) = result {
@@ -113,8 +114,12 @@ async fn send_receipts(core: &Arc<Core>, due: Waiters) {
     }
 }
 
-fn send_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiters) -> Result<(), Fault> {
-    for (leaf, senders) in due {
+fn send_each<T: Tables>(
+    core: &Core,
+    view: &View<'_, T>,
+    due_waiters: Waiters,
+) -> Result<(), Fault> {
+    for (leaf, senders) in due_waiters {
         if let ReceiptLookup::Receipt(receipt) = build(core, view, leaf, ReceiptLevel::Receipt)? {
             for sender in senders {
                 // This fails if the caller has given up. It can request the receipt again.
@@ -136,9 +141,9 @@ mod tests {
         let awaited = AwaitedReceipts::default();
         let leaves = [3, 4, 5].map(LeafIndex::new);
         let _receivers = leaves.map(|leaf| awaited.add(leaf));
-        let due = awaited.take_within(TreeSize::new(5));
-        assert!(due.keys().eq(&leaves[..2]));
-        assert!(awaited.waiting.lock().keys().eq(&leaves[2..]));
+        let due_waiters = awaited.take_within(TreeSize::new(5));
+        assert!(due_waiters.keys().eq(&leaves[..2]));
+        assert!(awaited.waiters.lock().keys().eq(&leaves[2..]));
     }
 
     #[test]
@@ -146,12 +151,12 @@ mod tests {
         let awaited = AwaitedReceipts::default();
         let leaf = LeafIndex::new(3);
         let receiver = awaited.add(leaf);
-        let gone = awaited.add(leaf);
-        drop(gone);
+        let abandoned_waiter = awaited.add(leaf);
+        drop(abandoned_waiter);
         for (leaf, senders) in awaited.take_within(TreeSize::new(4)) {
             awaited.put_back(leaf, senders);
         }
-        assert_eq!(awaited.waiting.lock().get(&leaf).map(Vec::len), Some(1));
+        assert_eq!(awaited.waiters.lock().get(&leaf).map(Vec::len), Some(1));
         drop(receiver);
     }
 }

@@ -299,8 +299,8 @@ The canary (port 7310) and the backups (port 7320) have their own:
     #[test]
     fn the_manual_has_every_metric_with_its_meaning() {
         let row = |family: &MetricFamily| {
-            let listed = catalogue_line(family);
-            let mut words = listed.split(' ');
+            let line = catalogue_line(family);
+            let mut words = line.split(' ');
             let name = words.next().unwrap();
             let kind = words.next().unwrap();
             let labels = words.next().unwrap_or_default().replace(',', ", ");

@@ -30,7 +30,7 @@ enum Message {
 impl QueuedOutput {
     pub fn start(mut stream: impl Write + Send + 'static) -> io::Result<Self> {
         let (queue, messages) = mpsc::sync_channel(QUEUE_LINES);
-        let writing = move || {
+        let write_loop = move || {
             for message in messages {
                 if let Message::Line(line) = message
                     && stream.write_all(&line).is_err()
@@ -40,7 +40,7 @@ impl QueuedOutput {
             }
         };
         let builder = thread::Builder::new().name("output".to_owned());
-        builder.spawn(writing).map(|_detached| Self(queue))
+        builder.spawn(write_loop).map(|_detached| Self(queue))
     }
 
     /// Waits at most a second until all lines so far are written.

@@ -119,7 +119,7 @@ impl From<Effect> for v1::Effect {
 /// Reads an effect from the wire, where [`Effect::Applied`] is sent as [`Effect::Recorded`].
 fn read_effect(effect: i32) -> Option<Effect> {
     let mut effects = Effect::ALL.into_iter();
-    effects.find(|known| i32::from(v1::Effect::from(*known)) == effect)
+    effects.find(|it| i32::from(v1::Effect::from(*it)) == effect)
 }
 
 impl From<&Refusal> for v1::Refusal {
@@ -145,12 +145,12 @@ mod tests {
     fn a_half_answer_is_no_answer() {
         let read = |response| SubmitAnswer::<v1::Refusal>::read(response);
         assert_eq!(read(v1::SubmitResponse::default()), None);
-        let short = submit_response::Result::Recorded(v1::RecordedNotReceipted {
+        let with_short_hash = submit_response::Result::Recorded(v1::RecordedNotReceipted {
             effect: v1::Effect::Recorded.into(),
             leaf_index: 1,
             leaf_hash: vec![1, 2, 3].into(),
         });
-        let result = Some(short);
+        let result = Some(with_short_hash);
         assert_eq!(read(v1::SubmitResponse { result, head: None }), None);
     }
 

@@ -6,10 +6,10 @@ use tlog::{LeafIndex, SignedNote, sha256};
 use crate::v1;
 
 pub fn to_wire(bundle: &Bundle) -> v1::Bundle {
-    let version = |bundled: &BundledManifest| v1::ManifestVersion {
-        note: bundled.note.bytes().to_vec().into(),
-        leaf_index: bundled.leaf.map(LeafIndex::get),
-        receipt: bundled.receipt.clone().unwrap_or_default().into(),
+    let version = |entry: &BundledManifest| v1::ManifestVersion {
+        note: entry.note.bytes().to_vec().into(),
+        leaf_index: entry.leaf.map(LeafIndex::get),
+        receipt: entry.receipt.clone().unwrap_or_default().into(),
     };
     let files = bundle.files.values();
     v1::Bundle {

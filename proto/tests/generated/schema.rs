@@ -9,16 +9,16 @@ use serde_json::{Map, Value, json};
 const MESSAGE_TAG: i32 = 4;
 const FIELD_TAG: i32 = 2;
 
-/// The schema of every message in `shown`, by name. `attributes` has the serde attributes of some fields.
+/// The schema of every message in `shown_names`, by name. `attributes` has the serde attributes of some fields.
 pub(crate) fn for_messages(
     set: &FileDescriptorSet,
-    shown: &[&str],
+    shown_names: &[&str],
     attributes: &[(&str, &str)],
 ) -> Map<String, Value> {
     let mut schemas = Map::new();
     for file in &set.file {
         for (message_index, message) in (0..).zip(&file.message_type) {
-            if shown.contains(&message.name()) {
+            if shown_names.contains(&message.name()) {
                 let schema = message_schema(file, message_index, message, attributes);
                 schemas.insert(message.name().to_owned(), schema);
             }

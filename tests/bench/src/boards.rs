@@ -18,16 +18,16 @@ pub(super) async fn watch(
     totals: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
     let authority = Certificate::from_pem(nodes.ca_pem()?.as_bytes())?;
-    let mut reading = JoinSet::new();
+    let mut readers = JoinSet::new();
     for address in nodes.addresses().iter().cycle().take(page_count) {
         let browser = Client::builder().tls_certs_only([authority.clone()]);
         let url = format!("https://{address}/v1/page/events");
-        let opened = browser.build()?.get(url).send().await;
-        let opened = opened.and_then(Response::error_for_status);
-        let events = opened.context("open a board")?;
-        reading.spawn(read(events, Reader::new(totals)));
+        let response = browser.build()?.get(url).send().await;
+        let response = response.and_then(Response::error_for_status);
+        let events = response.context("open a board")?;
+        readers.spawn(read(events, Reader::new(totals)));
     }
-    Ok(reading)
+    Ok(readers)
 }
 
 /// Reads events. The node sends each event in one piece, so each chunk is one event.

@@ -42,9 +42,9 @@ const REPORTS_A_SECOND: u32 = 50;
 const NODE_CONNECTIONS: u16 = 32;
 
 /// How often results are withheld and published again.
-const HOLDS: u64 = 3;
+const WITHHOLD_ROUNDS: u64 = 3;
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 #[derive(Debug)]
 pub struct CacheFigures {
@@ -86,14 +86,14 @@ pub(super) async fn run(
     let (_, node) = tokio::try_join!(target.measure(report_load), readers.stop_after(length))?;
     say(&format!("the cache, with {connections} connections"));
     let readers = Wrk::connect(folder, &FRONT_PAGE, cache.address, connections).await?;
-    let reading = async {
+    let read_future = async {
         let before = cache.node_requests()?;
         let result = readers.stop_after(length).await?;
         anyhow::Ok((result, cache.node_requests()?.saturating_sub(before)))
     };
-    let holding = longest_delay(&cache, &publishers);
+    let delay_future = longest_delay(&cache, &publishers);
     let (measurement, (cache_result, node_requests), visible_after) =
-        tokio::try_join!(target.measure(report_load), reading, holding)?;
+        tokio::try_join!(target.measure(report_load), read_future, delay_future)?;
     let mut bytes = Vec::new();
     for path in FRONT_PAGE {
         bytes.push((path, cache.compressed_size(path).await?));
@@ -123,14 +123,18 @@ pub(super) async fn run(
 /// Withholds and publishes everything in turn, and returns the longest time until the cache shows it.
 async fn longest_delay(cache: &Cache, publishers: &Publishers) -> anyhow::Result<Duration> {
     let mut longest = Duration::ZERO;
-    for number in 1..=2 * HOLDS {
-        let publishes = number % 2 == 0;
-        let act = if publishes { Leaf::Publish } else { Leaf::Hold };
+    for number in 1..=2 * WITHHOLD_ROUNDS {
+        let should_publish = number % 2 == 0;
+        let act = if should_publish {
+            Leaf::Publish
+        } else {
+            Leaf::Hold
+        };
         publishers.sign(number, act).await?;
         let signed = Instant::now();
-        while cache.is_published().await? != publishes {
+        while cache.is_published().await? != should_publish {
             ensure!(
-                signed.elapsed() < PATIENCE,
+                signed.elapsed() < WAIT_LIMIT,
                 "the cache does not show the act"
             );
             sleep(Duration::from_millis(50)).await;
@@ -165,8 +169,8 @@ impl Publishers {
         });
         let keys = self.keyed_election.people.get(&Role::Publisher);
         let keys: Vec<_> = keys.context("there are no publishers")?.iter().collect();
-        let sent = self.sender.send(&chair::sign(&leaf, &keys)?).await?;
-        sent.receipted().map(drop)
+        let delivery = self.sender.send(&chair::sign(&leaf, &keys)?).await?;
+        delivery.receipted().map(drop)
     }
 }
 
@@ -203,7 +207,7 @@ impl Cache {
                 sleep(Duration::from_millis(100)).await;
             }
         };
-        timeout(PATIENCE, answers).await.context("start nginx")?;
+        timeout(WAIT_LIMIT, answers).await.context("start nginx")?;
         Ok(cache)
     }
 
@@ -277,7 +281,7 @@ impl fmt::Display for CacheFigures {
              the cache answered {} requests a second on {} connections, with {} errors\n\
              it sent {} requests a second to the nodes\n\
              one node alone answered {} a second on {NODE_CONNECTIONS} connections, with {} errors\n\
-             {HOLDS} holds and {HOLDS} publications were visible through the cache within {}\n\
+             {WITHHOLD_ROUNDS} holds and {WITHHOLD_ROUNDS} publications were visible through the cache within {}\n\
              with all nodes stopped, the cache {} the last results\n\
              compressed bytes: {}",
             self.reports,

@@ -88,26 +88,26 @@ fn panel(drawing: &mut Drawing, row: &Row) {
         row.load,
         highest * 1000.0
     );
-    let drawn = [(0, 2.0), (1, 0.8)].map(|(curve, width)| {
+    let polylines = [(0, 2.0), (1, 0.8)].map(|(curve, width)| {
         let points = (0_u32..).zip(&curves).map(|(index, times)| {
             let time = times.get(curve).copied().unwrap_or_default();
             (f64::from(index) / f64::from(INTERVALS), time.as_secs_f64())
         });
         (Pen { colour, width }, points.collect())
     });
-    drawing.panel(&title, highest, &drawn);
+    drawing.panel(&title, highest, &polylines);
 }
 
 /// The 50th and the 99th percentile of each interval.
-fn curves(measured: &Measurement) -> Vec<[Duration; 2]> {
+fn curves(measurement: &Measurement) -> Vec<[Duration; 2]> {
     let intervals = (0..INTERVALS).map(|index| {
         let from = index;
         let until = index + 1;
-        let from = measured.length * from / INTERVALS;
-        let until = measured.length * until / INTERVALS;
-        let within = measured.samples.iter();
-        let within = within.filter(|one| one.at >= from && one.at < until);
-        quantiles(within.map(|one| one.took), [0.5, 0.99])
+        let from = measurement.length * from / INTERVALS;
+        let until = measurement.length * until / INTERVALS;
+        let samples = measurement.samples.iter();
+        let samples = samples.filter(|sample| sample.at >= from && sample.at < until);
+        quantiles(samples.map(|sample| sample.took), [0.5, 0.99])
     });
     intervals.collect()
 }

@@ -32,9 +32,9 @@ impl Disk {
         let mut times = Vec::new();
         for _ in 0..WRITES {
             file.write_all(&BLOCK)?;
-            let began = Instant::now();
+            let started = Instant::now();
             file.sync_data()?;
-            times.push(began.elapsed());
+            times.push(started.elapsed());
         }
         Ok(Self {
             in_memory: u64::try_from(system.f_type)? == TMPFS,

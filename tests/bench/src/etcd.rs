@@ -231,7 +231,7 @@ impl Record for Key {
     }
 
     async fn write(&mut self, channel: Channel) -> anyhow::Result<RequestResult> {
-        let Some(left) = self.ready.checked_sub(1) else {
+        let Some(remaining) = self.ready.checked_sub(1) else {
             return Ok(RequestResult::NothingLeft);
         };
         let request = PutRequest {
@@ -245,7 +245,7 @@ impl Record for Key {
         ensure!(revision > self.revision, "etcd has lost a write");
         self.revision = revision;
         self.unchecked_writes += 1;
-        self.ready = left;
+        self.ready = remaining;
         Ok(RequestResult::Done)
     }
 

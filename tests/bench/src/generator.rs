@@ -138,9 +138,9 @@ pub(super) async fn run<R: Record>(
     ensure!(records.len() >= load.clients, "fewer records than clients");
     let schedule = Schedule::start(load.pace, load.length);
     let mut clients = assign_records(records, connections, load.clients);
-    let working = clients.iter_mut().map(|client| client.work(&schedule));
-    let working = tokio::time::timeout(load.length + GRACE_PERIOD, try_join_all(working));
-    working
+    let workers = clients.iter_mut().map(|client| client.work(&schedule));
+    let workers = tokio::time::timeout(load.length + GRACE_PERIOD, try_join_all(workers));
+    workers
         .await
         .context("a request was not answered in 30 s")??;
     Ok(ClientMeasurements {
@@ -156,9 +156,9 @@ pub(super) async fn write_each_once<R: Record>(
     clients: usize,
 ) -> anyhow::Result<ClientMeasurements> {
     let mut clients = assign_records(records, connections, clients);
-    let began = Instant::now();
-    let writing = clients.iter_mut();
-    try_join_all(writing.map(|client| client.write_each_once(began))).await?;
+    let started = Instant::now();
+    let writes = clients.iter_mut();
+    try_join_all(writes.map(|client| client.write_each_once(started))).await?;
     Ok(ClientMeasurements::combine(clients))
 }
 
@@ -178,10 +178,10 @@ fn assign_records<'r, R>(
 ) -> Vec<Client<'r, R>> {
     let shares = (0..clients).map(|number| {
         let all = std::mem::take(&mut records);
-        let (own, others) = all.split_at_mut(all.len() / (clients - number));
+        let (own_share, others) = all.split_at_mut(all.len() / (clients - number));
         records = others;
         Client {
-            records: own,
+            records: own_share,
             connections: connections.iter().cycle().skip(number),
             measurements: ClientMeasurements::default(),
         }
@@ -193,7 +193,7 @@ impl<R: Record> Client<'_, R> {
     async fn work(&mut self, schedule: &Schedule) -> anyhow::Result<()> {
         loop {
             for record in &mut *self.records {
-                let Some(due) = schedule.next().await? else {
+                let Some(due_at) = schedule.next().await? else {
                     return Ok(());
                 };
                 match write(record, &mut self.connections, &mut self.measurements).await? {
@@ -203,22 +203,22 @@ impl<R: Record> Client<'_, R> {
                         return Ok(());
                     }
                 }
-                let at = schedule.began.elapsed();
-                let took = at.saturating_sub(due);
-                self.measurements.samples.push(Sample { at, took });
+                let at = schedule.started.elapsed();
+                let elapsed = at.saturating_sub(due_at);
+                self.measurements.samples.push(Sample { at, took: elapsed });
             }
         }
     }
 
     /// Each record is due when the previous one has been written.
-    async fn write_each_once(&mut self, began: Instant) -> anyhow::Result<()> {
+    async fn write_each_once(&mut self, started: Instant) -> anyhow::Result<()> {
         for record in &mut *self.records {
             record.prepare(1)?;
-            let due = began.elapsed();
+            let due_at = started.elapsed();
             write(record, &mut self.connections, &mut self.measurements).await?;
-            let at = began.elapsed();
-            let took = at.saturating_sub(due);
-            self.measurements.samples.push(Sample { at, took });
+            let at = started.elapsed();
+            let elapsed = at.saturating_sub(due_at);
+            self.measurements.samples.push(Sample { at, took: elapsed });
         }
         Ok(())
     }
@@ -251,7 +251,7 @@ async fn write<'c, R: Record>(
 
 /// Decides when requests are due, until the run is over.
 struct Schedule {
-    began: Instant,
+    started: Instant,
     length: Duration,
     open: Option<OpenLoop>,
     ended_early: Cell<Option<Duration>>,
@@ -268,13 +268,13 @@ struct OpenLoop {
 
 impl Schedule {
     fn start(pace: Pace, length: Duration) -> Self {
-        let began = Instant::now();
+        let started = Instant::now();
         let open = match pace {
             Pace::Closed => None,
-            Pace::Open { per_minute } => Some(OpenLoop::start(per_minute, began, length)),
+            Pace::Open { per_minute } => Some(OpenLoop::start(per_minute, started, length)),
         };
         Self {
-            began,
+            started,
             length,
             open,
             ended_early: Cell::new(None),
@@ -289,12 +289,12 @@ impl Schedule {
         if let Some(open) = &self.open {
             return open.next().await;
         }
-        let now = self.began.elapsed();
+        let now = self.started.elapsed();
         Ok((now < self.length).then_some(now))
     }
 
     fn end_early(&self) {
-        let now = self.began.elapsed();
+        let now = self.started.elapsed();
         let earlier = self.ended_early.get();
         self.ended_early.set(Some(earlier.unwrap_or(now)));
     }
@@ -302,14 +302,14 @@ impl Schedule {
 
 impl OpenLoop {
     /// A separate thread keeps the time, because the runtime's timers have a resolution of a millisecond.
-    fn start(per_minute: u32, began: Instant, length: Duration) -> Self {
+    fn start(per_minute: u32, started: Instant, length: Duration) -> Self {
         let count = (0..).take_while(|index| due_time(*index, per_minute) < length);
         let count = u32::try_from(count.count()).unwrap_or(u32::MAX);
         let permits = Arc::new(Semaphore::new(0));
         let timer_permits = Arc::clone(&permits);
         std::thread::spawn(move || {
             for index in 0..count {
-                let wait = due_time(index, per_minute).saturating_sub(began.elapsed());
+                let wait = due_time(index, per_minute).saturating_sub(started.elapsed());
                 std::thread::sleep(wait);
                 timer_permits.add_permits(1);
             }
@@ -391,7 +391,7 @@ mod tests {
         let late = measurements
             .samples
             .iter()
-            .filter(|one| one.took >= pause / 2);
+            .filter(|sample| sample.took >= pause / 2);
         assert!(late.count() >= 95);
     }
 

@@ -38,7 +38,7 @@ pub struct LeaderElections {
 /// Measurements while the cores were busy.
 #[derive(Debug)]
 struct OverloadMeasurements {
-    lasted: Duration,
+    load_time: Duration,
     /// Number of new terms. There should be none.
     terms: u64,
     receipts: usize,
@@ -51,7 +51,9 @@ pub(super) async fn run(
 ) -> anyhow::Result<LeaderElections> {
     let stage = Stage::prepare(16, 3)?;
     if !settings.is_empty() {
-        let lines = settings.iter().map(|one| one.replacen('=', " = ", 1));
+        let lines = settings
+            .iter()
+            .map(|setting| setting.replacen('=', " = ", 1));
         let lines: Vec<String> = lines.collect();
         stage.configure(&format!("[raft]\n{}\n", lines.join("\n")))?;
     }
@@ -90,7 +92,7 @@ async fn overload(stage: &Stage, duration: Duration) -> anyhow::Result<OverloadM
     };
     let before = term().await?;
     let clock = &stage.client.clock;
-    let ((lasted, longest_gap), measurements) = ONE_CHAIR
+    let ((load_time, longest_gap), measurements) = ONE_CHAIR
         .during(stage, async |progress| {
             let busy = BusyThreads::start();
             let from = clock.monotonic();
@@ -106,7 +108,7 @@ async fn overload(stage: &Stage, duration: Duration) -> anyhow::Result<OverloadM
         })
         .await?;
     Ok(OverloadMeasurements {
-        lasted,
+        load_time,
         terms: term().await? - before,
         receipts: measurements.receipt_times.len(),
         longest_gap,
@@ -148,7 +150,7 @@ impl LeaderElections {
             "killed": self.gaps.count(),
             "gap_p50_ms": self.gaps.percentile(50).as_millis(),
             "gap_longest_ms": self.gaps.percentile(100).as_millis(),
-            "busy_seconds": self.overloaded.lasted.as_secs(),
+            "busy_seconds": self.overloaded.load_time.as_secs(),
             "busy_terms": self.overloaded.terms,
             "busy_receipts": self.overloaded.receipts,
             "busy_longest_gap_ms": self.overloaded.longest_gap.as_millis(),
@@ -160,7 +162,7 @@ impl LeaderElections {
 impl fmt::Display for LeaderElections {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let OverloadMeasurements {
-            lasted,
+            load_time,
             terms,
             receipts,
             longest_gap,
@@ -173,7 +175,7 @@ impl fmt::Display for LeaderElections {
             self.gaps.count(),
             milliseconds(self.gaps.percentile(50)),
             milliseconds(self.gaps.percentile(100)),
-            lasted.as_secs(),
+            load_time.as_secs(),
             milliseconds(*longest_gap),
         )
     }

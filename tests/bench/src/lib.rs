@@ -180,15 +180,15 @@ async fn measure<N: Nodes>(
     load: LoadSettings,
 ) -> anyhow::Result<()> {
     let system = N::SYSTEM;
-    let measured = target.measure(load).await;
-    let measured = measured.with_context(|| format!("{system}, {load}"))?;
-    let [p50] = measured.latencies([0.5]);
+    let measurement = target.measure(load).await;
+    let measurement = measurement.with_context(|| format!("{system}, {load}"))?;
+    let [p50] = measurement.latencies([0.5]);
     say(&format!(
         "round {round}: {system}, {load}: {:.0} a second, half of them within {}",
-        measured.per_second(),
+        measurement.per_second(),
         milliseconds(p50)
     ));
-    report.add(system, load, measured);
+    report.add(system, load, measurement);
     Ok(())
 }
 

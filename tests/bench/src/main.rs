@@ -9,12 +9,12 @@ use clap::Parser;
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
     let options = BenchOptions::parse();
-    let ended = tokio::select! {
-        ended = measure(&options) => ended,
+    let result = tokio::select! {
+        result = measure(&options) => result,
         // Dropping the clusters stops the nodes and removes the folder.
         _ = tokio::signal::ctrl_c() => return ExitCode::from(130),
     };
-    match ended {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             anstream::eprintln!("error: {error:#}");

@@ -44,7 +44,7 @@ impl Measurement {
         let answers_in_time = measurements
             .samples
             .iter()
-            .filter(|one| one.at <= length)
+            .filter(|sample| sample.at <= length)
             .count();
         Self {
             clients,
@@ -60,18 +60,23 @@ impl Measurement {
     /// Adds the processor time between two readings. In each list the generator comes first, then
     /// the nodes.
     pub(super) fn add_usage(&mut self, before: &[Usage], after: &[Usage]) {
-        let spent = before.iter().zip(after);
-        let mut spent = spent.map(|(before, after)| after.cpu_time.saturating_sub(before.cpu_time));
-        self.generator += spent.next().unwrap_or_default();
-        self.processor += spent.sum::<Duration>();
-        self.resident_kib = after.iter().skip(1).map(|one| one.resident_kib).collect();
+        let cpu_times = before.iter().zip(after);
+        let mut cpu_times =
+            cpu_times.map(|(before, after)| after.cpu_time.saturating_sub(before.cpu_time));
+        self.generator += cpu_times.next().unwrap_or_default();
+        self.processor += cpu_times.sum::<Duration>();
+        self.resident_kib = after
+            .iter()
+            .skip(1)
+            .map(|usage| usage.resident_kib)
+            .collect();
     }
 
     /// Adds another round at the same load.
     pub(super) fn append(&mut self, round: Self) {
-        let later = |one: Sample| Sample {
-            at: one.at + self.length,
-            ..one
+        let later = |sample: Sample| Sample {
+            at: sample.at + self.length,
+            ..sample
         };
         self.samples.extend(round.samples.into_iter().map(later));
         self.clients = round.clients;
@@ -108,7 +113,7 @@ impl Measurement {
 
     /// The latency percentiles for these shares, from 0 to 1.
     pub(super) fn latencies<const N: usize>(&self, shares: [f64; N]) -> [Duration; N] {
-        quantiles(self.samples.iter().map(|one| one.took), shares)
+        quantiles(self.samples.iter().map(|sample| sample.took), shares)
     }
 }
 
@@ -145,9 +150,9 @@ mod tests {
 
     /// One round of one second, with three answers in time and one late.
     fn round() -> Measurement {
-        let sample = |(at, took)| Sample {
+        let sample = |(at, elapsed)| Sample {
             at: ms(at),
-            took: ms(took),
+            took: ms(elapsed),
         };
         let measurements = ClientMeasurements {
             samples: [(100, 1), (200, 2), (900, 3), (1100, 200)]
@@ -183,12 +188,15 @@ mod tests {
 
     #[test]
     fn rounds_add_up() {
-        let mut both = Measurement::default();
-        both.append(round());
-        both.append(round());
-        assert_eq!((both.answers(), both.length), (8, ms(2000)));
-        assert!((both.per_second() - 3.0).abs() < 1e-9);
-        assert_eq!(both.samples.last().map(|one| one.at), Some(ms(2100)));
-        assert_eq!(both.cpu_per_request(), ms(30) / 4);
+        let mut merged = Measurement::default();
+        merged.append(round());
+        merged.append(round());
+        assert_eq!((merged.answers(), merged.length), (8, ms(2000)));
+        assert!((merged.per_second() - 3.0).abs() < 1e-9);
+        assert_eq!(
+            merged.samples.last().map(|sample| sample.at),
+            Some(ms(2100))
+        );
+        assert_eq!(merged.cpu_per_request(), ms(30) / 4);
     }
 }

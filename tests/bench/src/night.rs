@@ -36,7 +36,7 @@ pub struct WholeNight {
     before_kib: u64,
     after_kib: u64,
     /// Time from the first report to the last receipt.
-    lasted: Duration,
+    duration: Duration,
     /// The 50th and the 99th percentile and the maximum of the receipts' latency.
     latencies: [Duration; 3],
     /// Time to fetch the results afterwards, confirmed by a majority.
@@ -54,9 +54,9 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     for report in &mut reports {
         report.prepare(1)?;
     }
-    let starting = Instant::now();
+    let cluster_started = Instant::now();
     let nodes = TallyNodes::begin(cluster).await?;
-    let founding_time = starting.elapsed();
+    let founding_time = cluster_started.elapsed();
     let before_kib = memory(&nodes)?;
     say(&format!(
         "the nodes have their election after {}; all units report",
@@ -71,10 +71,10 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     }
     let (first, others) = reports.split_at_mut(FIRST_UNITS.min(at_once));
     write_each_once(first, &connections, FIRST_CLIENTS).await?;
-    let reporting = Instant::now();
+    let reports_started = Instant::now();
     let clients = others.len().min(MAX_CONCURRENT);
     let measurements = write_each_once(others, &connections, clients).await?;
-    let lasted = reporting.elapsed();
+    let duration = reports_started.elapsed();
     let after_kib = memory(&nodes)?;
     for report in &mut reports {
         report.check()?;
@@ -84,8 +84,8 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
         founding_time,
         before_kib,
         after_kib,
-        lasted,
-        latencies: Measurement::new(clients, measurements, lasted).latencies([0.5, 0.99, 1.0]),
+        duration,
+        latencies: Measurement::new(clients, measurements, duration).latencies([0.5, 0.99, 1.0]),
         results: median(TIMED_REQUESTS, async |_| nodes.results().await).await?,
     })
 }
@@ -107,7 +107,7 @@ impl WholeNight {
             "began_ms": self.founding_time.as_millis(),
             "resident_kib_before": self.before_kib,
             "resident_kib_after": self.after_kib,
-            "lasted_ms": self.lasted.as_millis(),
+            "lasted_ms": self.duration.as_millis(),
             "p50_us": p50,
             "p99_us": p99,
             "longest_us": longest,
@@ -127,7 +127,7 @@ impl fmt::Display for WholeNight {
              a node held {} MiB before the first report and {} MiB after the last; the results take {}",
             self.units,
             milliseconds(self.founding_time),
-            milliseconds(self.lasted),
+            milliseconds(self.duration),
             self.before_kib / 1024,
             self.after_kib / 1024,
             milliseconds(self.results),

@@ -44,11 +44,11 @@ impl Reader {
         if arrivals.last().is_none_or(|(newest, _)| *newest < size) {
             arrivals.push((size, now));
         }
-        if let Some(shown) = self.size.replace(size) {
-            let newer = arrivals.partition_point(|(size, _)| *size <= shown);
+        if let Some(previous_size) = self.size.replace(size) {
+            let newer = arrivals.partition_point(|(size, _)| *size <= previous_size);
             let since = arrivals.get(newer).map_or(now, |(_, time)| *time);
-            let behind = u64::try_from((now - since).as_millis()).unwrap_or(u64::MAX);
-            totals.behind_ms.fetch_max(behind, Ordering::Relaxed);
+            let lag_ms = u64::try_from((now - since).as_millis()).unwrap_or(u64::MAX);
+            totals.behind_ms.fetch_max(lag_ms, Ordering::Relaxed);
         }
     }
 }

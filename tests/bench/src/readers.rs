@@ -26,7 +26,7 @@ use super::target::{Nodes, Target};
 use super::{boards, milliseconds, say};
 
 /// 1,765 units report within 18 seconds.
-const RUSH: LoadSettings = LoadSettings {
+const PEAK_LOAD: LoadSettings = LoadSettings {
     clients: 64,
     pace: Pace::Open { per_minute: 6_000 },
     length: Duration::ZERO,
@@ -35,13 +35,13 @@ const RUSH: LoadSettings = LoadSettings {
 /// The same within two hours, as on a real night. Results pages are open all the time.
 const REAL_PACE: LoadSettings = LoadSettings {
     pace: Pace::Open { per_minute: 15 },
-    ..RUSH
+    ..PEAK_LOAD
 };
 
 /// The same within three minutes, which gives enough receipts for a p99.
 const PEAK: LoadSettings = LoadSettings {
     pace: Pace::Open { per_minute: 600 },
-    ..RUSH
+    ..PEAK_LOAD
 };
 
 /// Nodes that show the results.
@@ -95,7 +95,7 @@ pub(super) async fn run(
     let load = LoadSettings {
         length,
         ..match kind {
-            ReaderKind::Streams => RUSH,
+            ReaderKind::Streams => PEAK_LOAD,
             ReaderKind::Browsers if phones.is_some() => PEAK,
             ReaderKind::Browsers => REAL_PACE,
         }
@@ -109,9 +109,9 @@ pub(super) async fn run(
         ReaderKind::Browsers => boards::watch(target.nodes(), readers, &totals).await?,
     };
     let requests = Arc::new(Requests::default());
-    let asking = phones.map(|it| phones::open(target.nodes(), it, readers, &requests));
-    let asking = asking.transpose()?;
-    if asking.is_some() {
+    let phones_task = phones.map(|it| phones::open(target.nodes(), it, readers, &requests));
+    let phones_task = phones_task.transpose()?;
+    if phones_task.is_some() {
         // The pages first open their connections.
         tokio::time::sleep(Duration::from_secs(3)).await;
     }
@@ -154,20 +154,20 @@ async fn measure(
     target: &mut Target<TallyNodes>,
     load: LoadSettings,
 ) -> anyhow::Result<ReaderMeasurements> {
-    let begun = Instant::now();
+    let started = Instant::now();
     let before = processor_time(target.nodes())?;
-    let measured = target.measure(load).await?;
+    let measurement = target.measure(load).await?;
     let after = processor_time(target.nodes())?;
     Ok(ReaderMeasurements {
-        measured,
+        measured: measurement,
         processor: after.saturating_sub(before),
-        elapsed: begun.elapsed(),
+        elapsed: started.elapsed(),
     })
 }
 
 fn processor_time(nodes: &TallyNodes) -> anyhow::Result<Duration> {
-    let used = nodes.processes()?.into_iter().map(Usage::of);
-    used.map(|usage| Ok(usage?.cpu_time)).sum()
+    let usages = nodes.processes()?.into_iter().map(Usage::of);
+    usages.map(|usage| Ok(usage?.cpu_time)).sum()
 }
 
 /// Opens the streams, and reads them until the returned set is dropped.
@@ -176,13 +176,13 @@ async fn watch(
     readers: usize,
     totals: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
-    let mut reading = JoinSet::new();
+    let mut reader_tasks = JoinSet::new();
     let mut missing = readers;
     while missing > 0 {
         let stream_count = missing.min(STREAMS_PER_SET);
         missing -= stream_count;
         let connections = nodes.connect().await?;
-        let opened = connections
+        let streams = connections
             .iter()
             .cycle()
             .take(stream_count)
@@ -190,14 +190,14 @@ async fn watch(
                 let mut client = ResultsClient::new(connection.clone());
                 async move { client.watch_results(WatchResultsRequest::default()).await }
             });
-        let opened = try_join_all(opened)
+        let streams = try_join_all(streams)
             .await
             .context("open a stream of results")?;
-        for stream in opened {
-            reading.spawn(read(stream.into_inner(), Reader::new(totals)));
+        for stream in streams {
+            reader_tasks.spawn(read(stream.into_inner(), Reader::new(totals)));
         }
     }
-    Ok(reading)
+    Ok(reader_tasks)
 }
 
 async fn read(mut stream: Streaming<ResultsSnapshot>, mut reader: Reader) {

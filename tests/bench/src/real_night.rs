@@ -109,7 +109,7 @@ async fn run_tally(
     cluster.initialize().await?;
     cluster.wait_for_same_tree(1).await?;
     let (_, first_term) = cluster.leader_and_term().await.context("no node leads")?;
-    let killing = async {
+    let kill_future = async {
         sleep(length / 2).await;
         let (leader, term) = cluster.leader_and_term().await.context("no node leads")?;
         death.prepare(&network, leader);
@@ -122,13 +122,13 @@ async fn run_tally(
     };
     let (exchanges, kill) = try_join!(
         chairs::send_all(&cluster.connections, &notes, length),
-        killing
+        kill_future
     )?;
     for exchange in &exchanges {
         let verified = audit::verify_one(&cluster.election, &exchange.receipt);
         let (leaf, _) = verified.map_err(|reason| anyhow!("a receipt: {reason}"))?;
-        let sent = notes.get(exchange.report_index).map(|note| leaf_hash(note));
-        ensure!(sent == Some(leaf), "a receipt is for another report");
+        let sent_hash = notes.get(exchange.report_index).map(|note| leaf_hash(note));
+        ensure!(sent_hash == Some(leaf), "a receipt is for another report");
     }
     Ok((ClusterFigures::new(&exchanges, kill, RECEIPT_FLOOR)?, notes))
 }
@@ -158,7 +158,7 @@ async fn run_etcd(
     let (mut members, _) = etcd::launch(folder, &machines, flags).await?;
     let courier = EtcdCourier(members.channels().to_vec());
     let first_term = members.term().await?;
-    let killing = async {
+    let kill_future = async {
         sleep(length / 2).await;
         let earlier_elections = members.term().await? - first_term;
         let leader = members.leader().await?;
@@ -170,6 +170,6 @@ async fn run_etcd(
             earlier_elections,
         })
     };
-    let (exchanges, kill) = try_join!(chairs::send_all(&courier, notes, length), killing)?;
+    let (exchanges, kill) = try_join!(chairs::send_all(&courier, notes, length), kill_future)?;
     ClusterFigures::new(&exchanges, kill, PUT_FLOOR)
 }

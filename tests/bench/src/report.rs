@@ -55,24 +55,24 @@ impl BenchReport {
     }
 
     /// Adds a measurement to those at the same load.
-    pub(super) fn add(&mut self, system: System, load: LoadSettings, measured: Measurement) {
+    pub(super) fn add(&mut self, system: System, load: LoadSettings, measurement: Measurement) {
         let matching_rows = self.rows.iter_mut();
         let mut matching_rows =
             matching_rows.filter(|row| row.system == system && row.load == load);
         match matching_rows.next() {
-            Some(row) => row.measured.append(measured),
+            Some(row) => row.measured.append(measurement),
             None => self.rows.push(Row {
                 system,
                 load,
-                measured,
+                measured: measurement,
             }),
         }
     }
 
     /// The highest number of reports a second that Tally recorded.
     pub(super) fn most_per_second(&self) -> Option<u32> {
-        let own = self.rows.iter().filter(|row| row.system == System::Tally);
-        let rates = own.map(|row| {
+        let tally_rows = self.rows.iter().filter(|row| row.system == System::Tally);
+        let rates = tally_rows.map(|row| {
             let length = u32::try_from(row.measured.length.as_secs()).unwrap_or(u32::MAX);
             u32::try_from(row.measured.answers()).unwrap_or(u32::MAX) / length.max(1)
         });
@@ -84,8 +84,9 @@ impl BenchReport {
         let etcd = self.rows.iter().filter(|row| row.system == System::Etcd);
         etcd.filter_map(|etcd| {
             let mut rows = self.rows.iter();
-            let own = rows.find(|row| row.system == System::Tally && row.load == etcd.load)?;
-            Some((&own.measured, &etcd.measured))
+            let tally_row =
+                rows.find(|row| row.system == System::Tally && row.load == etcd.load)?;
+            Some((&tally_row.measured, &etcd.measured))
         })
     }
 
@@ -109,17 +110,17 @@ impl BenchReport {
         if self.compares_etcd {
             all.insert("etcd".into(), rows_of(System::Etcd));
         }
-        for (own, etcd) in self.compared() {
-            let ratios = Ratios::of(own, etcd);
-            let named = [
+        for (tally, etcd) in self.compared() {
+            let ratios = Ratios::of(tally, etcd);
+            let named_ratios = [
                 ("throughput", ratios.throughput),
                 ("p50", ratios.p50),
                 ("p99", ratios.p99),
                 ("processor", ratios.processor),
             ];
-            for (name, ratio) in named {
+            for (name, ratio) in named_ratios {
                 let ratio = json!(hundredths(ratio));
-                all.insert(format!("{name}_ratio_{}", own.clients), ratio);
+                all.insert(format!("{name}_ratio_{}", tally.clients), ratio);
             }
         }
         Value::Object(all).to_string()
@@ -136,72 +137,72 @@ struct Ratios {
 }
 
 impl Ratios {
-    fn of(own: &Measurement, etcd: &Measurement) -> Self {
+    fn of(tally: &Measurement, etcd: &Measurement) -> Self {
         let shares = [0.5, 0.99];
-        let [own_p50, own_p99] = own.latencies(shares);
+        let [own_p50, own_p99] = tally.latencies(shares);
         let [p50, p99] = etcd.latencies(shares);
-        let quotient = |own: Duration, other: Duration| own.as_secs_f64() / other.as_secs_f64();
+        let quotient = |tally: Duration, other: Duration| tally.as_secs_f64() / other.as_secs_f64();
         Self {
-            throughput: own.per_second() / etcd.per_second(),
+            throughput: tally.per_second() / etcd.per_second(),
             p50: quotient(own_p50, p50),
             p99: quotient(own_p99, p99),
-            processor: quotient(own.cpu_per_request(), etcd.cpu_per_request()),
+            processor: quotient(tally.cpu_per_request(), etcd.cpu_per_request()),
         }
     }
 }
 
 impl Row {
     fn to_json(&self) -> Value {
-        let measured = &self.measured;
-        let [p50, p90, p99, p999] = measured.latencies([0.5, 0.9, 0.99, 0.999]);
+        let measurement = &self.measured;
+        let [p50, p90, p99, p999] = measurement.latencies([0.5, 0.9, 0.99, 0.999]);
         let due_per_second = match self.load.pace {
             Pace::Closed => None,
             Pace::Open { per_minute } => Some(per_minute / 60),
         };
         json!({
-            "clients": measured.clients,
+            "clients": measurement.clients,
             "due_per_second": due_per_second,
-            "per_second": measured.per_second().round(),
-            "answers": measured.answers(),
-            "checked": measured.checked_answers,
+            "per_second": measurement.per_second().round(),
+            "answers": measurement.answers(),
+            "checked": measurement.checked_answers,
             "p50_us": p50.as_micros(),
             "p90_us": p90.as_micros(),
             "p99_us": p99.as_micros(),
             "p999_us": p999.as_micros(),
-            "processor_us_each": measured.cpu_per_request().as_micros(),
-            "generator_us_each": measured.generator_cpu_per_request().as_micros(),
-            "resident_kib": measured.resident_kib,
-            "leader_changes": measured.leader_changes,
-            "repeated": measured.retries,
-            "ended_early": measured.ended_early,
+            "processor_us_each": measurement.cpu_per_request().as_micros(),
+            "generator_us_each": measurement.generator_cpu_per_request().as_micros(),
+            "resident_kib": measurement.resident_kib,
+            "leader_changes": measurement.leader_changes,
+            "repeated": measurement.retries,
+            "ended_early": measurement.ended_early,
         })
     }
 
     fn cells(&self) -> [String; 9] {
-        let measured = &self.measured;
-        let [p50, p99, p999] = measured.latencies([0.5, 0.99, 0.999]).map(milliseconds);
-        let largest_kib = measured.resident_kib.iter().max().copied();
-        let repeated = measured.retries.values().sum::<u64>();
+        let measurement = &self.measured;
+        let [p50, p99, p999] = measurement.latencies([0.5, 0.99, 0.999]).map(milliseconds);
+        let largest_kib = measurement.resident_kib.iter().max().copied();
+        let repeated = measurement.retries.values().sum::<u64>();
         let mut remarks = Vec::new();
-        if measured.leader_changes > 0 {
-            remarks.push(format!("leader changed {} ×", measured.leader_changes));
+        if measurement.leader_changes > 0 {
+            remarks.push(format!("leader changed {} ×", measurement.leader_changes));
         }
         if repeated > 0 {
             remarks.push(format!("{repeated} sent again"));
         }
-        if measured.ended_early {
+        if measurement.ended_early {
             remarks.push("ended early: all prepared reports were sent".to_owned());
         }
         [
             self.load.to_string(),
             self.system.to_string(),
-            format!("{:.0}", measured.per_second()),
+            format!("{:.0}", measurement.per_second()),
             p50,
             p99,
             p999,
             format!(
                 "{:.2} ms",
-                measured.cpu_per_request().as_secs_f64() * 1000.0
+                measurement.cpu_per_request().as_secs_f64() * 1000.0
             ),
             format!("{} MiB", largest_kib.unwrap_or_default() / 1024),
             remarks.join(", "),
@@ -225,18 +226,18 @@ impl fmt::Display for BenchReport {
             table.add_row(row.cells());
         }
         writeln!(formatter, "{table}")?;
-        for (own, etcd) in self.compared() {
+        for (tally, etcd) in self.compared() {
             let Ratios {
                 throughput,
                 p50,
                 p99,
                 processor,
-            } = Ratios::of(own, etcd);
+            } = Ratios::of(tally, etcd);
             writeln!(
                 formatter,
                 "{} clients: {throughput:.2} × etcd's throughput, {p50:.1} × its p50, {p99:.1} × its p99, {processor:.1} × \
                  its processor time",
-                own.clients
+                tally.clients
             )?;
         }
         let signatures = self.signature_time.as_secs_f64() * 1000.0;

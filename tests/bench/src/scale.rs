@@ -62,11 +62,11 @@ async fn fill(target: &mut Target<TallyNodes>, size: u64) -> anyhow::Result<()> 
         if missing == 0 {
             return Ok(());
         }
-        let needed = per_second.map_or(1, |rate: u64| missing / rate.max(1) + 1);
+        let needed_seconds = per_second.map_or(1, |rate: u64| missing / rate.max(1) + 1);
         let load = LoadSettings {
             clients: CLIENTS,
             pace: Pace::Closed,
-            length: FILL_STEP.min(Duration::from_secs(needed)),
+            length: FILL_STEP.min(Duration::from_secs(needed_seconds)),
         };
         let measurement = target.measure(load).await?;
         let seconds = measurement.length.as_secs().max(1);
@@ -140,9 +140,9 @@ pub(super) async fn median(
     let mut times = Vec::new();
     for number in 0..count {
         tokio::time::sleep(PAUSE).await;
-        let began = Instant::now();
+        let started = Instant::now();
         ask(number).await?;
-        times.push(began.elapsed());
+        times.push(started.elapsed());
     }
     let [median] = quantiles(times.into_iter(), [0.5]);
     Ok(median)
@@ -151,28 +151,28 @@ pub(super) async fn median(
 /// Freezes the state of a stopped node for a snapshot. Returns the time that it took, and the size of the snapshot.
 fn measure_snapshot(data: &Path) -> anyhow::Result<(Duration, u64)> {
     let state = RocksState::open(&DataDir::lock(data)?)?;
-    let began = Instant::now();
+    let started = Instant::now();
     let image = state.make_image()?;
-    let took = began.elapsed();
+    let elapsed = started.elapsed();
     let bytes = image.files()?.iter().map(|file| file.bytes).sum();
-    Ok((took, bytes))
+    Ok((elapsed, bytes))
 }
 
 /// Measures the time from a node's start until it has caught up with the others.
 async fn restart(nodes: &TallyNodes, ordinal: u64, leaves: u64) -> anyhow::Result<Duration> {
-    let began = Instant::now();
+    let started = Instant::now();
     nodes.cluster().start_node(ordinal)?;
     let has_caught_up = async || {
         let statuses = nodes.cluster().statuses().await;
         let mut statuses = statuses.iter().flatten();
-        let own = statuses.find(|status| status.ordinal == ordinal)?;
-        (own.tree_size >= leaves).then_some(())
+        let own_status = statuses.find(|status| status.ordinal == ordinal)?;
+        (own_status.tree_size >= leaves).then_some(())
     };
-    let waiting = nodes
+    let wait = nodes
         .cluster()
         .wait("a node to start", START_TIMEOUT, has_caught_up);
-    waiting.await?;
-    Ok(began.elapsed())
+    wait.await?;
+    Ok(started.elapsed())
 }
 
 /// Total size of all files below a folder.

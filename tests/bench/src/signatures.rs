@@ -21,12 +21,12 @@ pub(super) fn time_three_checks() -> anyhow::Result<Duration> {
     let key = fixture.key(&Person::Unit(report.unit.clone(), Slot::A));
     let mut times = Vec::new();
     for _ in 0..REPORTS {
-        let began = Instant::now();
+        let started = Instant::now();
         for _ in 0..NODES {
             let is_valid = key.verifier().verifies(note.text(), line);
             ensure!(is_valid, "a report's signature does not verify");
         }
-        times.push(began.elapsed());
+        times.push(started.elapsed());
     }
     let [median] = quantiles(times.into_iter(), [0.5]);
     Ok(median)

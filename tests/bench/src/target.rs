@@ -72,11 +72,11 @@ impl<N: Nodes> Target<N> {
         let warmed_up = self.run(warm_up, request_count).await?;
         let per_second = warmed_up.answers() / usize::from(WARM_UP_SECONDS);
         let expected = per_second * usize::try_from(load.length.as_secs())?;
-        let mut measured = self
+        let mut measurement = self
             .run(load, request_count.max(expected * RESERVE_FACTOR))
             .await?;
-        measured.checked_answers += warmed_up.checked_answers;
-        Ok(measured)
+        measurement.checked_answers += warmed_up.checked_answers;
+        Ok(measurement)
     }
 
     /// Runs the load once. Requests are prepared before it and answers are checked after it, so that neither affects
@@ -115,11 +115,11 @@ impl<N: Nodes> Target<N> {
         work: impl Fn(&mut N::Record) -> anyhow::Result<usize> + Sync + Send + 'static,
     ) -> anyhow::Result<usize> {
         let mut records = std::mem::take(&mut self.records);
-        let working = tokio::task::spawn_blocking(move || {
+        let task = tokio::task::spawn_blocking(move || {
             let sum = on_all_cores(&mut records, work)?;
             anyhow::Ok((records, sum))
         });
-        let (records, sum) = working.await.context("wait for the records")??;
+        let (records, sum) = task.await.context("wait for the records")??;
         self.records = records;
         Ok(sum)
     }
@@ -137,10 +137,10 @@ fn on_all_cores<R: Record>(
             scope.spawn(move || part.iter_mut().map(work).sum::<anyhow::Result<usize>>())
         });
         let parts: Vec<_> = parts.collect();
-        let ended = parts.into_iter().map(|part| {
+        let results = parts.into_iter().map(|part| {
             part.join()
                 .unwrap_or_else(|_panic| anyhow::bail!("a thread of the generator has panicked"))
         });
-        ended.sum()
+        results.sum()
     })
 }

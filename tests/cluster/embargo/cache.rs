@@ -49,11 +49,11 @@ async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
         ("page/totals", 200),
         ("exports/json", 403),
     ];
-    let patience = Duration::from_secs(20);
+    let wait_limit = Duration::from_secs(20);
     for (path, status) in paths {
         let answer = stage
             .cluster
-            .wait(path, patience, async || ask(path).await)
+            .wait(path, wait_limit, async || ask(path).await)
             .await;
         assert_eq!(answer.unwrap(), (status, false), "{path}");
     }
@@ -62,7 +62,7 @@ async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
         let has_figures = async || ask(path).await.filter(|answer| *answer == (200, true));
         stage
             .cluster
-            .wait(path, patience, has_figures)
+            .wait(path, wait_limit, has_figures)
             .await
             .unwrap();
     }

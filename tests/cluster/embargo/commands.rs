@@ -63,8 +63,8 @@ fn table_has_every_command_that_reads_without_signing() {
     let read_commands =
         commands.filter(|(_, flags)| flags.contains("--nodes") && !flags.contains("--key"));
     let read_commands: BTreeSet<_> = read_commands.map(|(name, _)| name).collect();
-    let listed = COMMANDS.iter().map(|(name, _)| format!("tally {name}"));
-    assert_eq!(read_commands, listed.collect());
+    let listed_commands = COMMANDS.iter().map(|(name, _)| format!("tally {name}"));
+    assert_eq!(read_commands, listed_commands.collect());
 }
 
 /// The commands that show a mark. `tally` has the caller's variables.
@@ -74,8 +74,11 @@ pub(super) fn run_all(
     marks: &MarkedFigures,
 ) -> BTreeSet<&'static str> {
     let mut found = BTreeSet::new();
-    for (name, ways) in COMMANDS.iter().chain([&COMPARE]) {
-        for words in ways.iter().flat_map(|way| with_targets(way, targets)) {
+    for (name, variants) in COMMANDS.iter().chain([&COMPARE]) {
+        for words in variants
+            .iter()
+            .flat_map(|variant| with_targets(variant, targets))
+        {
             let parent = tempfile::tempdir().unwrap();
             let folder = parent.path().join("work");
             std::fs::create_dir(&folder).unwrap();
@@ -94,16 +97,16 @@ pub(super) fn run_all(
     found
 }
 
-fn with_targets(way: &str, targets: &Targets<'_>) -> Vec<String> {
+fn with_targets(variant: &str, targets: &Targets<'_>) -> Vec<String> {
     let codes = targets.receipts.iter().map(|it| it.code().to_string());
     let values = [
         ("UNIT", targets.units.clone()),
         ("CODE", codes.collect()),
         ("FORMAT", FORMATS.map(str::to_owned).into()),
     ];
-    match values.iter().find(|(word, _)| way.contains(word)) {
-        Some((word, values)) => values.iter().map(|it| way.replace(word, it)).collect(),
-        None => vec![way.to_owned()],
+    match values.iter().find(|(word, _)| variant.contains(word)) {
+        Some((word, values)) => values.iter().map(|it| variant.replace(word, it)).collect(),
+        None => vec![variant.to_owned()],
     }
 }
 

@@ -32,7 +32,7 @@ fn marked_night() -> Night {
         .map(|(cell, _)| (cell.clone(), 0))
         .collect();
     let ballots = 900_001;
-    let marked = VOTES.into_iter().flat_map(|(row, votes)| {
+    let marked_cells = VOTES.into_iter().flat_map(|(row, votes)| {
         let contest = row.split_once('.').unwrap().0.parse().unwrap();
         [
             (Cell::of(column("votes"), &row.parse().unwrap()), votes),
@@ -40,7 +40,7 @@ fn marked_night() -> Night {
             (Cell::total(column("ballots")), ballots),
         ]
     });
-    *sheet = sheet.clone().with(zeros).with(marked);
+    *sheet = sheet.clone().with(zeros).with(marked_cells);
     night
 }
 
@@ -100,10 +100,10 @@ async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Mark
     .await;
     stage.cluster.wait_for_same_tree(4).await.unwrap();
     let is_open = async || (has_leaders().await == [true; 3]).then_some(());
-    let patience = Duration::from_secs(30);
+    let wait_limit = Duration::from_secs(30);
     stage
         .cluster
-        .wait("the leaders", patience, is_open)
+        .wait("the leaders", wait_limit, is_open)
         .await
         .unwrap();
     assert!(marks.are_in(&node.get("/v1/results?contest=house13").await.body));

@@ -82,14 +82,14 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
     let plain_sheet = stage.unit(0).unwrap().1;
     report(stage, &plain_satellite, plain_sheet.clone(), None).await;
     let duplicate = report(stage, hidden_unit, plain_sheet.clone(), None).await;
-    let marked = unanimous_sheet(stage, PRECINCT_MARK);
-    let current = report(stage, hidden_unit, marked, Some(&duplicate)).await;
+    let marked_sheet = unanimous_sheet(stage, PRECINCT_MARK);
+    let current = report(stage, hidden_unit, marked_sheet, Some(&duplicate)).await;
     let report_lines = format!(
         "unit {hidden_unit}\nof {}",
         b64::encode_hash(current.leaf_hash().as_hash())
     );
-    let marked = unanimous_sheet(stage, SATELLITE_MARK);
-    let satellite_receipt = report(stage, &marked_satellite, marked, None).await;
+    let marked_sheet = unanimous_sheet(stage, SATELLITE_MARK);
+    let satellite_receipt = report(stage, &marked_satellite, marked_sheet, None).await;
     let mut receipts = vec![current, satellite_receipt];
     let roster = &stage.night.roster;
     let county = roster.unit(hidden_unit).unwrap().section().unwrap();

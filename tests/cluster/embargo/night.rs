@@ -19,7 +19,7 @@ use crate::levels::WitnessProcess;
 const READER_FLAGS: &str = "--read-key keys/reader/reader-1.key";
 const PUBLISHER_FLAGS: &str =
     "--reason test --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// The last state of each table, and a canary.
 fn potosi_night() -> Night {
@@ -68,12 +68,12 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
         unit_count + 1
     );
     let is_cosigned = async || {
-        let shown = run(stage, &monitor).stdout;
-        shown.contains(&cosigned_line).then_some(())
+        let stdout = run(stage, &monitor).stdout;
+        stdout.contains(&cosigned_line).then_some(())
     };
     stage
         .cluster
-        .wait("the witness", PATIENCE, is_cosigned)
+        .wait("the witness", WAIT_LIMIT, is_cosigned)
         .await
         .unwrap();
     stage.cluster.start_node(leader).unwrap();
@@ -109,19 +109,19 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
 }
 
 async fn chair_reads_only_her_own_receipt(stage: &Stage) {
-    let own = stage.send_report(0).await.unwrap().receipt;
+    let own_receipt = stage.send_report(0).await.unwrap().receipt;
     let neighbour = stage.send_report(1).await.unwrap().receipt;
-    let unit = own.leaf().unit().unwrap();
+    let unit = own_receipt.leaf().unit().unwrap();
     std::fs::write(
         stage.cluster.paths.folder.join("own.receipt"),
-        own.to_bytes(),
+        own_receipt.to_bytes(),
     )
     .unwrap();
     let upgrade = format!("receipt upgrade own.receipt --read-key chairs/{unit}.key");
     let is_final = async || (run(stage, &upgrade).code == 0).then_some(());
     stage
         .cluster
-        .wait("the final receipt", PATIENCE, is_final)
+        .wait("the final receipt", WAIT_LIMIT, is_final)
         .await
         .unwrap();
     stage.cluster.wait_for_same_tree(3).await.unwrap();
@@ -137,7 +137,7 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
     );
     let by_code = run_expecting_exit(
         stage,
-        &format!("receipt fetch {} --out copy.receipt", own.code()),
+        &format!("receipt fetch {} --out copy.receipt", own_receipt.code()),
         4,
     );
     assert!(by_code.contains("has this entry, as leaf 1"), "{by_code}");
@@ -224,7 +224,7 @@ async fn release(stage: &Stage) {
         )
         .contains("nothing was signed")
     );
-    let began = Instant::now();
+    let started = Instant::now();
     let output = run_expecting_exit(stage, &format!("publish --all {PUBLISHER_FLAGS}"), 0);
     assert!(
         output.contains("This ends the embargo.") && !output.contains("EARLY"),
@@ -237,14 +237,14 @@ async fn release(stage: &Stage) {
             async || Some(node.get("/tile/0/000").await).filter(|it| it.status == StatusCode::OK);
         let tile = stage
             .cluster
-            .wait("the open log", PATIENCE, is_open)
+            .wait("the open log", WAIT_LIMIT, is_open)
             .await
             .unwrap();
         assert_eq!(tile.header("cache-control"), IMMUTABLE);
     }
     println!(
         "figures {{\"ms_from_publish_command_to_three_open_nodes\":{}}}",
-        began.elapsed().as_millis()
+        started.elapsed().as_millis()
     );
     for ordinal in stage.cluster.ordinals() {
         let results = HttpClient::of(stage, ordinal)

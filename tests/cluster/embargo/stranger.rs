@@ -39,8 +39,8 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
         .start()
         .await
         .unwrap();
-    let (county, shown, hidden) = two_precincts(stage);
-    let mut stranger = Stranger::after_reports(stage, &shown, &hidden).await;
+    let (county, published_unit, withheld_unit) = two_precincts(stage);
+    let mut stranger = Stranger::after_reports(stage, &published_unit, &withheld_unit).await;
     let unpublished = MarkedFigures(vec![
         PRECINCT_MARK,
         SATELLITE_MARK,
@@ -82,7 +82,7 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     as_publishers(stage, "hold --all").await;
     let earlier = stranger.targets.receipts.last().cloned();
     let late_sheet = unanimous_sheet(stage, LATE_MARK);
-    let late = report(stage, &shown, late_sheet, earlier.as_ref()).await;
+    let late = report(stage, &published_unit, late_sheet, earlier.as_ref()).await;
     stranger.targets.receipts.push(late);
     assert!(!stream.text().await.unwrap().contains("event: results"));
     stranger.finds_nothing(&all, "during a hold").await;
@@ -113,14 +113,14 @@ fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
     let mut precincts = roster
         .units()
         .filter(|it| matches!(it.kind, UnitKind::Precinct { .. }) && !roster.is_test_line(it));
-    let shown = precincts.next().unwrap();
-    let hidden = precincts
-        .find(|it| roster.area_of(it) != roster.area_of(shown))
+    let published_unit = precincts.next().unwrap();
+    let withheld_unit = precincts
+        .find(|it| roster.area_of(it) != roster.area_of(published_unit))
         .unwrap();
     (
-        roster.area_of(shown).to_owned(),
-        shown.id.clone(),
-        hidden.id.clone(),
+        roster.area_of(published_unit).to_owned(),
+        published_unit.id.clone(),
+        withheld_unit.id.clone(),
     )
 }
 
@@ -149,20 +149,24 @@ struct Stranger<'s> {
 }
 
 impl<'s> Stranger<'s> {
-    /// The report of `shown` is the last target.
-    async fn after_reports(stage: &'s Stage, shown: &UnitId, hidden: &UnitId) -> Self {
+    /// The report of `published_unit` is the last target.
+    async fn after_reports(
+        stage: &'s Stage,
+        published_unit: &UnitId,
+        withheld_unit: &UnitId,
+    ) -> Self {
         let satellite = UnitId::parse("S-2").unwrap();
         let mut receipts: Vec<Receipt> = Vec::new();
         for (unit, people) in [
-            (hidden, PRECINCT_MARK),
+            (withheld_unit, PRECINCT_MARK),
             (&satellite, SATELLITE_MARK),
-            (shown, SHOWN_MARK),
+            (published_unit, SHOWN_MARK),
         ] {
             receipts.push(report(stage, unit, unanimous_sheet(stage, people), None).await);
         }
         let report_hash = b64::encode_hash(receipts[0].leaf_hash().as_hash());
         let claim = format!(
-            "unit {hidden}\nof {report_hash}\ncell attendees - {QUOTED_MARK}\nreason it is {QUOTED_MARK}"
+            "unit {withheld_unit}\nof {report_hash}\ncell attendees - {QUOTED_MARK}\nreason it is {QUOTED_MARK}"
         );
         receipts.insert(
             1,
@@ -171,7 +175,9 @@ impl<'s> Stranger<'s> {
         let targets = Targets {
             stage,
             api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
-            units: [hidden, &satellite, shown].map(ToString::to_string).into(),
+            units: [withheld_unit, &satellite, published_unit]
+                .map(ToString::to_string)
+                .into(),
             receipts,
             image: tlog::sha256(b"a sheet").to_hex(),
             size: 0,
@@ -256,7 +262,7 @@ impl<'s> Stranger<'s> {
             )
             .unwrap()
         };
-        let running = std::fs::read_dir(folder.join("nodes"))
+        let processes = std::fs::read_dir(folder.join("nodes"))
             .unwrap()
             .map(start)
             .collect();
@@ -278,6 +284,6 @@ impl<'s> Stranger<'s> {
         self.targets.api.clone_from(&addresses[0]);
         let bundle = folder.join("bundle").display().to_string();
         self.recovered = Some([("TALLY_NODES", apis), ("TALLY_BUNDLE", bundle)]);
-        running
+        processes
     }
 }

@@ -81,7 +81,7 @@ pub(super) async fn marked_routes(
         Caller::OutsiderOfOpenLog => (None, false),
     };
     let client = &web_client(stage);
-    let marked = futures::stream::iter(calls).map(async |call| {
+    let marked_answers = futures::stream::iter(calls).map(async |call| {
         let answer = call.send(client, authorization, marks).await;
         let is_refused = answer.headers.contains_key("tally-embargo");
         match call.disclosure {
@@ -109,7 +109,7 @@ pub(super) async fn marked_routes(
         assert!(!(reads_all && is_refused), "{call:?}");
         answer.has_marked_figure.then_some(call.route)
     });
-    marked
+    marked_answers
         .buffered(4)
         .filter_map(std::future::ready)
         .collect()
@@ -168,7 +168,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     ] {
         assert!(found.contains(route), "{route} is not in {found:?}");
     }
-    for (who, authorization) in outsiders {
+    for (caller, authorization) in outsiders {
         let found = marked_routes(
             stage,
             &calls,
@@ -176,7 +176,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
             Caller::Outsider(authorization.as_deref()),
         )
         .await;
-        assert_eq!(found, BTreeSet::new(), "with {who}");
+        assert_eq!(found, BTreeSet::new(), "with {caller}");
     }
     println!("figures {{\"calls_of_each_caller\":{}}}", calls.len());
     other_callers_are_refused(stage, &desks, hidden_unit).await;
@@ -317,10 +317,10 @@ async fn spans_have_no_figure(
         }
         Some(format!("{spans:?}")).filter(|spans| spans.contains(unit.as_str()))
     };
-    let patience = std::time::Duration::from_secs(30);
+    let wait_limit = std::time::Duration::from_secs(30);
     let spans = stage
         .cluster
-        .wait("the spans", patience, report_spans)
+        .wait("the spans", wait_limit, report_spans)
         .await;
     assert!(!marks.are_in(spans.unwrap().as_bytes()));
 }

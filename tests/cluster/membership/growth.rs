@@ -31,12 +31,12 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     let mut manifest = stage.cluster.keyed_election.parsed_manifest.clone();
     let newcomers = [vec![], vec!["n2", "n3"], vec!["n4", "n5"]];
     let mut next_unit = 0;
-    for (nodes, joining) in [1, 3, 5].into_iter().zip(newcomers) {
-        let (voting, waiting) = all.split_at(nodes);
-        let next = next_version(&stage.cluster, &manifest, voting, waiting).unwrap();
-        grow(&stage, &connections, &next, &joining).await;
+    for (nodes, new_nodes) in [1, 3, 5].into_iter().zip(newcomers) {
+        let (voting_nodes, spare_nodes) = all.split_at(nodes);
+        let next = next_version(&stage.cluster, &manifest, voting_nodes, spare_nodes).unwrap();
+        grow(&stage, &connections, &next, &new_nodes).await;
         manifest = next.manifest;
-        assert_eq!(voters(&connections).await, ordinals(voting));
+        assert_eq!(voters(&connections).await, ordinals(voting_nodes));
         for _ in 0..4 {
             stage.send_report(next_unit).await.unwrap();
             next_unit += 1;
@@ -58,15 +58,15 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     let receipted = matches!(delivery, cluster_client::retry::Delivery::Receipted(_));
     assert!(receipted, "{delivery:?}");
     // A removed node cannot join again, even with its old data directory.
-    let again = admin.add(&leader).await.unwrap_err();
-    assert_eq!(refusal_code(&again), "has_left");
+    let second_error = admin.add(&leader).await.unwrap_err();
+    assert_eq!(refusal_code(&second_error), "has_left");
     every_receipt_verifies(&stage, &connections).await;
 }
 
 /// Lets nodes join, records the manifest version that names them, and waits for their votes.
-async fn grow(stage: &Stage, connections: &Connections, next: &Successor, joining: &[&str]) {
+async fn grow(stage: &Stage, connections: &Connections, next: &Successor, new_nodes: &[&str]) {
     let admin = admin_controls(stage, connections, 0);
-    for id in joining {
+    for id in new_nodes {
         admin.add(id).await.unwrap();
         admin
             .wait_caught_up(id, Duration::from_secs(20))
@@ -76,7 +76,7 @@ async fn grow(stage: &Stage, connections: &Connections, next: &Successor, joinin
     send_successor(connections, next, &stage.client.clock)
         .await
         .unwrap();
-    let ids: Vec<String> = joining.iter().map(|id| (*id).to_owned()).collect();
+    let ids: Vec<String> = new_nodes.iter().map(|id| (*id).to_owned()).collect();
     admin.promote(&ids).await.unwrap();
 }
 

@@ -19,9 +19,9 @@ use super::{admin_controls, refusal_code, voters, with_spares};
 async fn of_two_administrators_one_is_told_to_look_again() {
     let stage = Stage::open(4).await.unwrap();
     let (_spares, connections, _) = with_spares(&stage).await;
-    let one = admin_controls(&stage, &connections, 0);
+    let first_admin = admin_controls(&stage, &connections, 0);
     let two = admin_controls(&stage, &connections, 1);
-    let view = one.wait_for_leader().await.unwrap();
+    let view = first_admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap();
     let add = |ordinal: u64| OrderVerb::Add {
         ordinal,
@@ -31,7 +31,7 @@ async fn of_two_administrators_one_is_told_to_look_again() {
     };
     let known_index = leader.status.membership_index;
     let (first, second) = tokio::join!(
-        one.order(leader, known_index, add(4)),
+        first_admin.order(leader, known_index, add(4)),
         two.order(leader, known_index, add(5))
     );
     let (done, refused) = match (first, second) {
@@ -60,13 +60,13 @@ async fn an_order_needs_an_administrator_and_holds_once() {
         .unwrap();
     let leader = view.leader().unwrap();
     let now = stage.cluster.keyed_election.plan.opens.get();
-    let soon = now + 200;
+    let near_time = now + 200;
     for (until, key, answer) in [
-        (soon, publisher, "no_authority"),
+        (near_time, publisher, "no_authority"),
         (now - 10, admin, "out_of_time"),
         (now + 4_000, admin, "out_of_time"),
-        (soon, admin, ""),
-        (soon, admin, "order_seen"),
+        (near_time, admin, ""),
+        (near_time, admin, "order_seen"),
     ] {
         let order = Order {
             header: receipt::Header {
@@ -123,14 +123,14 @@ async fn drained_node_with_the_longest_log_ends_a_time_without_a_leader() {
     let cluster = &stage.cluster;
     let leader = cluster.leader().await.unwrap();
     let drained = leader % 3 + 1;
-    let behind = (leader + 1) % 3 + 1;
+    let lagging_node = (leader + 1) % 3 + 1;
     let controls = admin_controls(&stage, &cluster.connections, 0);
     controls.drain(&format!("n{drained}")).await.unwrap();
-    cluster.kill(behind).await.unwrap();
+    cluster.kill(lagging_node).await.unwrap();
     stage.send_report(0).await.unwrap();
     cluster.kill(leader).await.unwrap();
-    cluster.start_node(behind).unwrap();
-    let has_results = async || cluster.linearizable_results(behind).await.ok();
+    cluster.start_node(lagging_node).unwrap();
+    let has_results = async || cluster.linearizable_results(lagging_node).await.ok();
     let results = cluster.wait("a leader", Duration::from_secs(40), has_results);
     assert_eq!(results.await.unwrap().tree_size, 2);
 }

@@ -28,13 +28,13 @@ async fn a_dead_node_is_replaced_under_load() {
     let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
     let successors = signed_successors(&stage.cluster, &manifest_v2).unwrap();
     let reports = CHAIRS..usize::try_from(units).unwrap();
-    let reporting = stream::iter(reports).for_each_concurrent(12, |n| {
+    let report_future = stream::iter(reports).for_each_concurrent(12, |n| {
         let stage = &stage;
         async move {
             stage.send_report(n).await.unwrap();
         }
     });
-    reporting.await;
+    report_future.await;
     let dead = follower(&stage).await;
     stage.cluster.kill(dead).await.unwrap();
     std::fs::remove_dir_all(stage.cluster.folder(dead).unwrap().join("data")).unwrap();
@@ -49,7 +49,7 @@ async fn a_dead_node_is_replaced_under_load() {
         successors,
         reason: StatedReason::parse("its disk is gone").unwrap(),
     };
-    let ((took, steps), load) = under_load(&stage, CHAIRS, async |_| {
+    let ((elapsed, steps), load) = under_load(&stage, CHAIRS, async |_| {
         replace(&stage, &connections, &replacement).await
     })
     .await;
@@ -57,7 +57,7 @@ async fn a_dead_node_is_replaced_under_load() {
         .iter()
         .any(|(step, _)| *step == ReplaceStep::InForce(3));
     assert!(in_force, "{steps:?}");
-    let others = (1..=4).filter(|one| *one != dead);
+    let others = (1..=4).filter(|ordinal| *ordinal != dead);
     assert_eq!(voters(&connections).await, others.collect());
     // Running the replacement again records nothing new.
     let size = max_tree_size(&stage).await;
@@ -71,7 +71,7 @@ async fn a_dead_node_is_replaced_under_load() {
     every_receipt_verifies(&stage, &connections).await;
     anstream::println!(
         "figures {{\"scenario\":\"replace a dead node\",\"units\":{units},\"replaced_ms\":{},\"receipts_meanwhile\":{}}} {steps:?}",
-        took.as_millis(),
+        elapsed.as_millis(),
         load.receipt_times.len()
     );
 }
@@ -94,16 +94,18 @@ async fn the_next_leader_finishes_a_replacement() {
         .unwrap();
     // While the spare is unreachable, the voters do not change.
     spares.kill(4).await.unwrap();
-    let missed = async || {
+    let is_not_responding = async || {
         let view = View::fetch(&connections).await;
         let status = view.leader().ok()?.status;
         (!view::is_responding(status, view::member(status, 4)?)).then_some(())
     };
-    let patience = Duration::from_secs(30);
-    let waited = stage
-        .cluster
-        .wait("the leader to miss the spare", patience, missed);
-    waited.await.unwrap();
+    let wait_limit = Duration::from_secs(30);
+    let wait = stage.cluster.wait(
+        "the leader to miss the spare",
+        wait_limit,
+        is_not_responding,
+    );
+    wait.await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let old_node = leader % 3 + 1;
     let mut lines = manifest_v2.nodes.clone();
@@ -118,13 +120,15 @@ async fn the_next_leader_finishes_a_replacement() {
     spares.start(4).unwrap();
 
     let named: BTreeSet<u64> = lines.iter().map(|line| line.ordinal).collect();
-    let moved = async || {
+    let has_new_voters = async || {
         let view = View::fetch(&connections).await;
         let status = view.leader().ok()?.status;
         (!status.joint && view::voters(status) == named).then_some(())
     };
-    let waited = stage.cluster.wait("the spare to vote", patience, moved);
-    waited.await.unwrap();
+    let wait = stage
+        .cluster
+        .wait("the spare to vote", wait_limit, has_new_voters);
+    wait.await.unwrap();
     stage.send_report(0).await.unwrap();
     every_receipt_verifies(&stage, &connections).await;
 }
@@ -142,15 +146,15 @@ async fn replace(
 ) -> (Duration, Vec<(ReplaceStep, Duration)>) {
     let admins = stage.keys_of(Role::Admin).unwrap();
     let admin = admin_controls(stage, connections, 0);
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut steps = Vec::new();
     tokio::select! {
-        replaced = admin.replace(replacement, admins, |step| steps.push((step, begun.elapsed()))) => {
+        replaced = admin.replace(replacement, admins, |step| steps.push((step, started.elapsed()))) => {
             replaced.unwrap();
         }
         few = until_too_few_voters(connections) => panic!("only {few:?} vote"),
     }
-    (begun.elapsed(), steps)
+    (started.elapsed(), steps)
 }
 
 /// Watches the voters. Returns only if there are fewer than three.

@@ -27,11 +27,11 @@ async fn a_hand_over_is_hardly_seen() {
             let leader = view.leader().unwrap().status;
             let transfer_target = leader.ordinal % 3 + 1;
             tokio::time::sleep(Duration::from_millis(400)).await;
-            let begun = stage.client.clock.monotonic();
+            let started = stage.client.clock.monotonic();
             match admin.transfer_lead(&format!("n{transfer_target}")).await {
                 Ok(()) => {
                     progress.wait_for_receipts(8, Duration::from_secs(5)).await;
-                    gaps.push(progress.longest_gap(begun, stage.client.clock.monotonic()));
+                    gaps.push(progress.longest_gap(started, stage.client.clock.monotonic()));
                 }
                 // On a busy machine another node may have been elected in the meantime.
                 Err(Error::Refused(_) | Error::TimedOut { .. } | Error::NoAnswer { .. }) => {}
@@ -108,17 +108,17 @@ async fn a_rolling_restart_fails_no_report() {
     let admin = admin_controls(&stage, &connections, 0);
     let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
-    let ((restarts, took, longest), measurements) = under_load(&stage, 4, async |progress| {
-        let begun = (Instant::now(), stage.client.clock.monotonic());
+    let ((restarts, total_time, longest), measurements) = under_load(&stage, 4, async |progress| {
+        let started = (Instant::now(), stage.client.clock.monotonic());
         let mut restarts = Vec::new();
-        let done = admin.restart(&plan, |step| {
+        let restart_future = admin.restart(&plan, |step| {
             if let restart::RestartStep::Healthy { node, elapsed, .. } = step {
                 restarts.push((node.clone(), elapsed.as_millis()));
             }
         });
-        done.await.unwrap();
-        let longest = progress.longest_gap(begun.1, stage.client.clock.monotonic());
-        (restarts, begun.0.elapsed(), longest)
+        restart_future.await.unwrap();
+        let longest = progress.longest_gap(started.1, stage.client.clock.monotonic());
+        (restarts, started.0.elapsed(), longest)
     })
     .await;
     assert_eq!(restarts.len(), 3, "{restarts:?}");
@@ -130,7 +130,7 @@ async fn a_rolling_restart_fails_no_report() {
     assert_ne!(first, [leader.as_str()], "the leader is not the first");
     anstream::println!(
         "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {restarts:?}",
-        took.as_millis(),
+        total_time.as_millis(),
         measurements.receipt_times.len(),
         longest.as_millis()
     );

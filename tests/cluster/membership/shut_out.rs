@@ -21,9 +21,9 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
         .await
         .unwrap();
     let admin = admin_controls(&stage, &connections, 0);
-    let up = admin.wait_caught_up("n4", Duration::ZERO);
+    let catch_up_wait = admin.wait_caught_up("n4", Duration::ZERO);
     assert!(
-        up.await.is_err(),
+        catch_up_wait.await.is_err(),
         "a spare that was not added follows nobody"
     );
     admin.add("n4").await.unwrap();

@@ -36,21 +36,21 @@ async fn replace_programs(stage: &Stage, program: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn the_released_version_goes_over_to_this_one_and_back() {
-    let released = released_node::newest_binary();
+    let released_binary = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_old_release(24, absent_witness, released.clone()).unwrap();
+    let stage = Stage::prepare_old_release(24, absent_witness, released_binary.clone()).unwrap();
     let stage = stage.start().await.unwrap();
     let connections = stage.cluster.connections.clone();
     for (scenario, program) in [
         ("upgrade", &current),
-        ("step back", &released),
+        ("step back", &released_binary),
         ("upgrade again", &current),
     ] {
         let (longest, measurements) = under_load(&stage, 4, async |progress| {
-            let begun = stage.client.clock.monotonic();
+            let started = stage.client.clock.monotonic();
             replace_programs(&stage, program).await;
-            progress.longest_gap(begun, stage.client.clock.monotonic())
+            progress.longest_gap(started, stage.client.clock.monotonic())
         })
         .await;
         for ordinal in stage.cluster.ordinals() {
@@ -79,9 +79,9 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn a_node_of_the_released_version_is_replaced() {
-    let released = released_node::newest_binary();
+    let released_binary = released_node::newest_binary();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_old_release(4, absent_witness, released).unwrap();
+    let stage = Stage::prepare_old_release(4, absent_witness, released_binary).unwrap();
     let stage = stage.start().await.unwrap();
     let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
     spares.start(4).unwrap();
@@ -99,7 +99,7 @@ async fn a_node_of_the_released_version_is_replaced() {
     let admin = admin_controls(&stage, &connections, 0);
     let admins = stage.keys_of(Role::Admin).unwrap();
     admin.replace(&replacement, admins, |_| ()).await.unwrap();
-    let others = (1..=4).filter(|one| *one != dead);
+    let others = (1..=4).filter(|ordinal| *ordinal != dead);
     assert_eq!(voters(&connections).await, others.collect());
     stage.send_report(0).await.unwrap();
 }

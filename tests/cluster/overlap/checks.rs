@@ -22,7 +22,7 @@ pub(super) async fn same_log(
     let mut logs = Vec::new();
     for member in members {
         let entries = auditor::log::fetch::fetch_log(connections, usize::try_from(member - 1)?);
-        let entries = entries.await.map_err(|trouble| anyhow!("{trouble}"))?;
+        let entries = entries.await.map_err(|error| anyhow!("{error}"))?;
         logs.push(Log::new(entries));
     }
     let log = logs.pop().context("no members")?;

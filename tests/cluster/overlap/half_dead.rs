@@ -46,11 +46,11 @@ async fn faulty_follower_is_named_and_changes_no_leader() {
             let ordinals = lab.wait_until_healthy().await?;
             let before = last_raft_election(lab)?;
             let kind = Kind::Drop(packets);
-            let begun = Instant::now();
+            let started = Instant::now();
             lab.begin_fault(Fault { place, kind }, &ordinals).await?;
             wait_until_named(lab, ordinals[place]).await?;
             sleep(OBSERVATION_TIME).await;
-            lab.traffic.longest_gap_since(begun).await?;
+            lab.traffic.longest_gap_since(started).await?;
             lab.repair().await?;
             let after = last_raft_election(lab)?;
             ensure!(before == after, "{kind:?}: from {before:?} to {after:?}");
@@ -66,16 +66,21 @@ async fn faulty_leader(scenario: &'static str, packets: PacketLoss) {
         let ordinals = lab.wait_until_healthy().await?;
         let faulty = ordinals[0];
         let kind = Kind::Drop(packets);
-        let begun = Instant::now();
+        let started = Instant::now();
         lab.begin_fault(Fault { place: 0, kind }, &ordinals).await?;
-        lab.traffic.longest_gap_since(begun).await?;
+        lab.traffic.longest_gap_since(started).await?;
         wait_until_named(lab, faulty).await?;
         let (term, leader) = last_raft_election(lab)?;
         ensure!(leader != faulty, "n{faulty} still leads");
         sleep(OBSERVATION_TIME).await;
-        gap = lab.traffic.longest_gap_since(begun).await?;
-        let again = terms_led(lab, faulty)?.into_iter().find(|led| *led > term);
-        ensure!(again.is_none(), "n{faulty} led again, in term {again:?}");
+        gap = lab.traffic.longest_gap_since(started).await?;
+        let later_term = terms_led(lab, faulty)?
+            .into_iter()
+            .find(|led_term| *led_term > term);
+        ensure!(
+            later_term.is_none(),
+            "n{faulty} led again, in term {later_term:?}"
+        );
         lab.repair().await.map(drop)
     });
     let counts = run.await.unwrap();
@@ -111,10 +116,10 @@ async fn accusation_of_a_leader_is_logged_and_counted() {
 
 /// Waits until only the faulty node fails `/readyz`, and `tally status` names it.
 async fn wait_until_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
-    let begun = Instant::now();
+    let started = Instant::now();
     loop {
         match check_named(lab, faulty).await {
-            Err(_) if begun.elapsed() < WAIT_LIMIT => sleep(Duration::from_millis(300)).await,
+            Err(_) if started.elapsed() < WAIT_LIMIT => sleep(Duration::from_millis(300)).await,
             named => return named.with_context(|| format!("n{faulty} is faulty")),
         }
     }

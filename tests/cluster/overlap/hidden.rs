@@ -31,10 +31,11 @@ async fn livez_fails_while_consensus_hangs() {
         let machine = &lab.machines[&node];
         let threads = machine.inspector()?.threads()?;
         machine.stop_thread(threads.get("consensus").context("its thread")?[0])?;
-        let fails = async || (lab.get_status_code(node, "/livez").await.ok()? == 503).then_some(());
+        let is_not_live =
+            async || (lab.get_status_code(node, "/livez").await.ok()? == 503).then_some(());
         lab.stage
             .cluster
-            .wait("`/livez`", WAIT_LIMIT, fails)
+            .wait("`/livez`", WAIT_LIMIT, is_not_live)
             .await?;
         lab.repair().await?;
         ensure!(lab.get_status_code(node, "/livez").await? == 200);
@@ -75,22 +76,22 @@ async fn follower_without_new_connections_forbids_other_maintenance() {
 #[ignore = "needs network namespaces"]
 async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
     let run = Lab::run(3, 0, "", async |lab| {
-        let [leader, drained, behind] = lab.wait_until_healthy().await?[..] else {
+        let [leader, drained, lagging_node] = lab.wait_until_healthy().await?[..] else {
             anyhow::bail!("there are three nodes");
         };
         let controls = admin_controls(&lab.stage, &lab.connections, 0);
         controls.drain(&format!("n{drained}")).await?;
-        lab.machines[&behind].kill().await?;
+        lab.machines[&lagging_node].kill().await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         lab.machines[&leader].kill().await?;
-        lab.machines[&behind].start();
-        let answers = async || lab.get_status_code(behind, "/livez").await.ok();
+        lab.machines[&lagging_node].start();
+        let answers = async || lab.get_status_code(lagging_node, "/livez").await.ok();
         lab.stage
             .cluster
             .wait("its start", WAIT_LIMIT, answers)
             .await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
-        let leads = async || (last_raft_election(lab).ok()?.1 == behind).then_some(());
+        let leads = async || (last_raft_election(lab).ok()?.1 == lagging_node).then_some(());
         lab.stage
             .cluster
             .wait("the hand-over", WAIT_LIMIT, leads)
@@ -112,23 +113,23 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
         let before = last_raft_election(lab)?;
         let kind = Kind::SlowDisks(1_000);
         let longest_pause = async || {
-            let begun = Instant::now();
+            let started = Instant::now();
             sleep(period).await;
-            lab.traffic.longest_gap_since(begun).await
+            lab.traffic.longest_gap_since(started).await
         };
         lab.begin_fault(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
-        let unwatched = longest_pause().await?;
-        let watched = tokio::select! {
+        let unmonitored_pause = longest_pause().await?;
+        let monitored_pause = tokio::select! {
             Err(error) = poll_monitoring(lab) => Err(error),
             pause = longest_pause() => pause,
         }?;
         TestMeasurements::of("flushes_1s")
-            .time("unwatched_gap", unwatched)
-            .time("watched_gap", watched)
+            .time("unwatched_gap", unmonitored_pause)
+            .time("watched_gap", monitored_pause)
             .print();
         ensure!(
-            !is_long || watched * 5 <= unwatched * 6,
+            !is_long || monitored_pause * 5 <= unmonitored_pause * 6,
             "looking delays receipts"
         );
         lab.repair().await?;

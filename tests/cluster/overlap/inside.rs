@@ -75,9 +75,9 @@ impl ProcessInspector {
         let mut ranked: Vec<_> = self.traffic(opener)?.into_iter().collect();
         ranked.sort_by_key(|(ends, bytes)| Reverse(bytes - before.get(ends).unwrap_or(&0)));
         let mut by_node = BTreeMap::<_, Vec<_>>::new();
-        for ((own, other), _) in ranked {
+        for ((local_address, other), _) in ranked {
             let (host, _) = other.split_once(':').context("an address")?;
-            let filter = format!("src {own} dst {other}");
+            let filter = format!("src {local_address} dst {other}");
             by_node.entry(host.to_owned()).or_default().push(filter);
         }
         Ok(by_node.into_values().collect())

@@ -199,7 +199,7 @@ impl Lab {
     /// Waits until no member reports a fault, and each has the leaves that any had at first. Returns the members by
     /// place: the leader comes first.
     pub(super) async fn wait_until_healthy(&self) -> anyhow::Result<Vec<u64>> {
-        let begun = Instant::now();
+        let started = Instant::now();
         let mut leaves = None;
         loop {
             let view = View::fetch(&self.connections).await;
@@ -211,7 +211,7 @@ impl Lab {
                     return Ok(places);
                 }
                 Err(why) => ensure!(
-                    begun.elapsed() < WAIT_LIMIT,
+                    started.elapsed() < WAIT_LIMIT,
                     "the cluster stays unhealthy: {why}"
                 ),
             }
@@ -331,36 +331,36 @@ impl Lab {
     /// Ends all faults, and waits for receipts and a healthy cluster. Returns the longest time without a receipt.
     pub(super) async fn repair(&self) -> anyhow::Result<Duration> {
         self.network.heal();
-        let lost = self
+        let lost_node = self
             .replacement
             .borrow()
             .as_ref()
             .map(|it| it.old_node.clone());
         for member in self.members() {
-            if lost != Some(format!("n{member}")) {
+            if lost_node != Some(format!("n{member}")) {
                 self.machines[&member].repair()?;
             }
         }
-        let repaired = Instant::now();
+        let repaired_at = Instant::now();
         let replaced = timeout(WAIT_LIMIT, self.finish_replacement()).await;
         replaced.context("the replacement does not end")?;
         self.wait_until_healthy().await?;
-        let gap = self.traffic.longest_gap_since(repaired).await;
+        let gap = self.traffic.longest_gap_since(repaired_at).await;
         gap.context("after the repair")
     }
 
-    /// Starts the next spare, and signs the version in which it replaces `lost`.
-    fn begin_replacement(&self, lost: u64) -> anyhow::Result<()> {
+    /// Starts the next spare, and signs the version in which it replaces `lost_node`.
+    fn begin_replacement(&self, lost_node: u64) -> anyhow::Result<()> {
         let manifest = self.manifest.borrow();
         let spare = manifest.spares[0].ordinal;
         self.machines[&spare].start();
         let mut successors = signed_successors(&self.stage.cluster, &manifest)?;
         successors.retain(|successor| {
-            let has = |node| successor.manifest.nodes.iter().any(|it| it.ordinal == node);
-            has(spare) && !has(lost)
+            let has_node = |node| successor.manifest.nodes.iter().any(|it| it.ordinal == node);
+            has_node(spare) && !has_node(lost_node)
         });
         self.replacement.replace(Some(Replacement {
-            old_node: format!("n{lost}"),
+            old_node: format!("n{lost_node}"),
             spare: format!("n{spare}"),
             successors,
             reason: StatedReason::parse("its machine is lost").context("a reason")?,

@@ -121,8 +121,8 @@ impl Machine {
 
     fn restart_if_ended(&self) -> anyhow::Result<()> {
         let mut process = self.process.borrow_mut();
-        if let Some(running) = process.as_mut()
-            && let Some(status) = running.exit_status()?
+        if let Some(child) = process.as_mut()
+            && let Some(status) = child.exit_status()?
         {
             let expected = self.expected_exit.get();
             // A flipped bit can end the node at any moment, and can reach the disk before that.
@@ -179,7 +179,8 @@ impl Machine {
         self.kill().await?;
         let files = fs::read_dir(self.node_folder.join("data/log"))?;
         let files = files.filter_map(|entry| Some(entry.ok()?.path()));
-        let logs = files.filter(|path| path.extension().is_some_and(|ending| ending == "log"));
+        let logs =
+            files.filter(|path| path.extension().is_some_and(|extension| extension == "log"));
         append(&logs.max().context("no write-ahead log")?, TORN_WRITE)?;
         self.expected_exit.set(Some(LOG_TORN));
         self.power_cuts.set(self.power_cuts.get() + 1);
@@ -200,12 +201,12 @@ impl Machine {
         self.start();
         self.restart_if_ended()?;
         self.is_enabled.set(false);
-        let ended = async {
+        let exit_wait = async {
             while self.process.borrow().is_some() {
                 sleep(Duration::from_millis(50)).await;
             }
         };
-        timeout(WAIT_LIMIT, ended)
+        timeout(WAIT_LIMIT, exit_wait)
             .await
             .context("the node runs on its snapshot")
     }
@@ -296,9 +297,12 @@ impl Machine {
             |line: &str| self.has_flipped_bit.get() && line.contains("ledger/src/value.rs");
         let mut panics = output.lines().filter(|line| line.contains("panicked at"));
         ensure!(panics.all(is_excused), "`{log}` has a panic");
-        let noticed = output.matches("a power cut tore the log").count();
+        let notice_count = output.matches("a power cut tore the log").count();
         let cuts = self.power_cuts.get();
-        ensure!(noticed >= cuts, "`{log}` has {noticed} of {cuts} torn logs");
+        ensure!(
+            notice_count >= cuts,
+            "`{log}` has {notice_count} of {cuts} torn logs"
+        );
         Ok(())
     }
 
@@ -315,7 +319,9 @@ impl Machine {
 
     fn signal(&self, signal: Signal) -> anyhow::Result<()> {
         let process = self.process.borrow();
-        process.as_ref().map_or(Ok(()), |one| one.signal(signal))
+        process
+            .as_ref()
+            .map_or(Ok(()), |child| child.signal(signal))
     }
 }
 

@@ -7,7 +7,7 @@ use serde_json::Value;
 use tests::stage::Stage;
 
 /// How long the reader waits for a node, and listens to its events.
-const PATIENCE: Duration = Duration::from_millis(800);
+const WAIT_LIMIT: Duration = Duration::from_millis(800);
 
 /// What the reader has seen.
 pub(super) struct Newsroom {
@@ -25,7 +25,7 @@ impl Newsroom {
         let authority = reqwest::Certificate::from_pem(&authority)?;
         let client = reqwest::Client::builder().tls_certs_only([authority]);
         Ok(Self {
-            client: client.timeout(PATIENCE).build()?,
+            client: client.timeout(WAIT_LIMIT).build()?,
             cursor: 0,
             last_event: 0,
             report_leaves: Vec::new(),

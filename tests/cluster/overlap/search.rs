@@ -32,7 +32,7 @@ pub(super) const FILE_CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("
 const FAULTS_PER_CLUSTER: usize = 12;
 
 /// How long a fault gets to show, before the test asks for receipts.
-const ONSET: Duration = Duration::from_secs(1);
+const FAULT_LEAD_TIME: Duration = Duration::from_secs(1);
 
 /// A fault of one node.
 #[derive(Debug, Clone)]
@@ -88,14 +88,14 @@ async fn search_of_a_follower_of_five() {
 
 async fn search_all(scenario: &'static str, nodes: u64, place: usize) {
     let mut cases = find_cases(nodes, place).await;
-    let wanted = std::env::var("TALLY_SEARCH").unwrap_or_default();
+    let filter = std::env::var("TALLY_SEARCH").unwrap_or_default();
     let is_wanted = |fault: &NodeFault| {
-        wanted
+        filter
             .split(',')
             .any(|it| format!("{fault:?}").contains(it))
     };
     cases.retain(is_wanted);
-    assert!(!cases.is_empty(), "no fault has `{wanted}`");
+    assert!(!cases.is_empty(), "no fault has `{filter}`");
     search(scenario, nodes, place, &cases).await;
 }
 
@@ -154,13 +154,13 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
             cases.extend((0..ids.len()).map(|rank| NodeFault::StoppedThread(name.clone(), rank)));
         }
         for opener in [Opener::ThisNode, Opener::OtherNode] {
-            let most = inspector
+            let busiest = inspector
                 .connections(opener)
                 .await?
                 .iter()
                 .map(Vec::len)
                 .max();
-            let ranks = 0..most.context("no connection")?;
+            let ranks = 0..busiest.context("no connection")?;
             cases.extend(ranks.flat_map(|rank| {
                 [0, 1].map(|step| NodeFault::ResetConnections(opener, rank, step))
             }));
@@ -179,9 +179,9 @@ async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result
     let ordinals = lab.wait_until_healthy().await?;
     let node = ordinals[place];
     begin_node_fault(lab, fault, node).await?;
-    let begun = Instant::now();
-    sleep(ONSET).await;
-    let gap = lab.traffic.longest_gap_since(begun).await;
+    let started = Instant::now();
+    sleep(FAULT_LEAD_TIME).await;
+    let gap = lab.traffic.longest_gap_since(started).await;
     gap.context("under the fault")?;
     // The faulty node stays, because its restart would end the fault.
     let mut restarted = vec![node];
@@ -200,12 +200,12 @@ async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result
         else {
             break;
         };
-        restart(lab, other, fault, begun)
+        restart(lab, other, fault, started)
             .await
             .with_context(|| format!("n{node} is faulty, and n{other} was safe to restart"))?;
         restarted.push(other);
     }
-    let gap = lab.traffic.longest_gap_since(begun).await?;
+    let gap = lab.traffic.longest_gap_since(started).await?;
     if matches!(fault, NodeFault::WrongTree) {
         restart_with_wrong_tree(lab, node).await?;
         let kind = Kind::Replace;
@@ -280,7 +280,7 @@ async fn first_subtree(lab: &Lab, node: u64) -> anyhow::Result<tlog::Hash> {
     loop {
         let entries =
             auditor::log::fetch::fetch_log(&lab.connections, usize::try_from(node - 1)?).await;
-        let mut entries = entries.map_err(|trouble| anyhow!("{trouble}"))?;
+        let mut entries = entries.map_err(|error| anyhow!("{error}"))?;
         let size = 1 << entries.len().ilog2();
         if entries.len() + 30 < 2 * size {
             entries.truncate(size);
@@ -318,7 +318,7 @@ async fn restartable(lab: &Lab) -> anyhow::Result<Vec<u64>> {
 async fn restart(lab: &Lab, node: u64, fault: &NodeFault, since: Instant) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
     machine.stop()?;
-    sleep(ONSET).await;
+    sleep(FAULT_LEAD_TIME).await;
     lab.traffic.longest_gap_since(since).await?;
     machine.kill().await?;
     machine.start();

@@ -35,7 +35,7 @@ const PACKET_BYTES: usize = 1_400;
 
 pub(super) struct Traffic {
     client: Client,
-    begun: Instant,
+    started: Instant,
     is_over: Cell<bool>,
     history: RefCell<History>,
     receipt_times: RefCell<Vec<Duration>>,
@@ -56,15 +56,15 @@ pub(super) struct History {
 
 impl Traffic {
     pub(super) fn new(stage: &Stage, connections: Connections) -> Self {
-        let begun = Instant::now();
+        let started = Instant::now();
         Self {
             client: Client::new(connections, Arc::clone(&stage.cluster.election)),
-            begun,
+            started,
             is_over: Cell::default(),
             history: RefCell::default(),
             receipt_times: RefCell::default(),
             receipted: RefCell::default(),
-            large_sent: std::array::from_fn(|_| Cell::new(begun)),
+            large_sent: std::array::from_fn(|_| Cell::new(started)),
         }
     }
 
@@ -74,12 +74,12 @@ impl Traffic {
         let nodes = self.client.connections().addresses().count();
         let readers = async { Ok(join_all((0..nodes).map(|node| self.read(node))).await) };
         let mut newsroom = Newsroom::new(stage)?;
-        let following = self.follow(&mut newsroom, |_| self.is_over.get());
-        tokio::try_join!(chairs, readers, following)?;
+        let follow_future = self.follow(&mut newsroom, |_| self.is_over.get());
+        tokio::try_join!(chairs, readers, follow_future)?;
         let receipted = self.receipted.take();
         let has_all = |it: &Newsroom| receipted.last().is_none_or(|last| it.cursor() > *last);
-        let following = timeout(deadline::WAIT_LIMIT, self.follow(&mut newsroom, has_all));
-        following
+        let follow_future = timeout(deadline::WAIT_LIMIT, self.follow(&mut newsroom, has_all));
+        follow_future
             .await
             .context("the feed does not reach the last report")??;
         let feed_reports = newsroom.report_leaves;
@@ -116,17 +116,17 @@ impl Traffic {
     pub(super) async fn longest_gap_since(&self, since: Instant) -> anyhow::Result<Duration> {
         let start = Instant::now();
         loop {
-            let from = since - self.begun;
-            let to = self.begun.elapsed();
+            let from = since - self.started;
+            let to = self.started.elapsed();
             let gap = longest_gap(&self.receipt_times.borrow(), from, to);
             ensure!(gap <= deadline::MAX_RECEIPT_GAP, "no receipt for {gap:.1?}");
-            if self.large_sent.iter().all(|sent| sent.get() > start) {
+            if self.large_sent.iter().all(|sent_at| sent_at.get() > start) {
                 return Ok(gap);
             }
-            let waited = start.elapsed();
+            let wait_time = start.elapsed();
             ensure!(
-                waited <= deadline::WAIT_LIMIT,
-                "a chair has no receipt for a large report after {waited:.1?}"
+                wait_time <= deadline::WAIT_LIMIT,
+                "a chair has no receipt for a large report after {wait_time:.1?}"
             );
             sleep(Duration::from_millis(50)).await;
         }
@@ -148,11 +148,11 @@ impl Traffic {
             };
             let note = stage.client.sign(report, stage.chair_key(&unit)?, 0)?;
             ensure!(!is_large || note.bytes().len() > PACKET_BYTES);
-            let sent = Instant::now();
+            let sent_at = Instant::now();
             let receipt = self.deliver(&note).await?;
-            self.record_receipt(chair, sent, &note, &receipt);
+            self.record_receipt(chair, sent_at, &note, &receipt);
             if is_large {
-                self.large_sent[chair].set(sent);
+                self.large_sent[chair].set(sent_at);
             }
             supersedes = Some(receipt.leaf_hash());
             sleep(CHAIR_PAUSE).await;
@@ -170,8 +170,8 @@ impl Traffic {
         }
     }
 
-    fn record_receipt(&self, chair: usize, sent: Instant, note: &SignedNote, receipt: &Receipt) {
-        self.receipt_times.borrow_mut().push(self.begun.elapsed());
+    fn record_receipt(&self, chair: usize, sent_at: Instant, note: &SignedNote, receipt: &Receipt) {
+        self.receipt_times.borrow_mut().push(self.started.elapsed());
         let id = {
             let ids = &mut self.history.borrow_mut().ids;
             let id = u64::try_from(ids.len()).unwrap();
@@ -182,7 +182,7 @@ impl Traffic {
         let written = WriteOutcome::At(receipt.index().get());
         self.record(
             chair,
-            sent,
+            sent_at,
             OperationKind::Write {
                 id,
                 outcome: written,
@@ -192,7 +192,7 @@ impl Traffic {
         let tree = receipt.checkpoint().checkpoint();
         let size = tree.size.get();
         let root = tree.root.as_bytes().to_vec();
-        self.record(chair, sent, OperationKind::Read { size, root });
+        self.record(chair, sent_at, OperationKind::Read { size, root });
     }
 
     /// Asks one node for results that a majority confirms. A read that fails shows nothing, and is not recorded.
@@ -217,11 +217,11 @@ impl Traffic {
         }
     }
 
-    fn record(&self, client: usize, invoked: Instant, what: OperationKind) {
-        let micros = |at: Instant| u64::try_from((at - self.begun).as_micros()).unwrap();
+    fn record(&self, client: usize, invoked_at: Instant, what: OperationKind) {
+        let micros = |at: Instant| u64::try_from((at - self.started).as_micros()).unwrap();
         self.history.borrow_mut().ops.push(Op {
             client: u64::try_from(client).unwrap(),
-            invoked: micros(invoked),
+            invoked: micros(invoked_at),
             returned: Some(micros(Instant::now())),
             kind: what,
         });
@@ -235,6 +235,6 @@ fn photographs() -> Vec<Evidence> {
         byte_count: 250_000,
     };
     let mut all: Vec<Evidence> = (0..PHOTOGRAPHS).map(photograph).collect();
-    all.sort_by_key(|one| tlog::b64::encode_hash(&one.hash));
+    all.sort_by_key(|it| tlog::b64::encode_hash(&it.hash));
     all
 }

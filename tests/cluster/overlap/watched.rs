@@ -28,13 +28,13 @@ use super::search::{self, FILE_CALLS, NodeFault};
 /// The longest time from a fault to its message.
 const MAX_ALERT_DELAY: Duration = Duration::from_mins(2);
 /// How long the screens may take to agree. A long wait for a receipt stays on them for a minute.
-const PATIENCE: Duration = Duration::from_mins(3);
+const WAIT_LIMIT: Duration = Duration::from_mins(3);
 /// The manual's timeouts for busy machines.
 const BUSY_RAFT: &str =
     "\n[raft]\nheartbeat_ms = 320\nelection_min_ms = 1000\nelection_max_ms = 1400\n";
 
-const GOOD: &str = "Chairs get receipts";
-const ATTENTION: &str = "Chairs get receipts, but something needs attention";
+const HEALTHY_HEADLINE: &str = "Chairs get receipts";
+const ATTENTION_HEADLINE: &str = "Chairs get receipts, but something needs attention";
 const NO_MARGIN: &str = "Chairs get receipts, but no further node may fail";
 const SLOW: &str = "Chairs get receipts, but slowly";
 const STOPPED: &str = "Chairs get no receipts";
@@ -74,7 +74,7 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
     let stalled = (NO_MARGIN, "TallyDiskStalled");
     let leader = Fault::Leader;
     vec![
-        (Fault::None, (GOOD, ""), None),
+        (Fault::None, (HEALTHY_HEADLINE, ""), None),
         (
             leader(NodeFault::StoppedThread("consensus".to_owned(), 0)),
             at_risk,
@@ -116,7 +116,7 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
         (Fault::Death(3), at_risk, death),
         (
             Fault::MonitorDeath(3),
-            (ATTENTION, "TallyWatcherMissing"),
+            (ATTENTION_HEADLINE, "TallyWatcherMissing"),
             None,
         ),
         (Fault::SlowLeader, (SLOW, "TallyLeaderSlow"), None),
@@ -135,10 +135,10 @@ struct Case {
 
 fn cases() -> Vec<Case> {
     let mut cases = Vec::new();
-    for (fault, alone, with_dead) in table() {
+    for (fault, with_all_alive, with_dead) in table() {
         let dead = (1..=3).filter(|dead| !matches!(fault, Fault::Death(it) if it == *dead));
         let pairs = dead.filter_map(|dead| Some((Some(dead), with_dead?)));
-        for (dead, expected) in pairs.chain([(None, alone)]) {
+        for (dead, expected) in pairs.chain([(None, with_all_alive)]) {
             let fault = fault.clone();
             cases.push(Case {
                 fault,
@@ -163,9 +163,9 @@ async fn watchers_agree_on_drawn_faults() {
 #[ignore = "needs network namespaces; runs with ./ops/test --only ops"]
 async fn watchers_agree_on_every_fault() {
     let mut cases = cases();
-    let wanted = std::env::var("TALLY_SEARCH").unwrap_or_default();
-    cases.retain(|case| wanted.split(',').any(|it| case.to_string().contains(it)));
-    assert!(!cases.is_empty(), "no case has `{wanted}`");
+    let filter = std::env::var("TALLY_SEARCH").unwrap_or_default();
+    cases.retain(|case| filter.split(',').any(|it| case.to_string().contains(it)));
+    assert!(!cases.is_empty(), "no case has `{filter}`");
     run_all("watched_faults", cases).await;
 }
 
@@ -214,23 +214,23 @@ struct WatchedCluster<'l> {
 
 /// Returns the time until the message.
 async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
-    let mut watched = WatchedCluster::start(lab).await?;
-    watched.agree_on(GOOD).await?;
+    let mut cluster = WatchedCluster::start(lab).await?;
+    cluster.agree_on(HEALTHY_HEADLINE).await?;
     if let Some(dead) = case.dead {
-        watched.begin(&Fault::Death(dead)).await?;
-        watched
+        cluster.begin(&Fault::Death(dead)).await?;
+        cluster
             .wait_for_alert("TallyQuorumAtRisk", Duration::ZERO)
             .await?;
     }
-    watched.begin(&case.fault).await?;
-    let began = watched.watchers.first_machine()?.now();
+    cluster.begin(&case.fault).await?;
+    let started = cluster.watchers.first_machine()?.now();
     let (headline, alerts) = case.expected;
     let mut delay = Duration::ZERO;
     if alerts.is_empty() {
         sleep(MAX_ALERT_DELAY).await;
     } else {
-        let message = watched.wait_for_alert(alerts, began).await?;
-        delay = message.at.saturating_sub(began);
+        let message = cluster.wait_for_alert(alerts, started).await?;
+        delay = message.at.saturating_sub(started);
         let runbook = https_client()?
             .get(&message.runbook_url)
             .send()
@@ -239,8 +239,8 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
             .await?;
         ensure!(runbook.contains(&message.alert), "{message:?}: {runbook}");
     }
-    watched.agree_on(headline).await?;
-    let canary = watched
+    cluster.agree_on(headline).await?;
+    let canary = cluster
         .tally()?
         .arg_line("canary --reports 1 --wait 10 --key");
     let has_receipt = canary
@@ -253,8 +253,8 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         has_receipt != (headline == STOPPED),
         "a receipt: {has_receipt}"
     );
-    let mut notifications = watched.watchers.first_machine()?.notifications();
-    notifications.retain(|it| it.alert != "Watchdog" && it.at > began);
+    let mut notifications = cluster.watchers.first_machine()?.notifications();
+    notifications.retain(|it| it.alert != "Watchdog" && it.at > started);
     let is_false_alarm = |it: &&Notification| {
         matches!(case.fault, Fault::None)
             || has_receipt && it.firing && OUTAGE_ALERTS.contains(&it.alert)
@@ -297,7 +297,7 @@ impl<'l> WatchedCluster<'l> {
         let lab = self.lab;
         let cluster = &self.lab.stage.cluster;
         let leader = cluster
-            .wait("a leader", PATIENCE, async || cluster.leader().await)
+            .wait("a leader", WAIT_LIMIT, async || cluster.leader().await)
             .await?;
         match fault {
             Fault::None => {}
@@ -386,13 +386,13 @@ impl<'l> WatchedCluster<'l> {
 
     /// Waits until every screen has this headline.
     async fn agree_on(&self, headline: &str) -> anyhow::Result<()> {
-        let begun = Instant::now();
+        let started = Instant::now();
         loop {
             let screens = self.screens(headline).await?;
             if screens.values().all(|it| it == headline) {
                 return Ok(());
             }
-            if begun.elapsed() > PATIENCE {
+            if started.elapsed() > WAIT_LIMIT {
                 let status = self.tally()?.arg("status").run_async().await;
                 bail!("{screens:#?}, with the verdict {}", status.json["health"]);
             }
@@ -410,7 +410,7 @@ impl<'l> WatchedCluster<'l> {
             return Ok(screens);
         }
         // The commands cannot see the watchers, and must say that chairs get receipts.
-        let is_healthy = [GOOD, ATTENTION].contains(&expected);
+        let is_healthy = [HEALTHY_HEADLINE, ATTENTION_HEADLINE].contains(&expected);
         for command in ["status", "cluster status", "doctor", "doctor --readiness"] {
             let answer = self.tally()?.arg_line(command).run_async().await;
             let readiness = answer.json["checks"][0]["says"]
@@ -420,7 +420,7 @@ impl<'l> WatchedCluster<'l> {
             let hides_fault = !is_healthy && command == "cluster status" && answer.code == 0;
             let headline = if hides_fault {
                 "exit code 0"
-            } else if is_healthy && headline == Some(GOOD) {
+            } else if is_healthy && headline == Some(HEALTHY_HEADLINE) {
                 expected
             } else {
                 headline.unwrap_or(&answer.stderr)
@@ -428,8 +428,8 @@ impl<'l> WatchedCluster<'l> {
             screens.insert(command.to_owned(), headline.to_owned());
         }
         let colour = match expected {
-            GOOD => " green",
-            ATTENTION | NO_MARGIN | SLOW => " orange",
+            HEALTHY_HEADLINE => " green",
+            ATTENTION_HEADLINE | NO_MARGIN | SLOW => " orange",
             _ => " red",
         };
         for (monitoring, _) in self.watchers.running() {

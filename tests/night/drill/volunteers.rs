@@ -54,8 +54,8 @@ impl<'a> Volunteers<'a> {
         }
     }
 
-    /// Empties all queues. The reviewers leave the figures of `overlooked` as they are.
-    pub(super) async fn work(&mut self, overlooked: &UnitId) {
+    /// Empties all queues. The reviewers leave the figures of `overlooked_unit` as they are.
+    pub(super) async fn work(&mut self, overlooked_unit: &UnitId) {
         let operator = self.headquarters.sign_in(1, "desk 1").await.unwrap();
         let unreported = self.unreported_units();
         while let Some((item, unit_plan)) = self.next(&operator, Queue::Photos).await {
@@ -79,7 +79,7 @@ impl<'a> Volunteers<'a> {
         let reviewer = self.headquarters.sign_in(3, "desk 3").await.unwrap();
         while let Some((item, unit_plan)) = self.next(&reviewer, Queue::Review).await {
             let unit = &unit_plan.unit.id;
-            if unit != overlooked && self.second_entries.contains_key(unit) {
+            if unit != overlooked_unit && self.second_entries.contains_key(unit) {
                 self.take_photographed_figures(unit);
             } else {
                 self.accept(unit);

@@ -15,7 +15,7 @@ use tests::{ports, programs};
 
 use crate::recovery::{Folders, laptop, start_new_nodes};
 
-const PATIENCE: Duration = Duration::from_mins(1);
+const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// Starts nodes that keep their leader while other tests use the same cores.
 pub(crate) async fn start(stage: Stage) -> Stage {
@@ -55,8 +55,8 @@ impl Recovery {
             let view = View::fetch(&connections).await;
             (view.statuses().count() == nodes.len()).then_some(())
         };
-        let waiting = cluster.wait("the new nodes", PATIENCE, all_answer);
-        waiting.await.unwrap();
+        let wait = cluster.wait("the new nodes", WAIT_LIMIT, all_answer);
+        wait.await.unwrap();
         Self {
             folders,
             addresses,
@@ -101,8 +101,8 @@ impl WitnessedNight {
             let fetch = tally.arg_line("receipt fetch 1 --level final --out final.receipt");
             (fetch.run_async().await.code == 0).then_some(())
         };
-        let waiting = cluster.wait("the final level", PATIENCE, is_final);
-        waiting.await.unwrap();
+        let wait = cluster.wait("the final level", WAIT_LIMIT, is_final);
+        wait.await.unwrap();
         Self {
             _witness: witness,
             _witness_folder: folder,
@@ -137,8 +137,8 @@ pub(super) fn write_releases(folder: &Path) {
         vec!["precinct_id,county,code,candidate,first_alignment,final_alignment,sde".to_owned()];
     let mut add_rows = |unit: &str, figures: Figures| {
         for group in rules.groups() {
-            let own = figures.iter().find(|(id, _)| *id == group.id.as_str());
-            let numbers = own.map_or("0,0,0", |(_, numbers)| *numbers);
+            let own_figures = figures.iter().find(|(id, _)| *id == group.id.as_str());
+            let numbers = own_figures.map_or("0,0,0", |(_, numbers)| *numbers);
             rows.push(format!("{unit},{},{numbers}", group.id));
         }
     };

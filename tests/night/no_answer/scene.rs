@@ -165,8 +165,8 @@ impl<'s> Scene<'s> {
             }
             Step::Reuses(name, arguments) => case(name, arguments, Source::Record),
             Step::AsksNothing(name, arguments) => {
-                let sound = self.run_sound(case(name, arguments, Source::Nodes)).await?;
-                let paths = sound.traffic.paths.iter();
+                let baseline = self.run_sound(case(name, arguments, Source::Nodes)).await?;
+                let paths = baseline.traffic.paths.iter();
                 return Ok(paths.map(|it| format!("{name} asks for {it}")).collect());
             }
             Step::Prepares(line) => return self.prepare(line).await.map(|()| Vec::new()),
@@ -176,21 +176,21 @@ impl<'s> Scene<'s> {
 
     async fn fail_each_request(&self, case: Case) -> Result<Vec<String>, String> {
         let name = case.name;
-        let mut sound = self.run_sound(case).await?;
-        if sound.traffic.paths.is_empty() {
+        let mut baseline = self.run_sound(case).await?;
+        if baseline.traffic.paths.is_empty() {
             return Err(format!("{name} sends no request through the relays"));
         }
         let mut faults = Vec::new();
-        for number in failing_numbers(&sound.traffic.paths) {
+        for number in failing_numbers(&baseline.traffic.paths) {
             let run = self.run(case, number).await;
             let Some(call) = &run.traffic.failed_call else {
                 continue;
             };
-            if case.source == Source::Nodes && run.fault(case, &sound).is_some() {
+            if case.source == Source::Nodes && run.fault(case, &baseline).is_some() {
                 // Time alone may have changed what sound nodes say.
-                sound = self.run_sound(case).await?;
+                baseline = self.run_sound(case).await?;
             }
-            if let Some(fault) = run.fault(case, &sound) {
+            if let Some(fault) = run.fault(case, &baseline) {
                 faults.push(format!("{name}, request {number}, {}: {fault}", call.path));
             }
             if CRASH_CODES.contains(&run.outcome.code) {
@@ -229,8 +229,8 @@ impl<'s> Scene<'s> {
             shell = shell.variable("MAILBOX", format!("imap://sheets@127.0.0.1:{port}"));
         }
         self.relays.begin_run(case.source, failing_number);
-        let running = tokio::task::spawn_blocking(move || (case.runner)(shell));
-        let outcome = running.await.unwrap();
+        let task = tokio::task::spawn_blocking(move || (case.runner)(shell));
+        let outcome = task.await.unwrap();
         let traffic = self.relays.traffic();
         Run { outcome, traffic }
     }
@@ -238,8 +238,8 @@ impl<'s> Scene<'s> {
     async fn prepare(&self, line: &str) -> Result<(), String> {
         let shell = self.shell(line, &self.path(""), self.stage.folder());
         self.relays.begin_run(Source::Nodes, 0);
-        let running = tokio::task::spawn_blocking(move || Outcome::of(shell));
-        let Outcome { code, printed } = running.await.unwrap();
+        let task = tokio::task::spawn_blocking(move || Outcome::of(shell));
+        let Outcome { code, printed } = task.await.unwrap();
         if code == 0 {
             return Ok(());
         }
@@ -277,14 +277,14 @@ fn failing_numbers(paths: &[String]) -> Vec<usize> {
 
 impl Run {
     /// What is wrong with this run, in which a request has failed.
-    fn fault(&self, case: Case, sound: &Self) -> Option<String> {
+    fn fault(&self, case: Case, baseline: &Self) -> Option<String> {
         let Outcome { code, printed } = &self.outcome;
         if CRASH_CODES.contains(code) {
             return Some(format!(
                 "it panics or hangs, and ends with {code}\n{printed}"
             ));
         }
-        let expected = sentences(case.name, &sound.outcome.printed);
+        let expected = sentences(case.name, &baseline.outcome.printed);
         let actual = sentences(case.name, printed);
         let admits = |line: &String| {
             let line = line.to_lowercase();
@@ -299,7 +299,7 @@ impl Run {
         if !lines.is_empty() {
             return Some(format!("it ends with 0, and prints other lines\n{lines}"));
         }
-        let lacks_change = self.traffic.changes.len() < sound.traffic.changes.len();
+        let lacks_change = self.traffic.changes.len() < baseline.traffic.changes.len();
         (case.source == Source::Record && lacks_change)
             .then(|| format!("it ends with 0, but a change has reached no node\n{printed}"))
     }

@@ -68,11 +68,11 @@ impl Demo {
         let parent = tempfile::tempdir()?;
         let mut demo = Command::new(programs::path("demo")?);
         demo.args(["--quick", "--keep", "--kind", KIND]);
-        let kept = json_of(demo.env("TMPDIR", parent.path()))?["kept"].take();
+        let kept_cluster = json_of(demo.env("TMPDIR", parent.path()))?["kept"].take();
         let folder = sorted_paths(parent.path())?.pop();
         Ok(Self {
-            processes: serde_json::from_value(kept["processes"].clone())?,
-            kept_cluster: kept,
+            processes: serde_json::from_value(kept_cluster["processes"].clone())?,
+            kept_cluster,
             folder: folder.context("the demo kept no folder")?,
             _parent: parent,
         })
@@ -87,18 +87,18 @@ impl Demo {
         for code in self.card_codes() {
             let card = VoucherCode::parse(code)?;
             let session = Session::begin(&desks, &election, &card, PIN, "desk 1").await?;
-            let me = session
+            let person = session
                 .fetch_desk()
                 .await?
                 .me
                 .context("the desk has no person")?;
             session.act(DeskAction::SignOut).await?;
             staff.push(StaffCard {
-                name: me.name,
-                role: me.role,
+                name: person.name,
+                role: person.role,
                 code: code.to_owned(),
                 pin: Some(PIN.to_owned()),
-                has_keys: me.proven,
+                has_keys: person.proven,
             });
         }
         ensure!(!staff.is_empty(), "the demo printed no cards");

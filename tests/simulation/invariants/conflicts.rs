@@ -24,8 +24,8 @@ impl Invariant for Conflicts {
         };
         let view = View::new(&*state);
         for (unit, (head, all)) in reports_by_unit(&run.leaves()) {
-            let shown = view.unit(&unit).unwrap();
-            let shown: BTreeSet<u64> = shown
+            let shown_indexes = view.unit(&unit).unwrap();
+            let shown_indexes: BTreeSet<u64> = shown_indexes
                 .iter()
                 .flat_map(|unit| &unit.other_records)
                 .map(|rival| rival.leaf.index.get())
@@ -39,7 +39,7 @@ impl Invariant for Conflicts {
             }
             for report in &all {
                 self.evaluations += 1;
-                if !chain.contains(&report.hash) && !shown.contains(&report.index) {
+                if !chain.contains(&report.hash) && !shown_indexes.contains(&report.index) {
                     return Err(format!("unit {unit}: leaf {} is not shown", report.index));
                 }
             }

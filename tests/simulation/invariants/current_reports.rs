@@ -30,7 +30,7 @@ pub fn reports_by_unit(
         let Ok((Leaf::Submission(submission), _)) = Leaf::parse_entry(bytes) else {
             continue;
         };
-        let arrived = CountedReport {
+        let report = CountedReport {
             hash: leaf_hash(bytes),
             index,
             seq: submission.seq,
@@ -38,16 +38,16 @@ pub fn reports_by_unit(
         };
         match units.get_mut(&submission.unit) {
             None => {
-                let first = (arrived.clone(), vec![arrived]);
+                let first = (report.clone(), vec![report]);
                 units.insert(submission.unit.clone(), first);
             }
             Some((head, all)) => {
                 // A submission that corrects the current report replaces it. All others are only
                 // listed.
-                if arrived.supersedes == Some(head.hash) && arrived.seq == head.seq + 1 {
-                    *head = arrived.clone();
+                if report.supersedes == Some(head.hash) && report.seq == head.seq + 1 {
+                    *head = report.clone();
                 }
-                all.push(arrived);
+                all.push(report);
             }
         }
     }

@@ -15,7 +15,7 @@ use crate::cluster::Cluster;
 #[derive(Default)]
 pub struct Identical {
     evaluations: u64,
-    known: BTreeMap<u64, (tlog::Hash, tlog::Hash)>,
+    first_digests: BTreeMap<u64, (tlog::Hash, tlog::Hash)>,
     /// The applied index of each node at the last check.
     last_checked: BTreeMap<u64, u64>,
 }
@@ -39,8 +39,8 @@ impl Invariant for Identical {
             let view = View::new(&**replica.state());
             let digest = (view.root().unwrap(), view.side_digest().unwrap());
             self.evaluations += 1;
-            let known = *self.known.entry(index).or_insert(digest);
-            if known != digest {
+            let first_digest = *self.first_digests.entry(index).or_insert(digest);
+            if first_digest != digest {
                 return Err(format!("node {node} differs after entry {index}"));
             }
         }
@@ -63,7 +63,7 @@ impl Invariant for Identical {
                 return Err("two nodes at one position have different rows".to_owned());
             }
         }
-        ledger::check(&rows).map_err(|broken| broken.to_string())
+        ledger::check(&rows).map_err(|violation| violation.to_string())
     }
 
     fn evaluations(&self) -> u64 {

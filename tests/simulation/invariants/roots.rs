@@ -23,16 +23,17 @@ impl Invariant for Roots {
             let signed = host.cosigned_trees.lock().unwrap();
             signed.clone()
         });
-        let promised = run.promises.all.iter();
-        let promised = promised.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
+        let promised_roots = run.promises.all.iter();
+        let promised_roots =
+            promised_roots.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
         let read = run.observed.ops.iter().filter_map(|op| match &op.kind {
             OperationKind::Read { size, root } => Some((*size, root.clone())),
             OperationKind::Write { .. } => None,
         });
-        for (size, root) in signed.chain(promised).chain(read) {
+        for (size, root) in signed.chain(promised_roots).chain(read) {
             self.evaluations += 1;
-            let known = roots.entry(size).or_insert_with(|| root.clone());
-            if *known != root {
+            let first_root = roots.entry(size).or_insert_with(|| root.clone());
+            if *first_root != root {
                 return Err(format!("two roots over {size} leaves"));
             }
         }

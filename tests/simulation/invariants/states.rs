@@ -19,8 +19,8 @@ impl Invariant for States {
 
     fn watch(&mut self, cluster: &Cluster) -> Result<(), String> {
         for host in &cluster.hosts {
-            if let Some(seen) = host.state_differences.lock().unwrap().first() {
-                return Err(seen.clone());
+            if let Some(difference) = host.state_differences.lock().unwrap().first() {
+                return Err(difference.clone());
             }
         }
         Ok(())

@@ -27,7 +27,7 @@ impl Invariant for TraceRules {
             }
             checker
                 .check_line(&line)
-                .map_err(|broken| broken.to_string())?;
+                .map_err(|violation| violation.to_string())?;
         }
         self.evaluations += checker.counts().evaluations;
         Ok(())

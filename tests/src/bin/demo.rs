@@ -8,12 +8,12 @@ use tests::demo::{self, DemoOptions};
 #[tokio::main(worker_threads = 2)]
 async fn main() -> ExitCode {
     let options = DemoOptions::parse();
-    let ended = tokio::select! {
-        ended = demo::run(&options) => ended,
+    let result = tokio::select! {
+        result = demo::run(&options) => result,
         // Dropping the night stops the nodes and removes the folder.
         _ = tokio::signal::ctrl_c() => return ExitCode::from(130),
     };
-    match ended {
+    match result {
         Ok(summary) => {
             if options.json {
                 anstream::println!("{}", summary.to_json());

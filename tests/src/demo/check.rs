@@ -120,7 +120,7 @@ pub(super) async fn after_the_night(
     for (index, status) in idle.statuses.iter().enumerate() {
         let fetched = auditor::log::fetch::fetch_log(&cluster.connections, index).await;
         let entries =
-            fetched.map_err(|trouble| anyhow::anyhow!("read the log of a node: {trouble}"))?;
+            fetched.map_err(|error| anyhow::anyhow!("read the log of a node: {error}"))?;
         let log = Log::new(entries);
         roots_equal &= log.root.as_bytes().as_slice() == status.root.as_ref();
         lost += receipts
@@ -135,9 +135,9 @@ pub(super) async fn after_the_night(
     ensure!(!log.entries.is_empty(), "the log is empty");
 
     let recomputed = log.recompute(&cluster.keyed_election.bundle)?;
-    let whole = View::new(&recomputed.tables);
+    let whole_view = View::new(&recomputed.tables);
     let mut parts = Vec::new();
-    for view in whole.contests()? {
+    for view in whole_view.contests()? {
         parts.push(PartResults::fetch(cluster, &view).await?);
     }
     let exports = exports::check(cluster, &recomputed.tables).await?;
@@ -149,7 +149,7 @@ pub(super) async fn after_the_night(
         totals_equal_recomputed: parts.iter().all(|part| part.is_same_on_all_nodes),
         matching_formats: exports,
         parts,
-        units_held: whole.unit_counts()?.held,
+        units_held: whole_view.unit_counts()?.held,
         statuses: idle.statuses,
         resident_kib: idle.resident_kib,
     })

@@ -57,7 +57,7 @@ impl CountComparison {
     }
 
     /// Compares the results of a node with the last report of each precinct.
-    pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
+    pub(super) fn of(night: &Night, check_results: &CheckResults) -> anyhow::Result<Self> {
         let mut comparison = Self {
             units: night.reports.len(),
             corrections: night.corrections.iter().map(Vec::len).sum(),
@@ -70,7 +70,7 @@ impl CountComparison {
             comparison.look_for_mistakes(night, report);
         }
         let mut unequal = BTreeSet::new();
-        for part in &checked.parts {
+        for part in &check_results.parts {
             let sheets = last
                 .iter()
                 .filter_map(|(id, sheet)| Some((*id, sheet.part(&part.rules)?)));
@@ -84,7 +84,7 @@ impl CountComparison {
 
     fn add_votes(
         &mut self,
-        whole: &SheetRules,
+        all_rules: &SheetRules,
         part: &PartResults,
         sheets: &BTreeMap<&UnitId, Worksheet>,
     ) -> anyhow::Result<()> {
@@ -95,7 +95,7 @@ impl CountComparison {
                 .statewide
                 .iter()
                 .find(|row| row.group == id.as_str());
-            let name = whole.row_name(&part.rules.whole_group(id));
+            let name = all_rules.row_name(&part.rules.whole_group(id));
             let pair = Pair {
                 here: row.map_or(0, |row| row.result),
                 published: sheets
@@ -172,15 +172,15 @@ impl fmt::Display for CountComparison {
             f,
             "  {equal} of {units} precincts end with the numbers of the newest file that has them"
         )?;
-        let same = self
+        let equal_count = self
             .votes
             .values()
             .filter(|pair| pair.here == pair.published);
-        let same = same.count();
+        let equal_count = equal_count.count();
         let all = self.votes.len();
         writeln!(
             f,
-            "  {same} of {all} candidates have as many votes as in the files"
+            "  {equal_count} of {all} candidates have as many votes as in the files"
         )?;
         if *corrections > 0 {
             writeln!(

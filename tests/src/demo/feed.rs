@@ -24,12 +24,15 @@ pub(super) enum ReplayCheck {
 
 impl ReplayCheck {
     /// Compares the results of a node with the published ones.
-    pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
+    pub(super) fn of(night: &Night, check_results: &CheckResults) -> anyhow::Result<Self> {
         if night.published_units.is_empty() {
-            return CountComparison::of(night, checked).map(Self::Count);
+            return CountComparison::of(night, check_results).map(Self::Count);
         }
-        let only = checked.parts.first().context("there are no results")?;
-        compare(night, only).map(Self::Release)
+        let only_part = check_results
+            .parts
+            .first()
+            .context("there are no results")?;
+        compare(night, only_part).map(Self::Release)
     }
 
     /// Whether there are no differences.
@@ -74,18 +77,18 @@ impl FeedComparison {
 }
 
 fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> {
-    let mut compared = FeedComparison {
+    let mut comparison = FeedComparison {
         units: night.published_units.len(),
         ..FeedComparison::default()
     };
     for (id, published) in &night.published_units {
-        let shown = part
+        let shown_unit = part
             .shown
             .units
             .iter()
             .find(|unit| unit.unit == id.as_str());
-        let shown = shown.with_context(|| format!("no node shows unit `{id}`"))?;
-        let rows: BTreeMap<&str, _> = shown
+        let shown_unit = shown_unit.with_context(|| format!("no node shows unit `{id}`"))?;
+        let rows: BTreeMap<&str, _> = shown_unit
             .groups
             .iter()
             .map(|row| (row.group.as_str(), row))
@@ -100,14 +103,14 @@ fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> 
                 row.first_alignment == cell.first.get() && row.final_alignment == cell.last.get();
             if row.sde != cell.sde.to_string() {
                 sde_equal = false;
-                compared.differences.push(format!(
+                comparison.differences.push(format!(
                     "{id} {group}: {} here, {} published",
                     row.sde, cell.sde
                 ));
             }
         }
-        compared.units_votes_equal += usize::from(votes_equal);
-        compared.units_sde_equal += usize::from(sde_equal);
+        comparison.units_votes_equal += usize::from(votes_equal);
+        comparison.units_sde_equal += usize::from(sde_equal);
     }
     for row in &part.results.statewide {
         let Some(group) = &row.group else { continue };
@@ -128,10 +131,10 @@ fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> 
             here: here_last,
             published: published(last_of),
         };
-        compared.first_alignment.insert(name.clone(), first);
-        compared.final_alignment.insert(name, last);
+        comparison.first_alignment.insert(name.clone(), first);
+        comparison.final_alignment.insert(name, last);
     }
-    Ok(compared)
+    Ok(comparison)
 }
 
 fn first_of(unit: &PublishedUnit, group: &GroupId) -> u64 {

@@ -55,14 +55,14 @@ pub(super) async fn populate(
     headquarters
         .add_unproven(cluster, "Olga Operator", Role::Operator)
         .await?;
-    let listed = (1_000..).zip(cluster.keyed_election.units.keys());
-    let listed = listed.map(|(number, unit): (u32, _)| {
+    let chair_list = (1_000..).zip(cluster.keyed_election.units.keys());
+    let chair_list = chair_list.map(|(number, unit): (u32, _)| {
         let unit_name = night.roster.unit(unit).map_or("", |it| &it.name);
         let name = format!("Chair of {unit_name}");
         let phone = format!("515 555 {number}");
         (unit, ChairContact { name, phone })
     });
-    headquarters.upload_chair_list(cluster, listed).await?;
+    headquarters.upload_chair_list(cluster, chair_list).await?;
     for (number, report) in night.reports.iter().take(CALLS).enumerate() {
         let call = ChairRequestKind::Call {
             phone: format!("515 555 01{number:02}"),

@@ -77,7 +77,7 @@ pub(super) async fn play(
     folder: &Path,
     options: &DemoOptions,
 ) -> anyhow::Result<NightTimeline> {
-    let keyed = Arc::clone(&cluster.keyed_election);
+    let keyed_election = Arc::clone(&cluster.keyed_election);
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
     let chair_client = ChairClient::open(client, folder)?;
     let clock = chair_client.clock;
@@ -86,7 +86,7 @@ pub(super) async fn play(
         headquarters: Headquarters::desks_at(&cluster.connections, cluster)?,
         retry_timeout: PATIENT_RETRIES.budget,
         outbox: chair_client.outbox,
-        keys: &keyed.units,
+        keys: &keyed_election.units,
         album: Album::default(),
         seed: options.seed,
         clock,
@@ -96,7 +96,7 @@ pub(super) async fn play(
     let bar = progress(reports, options);
     let (count, receipt_count) = watch::channel(0);
 
-    let began = clock.monotonic();
+    let started = clock.monotonic();
     let (receipted, fault) = tokio::try_join!(
         report_all(&chairs, night, options, |done| {
             bar.inc(1);
@@ -104,13 +104,13 @@ pub(super) async fn play(
         }),
         kill_and_restart(cluster, &clock, reports, receipt_count, &bar),
     )?;
-    let took = clock.monotonic().saturating_sub(began);
+    let elapsed = clock.monotonic().saturating_sub(started);
     bar.finish_and_clear();
     Ok(NightTimeline {
         receipted,
         old_and_new_leader: fault.leaders,
         killed_at: fault.killed_at,
-        took,
+        took: elapsed,
     })
 }
 
@@ -148,11 +148,15 @@ async fn report_all(
         finished_steps: BTreeSet::new(),
         max_in_flight: options.chairs.into(),
     };
-    let mut playing = pin!(chairs.play(steps.collect(), &pace));
+    let mut reports_stream = pin!(chairs.play(steps.collect(), &pace));
     let mut all = Vec::new();
-    while let Some(played) = playing.try_next().await.map_err(anyhow::Error::msg)? {
-        let StepReply::Receipted(effect, receipt) = played.answer else {
-            bail!("unit {}: {:?}", played.step.unit, played.answer);
+    while let Some(outcome) = reports_stream
+        .try_next()
+        .await
+        .map_err(anyhow::Error::msg)?
+    {
+        let StepReply::Receipted(effect, receipt) = outcome.answer else {
+            bail!("unit {}: {:?}", outcome.step.unit, outcome.answer);
         };
         ensure!(
             effect != Effect::Rival,
@@ -162,8 +166,8 @@ async fn report_all(
             effect,
             receipt: *receipt,
             head: None,
-            sent_at: played.sent_at,
-            receipted_at: played.answered_at,
+            sent_at: outcome.sent_at,
+            receipted_at: outcome.answered_at,
         });
         on_progress(all.len());
     }
@@ -188,7 +192,7 @@ async fn kill_and_restart(
         .wait_for(|done| done * 100 >= reports * KILL_AT_PERCENT)
         .await?;
     let first = cluster.leader().await.context("no node leads")?;
-    let killed = clock.monotonic();
+    let killed_at = clock.monotonic();
     cluster.kill(first).await?;
     bar.set_message(format!("n{first}, the leader, was killed"));
 
@@ -207,7 +211,7 @@ async fn kill_and_restart(
     bar.set_message(format!("n{second} leads, n{first} was started again"));
     Ok(Failover {
         leaders: (first, second),
-        killed_at: killed,
+        killed_at,
     })
 }
 

@@ -15,7 +15,7 @@ use crate::watchers::{Watchers, first_problem, headline};
 use crate::watching::Notification;
 
 /// How long each step may take.
-const PATIENCE: Duration = Duration::from_secs(90);
+const WAIT_LIMIT: Duration = Duration::from_secs(90);
 
 /// The longest time that an alert may take.
 const NODE_DOWN_WITHIN_MS: u64 = 30_000;
@@ -61,16 +61,16 @@ pub(super) async fn lose_machines(
     options.say(&format!(
         "\nThe machine of n{first_victim} dies, with its watcher."
     ));
-    let killed = watchers.first_machine()?.now();
+    let killed_at = watchers.first_machine()?.now();
     watchers.kill(first_victim)?;
     cluster.kill(first_victim).await?;
-    let node_down = print_next_alert(watchers, "TallyNodeDown", killed, options).await?;
+    let node_down = print_next_alert(watchers, "TallyNodeDown", killed_at, options).await?;
     ensure!(
         node_down.instance == Some(format!("n{first_victim}")),
         "{node_down:?}"
     );
-    let node_down = node_down.at.saturating_sub(killed);
-    print_next_alert(watchers, "TallyWatcherMissing", killed, options).await?;
+    let node_down = node_down.at.saturating_sub(killed_at);
+    print_next_alert(watchers, "TallyWatcherMissing", killed_at, options).await?;
     show_page(watchers, options).await?;
 
     options.say("\nThe majority is lost.");
@@ -78,8 +78,8 @@ pub(super) async fn lose_machines(
         watchers.kill(*node)?;
         cluster.kill(*node).await?;
     }
-    let killed = watchers.first_machine()?.now();
-    let no_leader = print_next_alert(watchers, "TallyNoLeader", killed, options).await?;
+    let killed_at = watchers.first_machine()?.now();
+    let no_leader = print_next_alert(watchers, "TallyNoLeader", killed_at, options).await?;
     ensure!(no_leader.receiver == "pager", "{no_leader:?}");
     show_page(watchers, options).await?;
 
@@ -91,19 +91,19 @@ pub(super) async fn lose_machines(
     }
     for alert in ["TallyNoLeader", "TallyNodeDown"] {
         let is_over = |it: &Notification| it.at >= started && !it.firing && it.alert == alert;
-        let over = watchers
+        let alert_end = watchers
             .first_machine()?
-            .wait_for_alert("the end of an alert", PATIENCE, is_over)
+            .wait_for_alert("the end of an alert", WAIT_LIMIT, is_over)
             .await?;
         options.say(&format!(
             "  phone: Good news: an alert is over. It was: {}",
-            over.summary
+            alert_end.summary
         ));
     }
     wait_until_good(cluster, watchers, options).await?;
     Ok(AlertTimes {
         node_down_ms: millis(node_down),
-        majority_lost_ms: millis(no_leader.at.saturating_sub(killed)),
+        majority_lost_ms: millis(no_leader.at.saturating_sub(killed_at)),
         all_clear_ms: millis(watchers.first_machine()?.now().saturating_sub(started)),
     })
 }
@@ -117,7 +117,7 @@ async fn print_next_alert(
     let is_expected = |it: &Notification| it.at >= since && it.firing && it.alert == alert;
     let notification = watchers
         .first_machine()?
-        .wait_for_alert(alert, PATIENCE, is_expected)
+        .wait_for_alert(alert, WAIT_LIMIT, is_expected)
         .await?;
     options.say(&format!(
         "  phone: {} {}\n         First step: {}\n         What to do: {}",
@@ -150,7 +150,7 @@ async fn wait_until_good(
 ) -> anyhow::Result<()> {
     for (monitoring, page) in watchers.running() {
         monitoring
-            .wait_until_quiet(cluster.ordinals().len(), PATIENCE)
+            .wait_until_quiet(cluster.ordinals().len(), WAIT_LIMIT)
             .await?;
         let is_good = async || {
             headline(page)
@@ -158,7 +158,7 @@ async fn wait_until_good(
                 .ok()
                 .filter(|it| it.starts_with("Chairs get receipts"))
         };
-        cluster.wait("the health page", PATIENCE, is_good).await?;
+        cluster.wait("the health page", WAIT_LIMIT, is_good).await?;
     }
     show_page(watchers, options).await
 }
@@ -166,11 +166,14 @@ async fn wait_until_good(
 impl fmt::Display for AlertTimes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let seconds = |ms: u64| Duration::from_millis(ms).as_secs_f64();
-        let line = |f: &mut fmt::Formatter<'_>, what: &str, ms: u64, within: u64| {
-            let mark = if ms <= within { "✓" } else { "✗" };
-            let took = seconds(ms);
-            let within = seconds(within);
-            writeln!(f, "  {mark} {what} after {took:.1} s, {within:.0} allowed")
+        let line = |f: &mut fmt::Formatter<'_>, what: &str, ms: u64, limit: u64| {
+            let mark = if ms <= limit { "✓" } else { "✗" };
+            let elapsed = seconds(ms);
+            let limit = seconds(limit);
+            writeln!(
+                f,
+                "  {mark} {what} after {elapsed:.1} s, {limit:.0} allowed"
+            )
         };
         writeln!(f, "\nWatched by Prometheus and Alertmanager")?;
         line(
@@ -181,10 +184,10 @@ impl fmt::Display for AlertTimes {
         )?;
         let lost = "the pager was called for the lost majority";
         line(f, lost, self.majority_lost_ms, MAJORITY_LOST_WITHIN_MS)?;
-        let clear = seconds(self.all_clear_ms);
+        let all_clear = seconds(self.all_clear_ms);
         writeln!(
             f,
-            "  – {clear:.1} s after the restart of the nodes all alerts were over"
+            "  – {all_clear:.1} s after the restart of the nodes all alerts were over"
         )
     }
 }

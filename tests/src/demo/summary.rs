@@ -148,23 +148,23 @@ impl Summary {
         options: &DemoOptions,
         night: &Night,
         timeline: &NightTimeline,
-        checked: CheckResults,
+        check_results: CheckResults,
         feed: Option<ReplayCheck>,
     ) -> Self {
-        let status = checked.statuses.first();
+        let status = check_results.statuses.first();
         Self {
             schema: "tally.demo/v1",
             seed: options.seed,
             nodes: options.nodes,
             units: night.reports.len(),
             reports: night.report_batches().map(<[_]>::len).sum(),
-            receipts: checked.receipts.files,
-            receipts_verified: checked.receipts.verified.len(),
-            lost: checked.lost,
-            duplicates: checked.duplicates,
-            roots_equal: checked.roots_equal,
-            totals_equal_recomputed: checked.totals_equal_recomputed,
-            exports_checked: checked.matching_formats.clone(),
+            receipts: check_results.receipts.files,
+            receipts_verified: check_results.receipts.verified.len(),
+            lost: check_results.lost,
+            duplicates: check_results.duplicates,
+            roots_equal: check_results.roots_equal,
+            totals_equal_recomputed: check_results.totals_equal_recomputed,
+            exports_checked: check_results.matching_formats.clone(),
             failover_gap_ms: millis(timeline.failover_gap()),
             reports_per_s: rate(timeline.receipted.len(), timeline.took),
             latency_ms: Latency::of(timeline),
@@ -172,15 +172,19 @@ impl Summary {
             leader_after: timeline.old_and_new_leader.1,
             tree_size: status.map_or(0, |status| status.tree_size),
             root: status.map_or_default(|status| hex(&status.root)),
-            node_memory_mib: checked
+            node_memory_mib: check_results
                 .resident_kib
                 .iter()
                 .map(|kib| kib.div_ceil(1024))
                 .collect(),
-            units_held: checked.units_held,
-            results: checked.parts.first().map_or_default(results),
-            contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
-            delegates: (checked.parts.first().filter(|it| {
+            units_held: check_results.units_held,
+            results: check_results.parts.first().map_or_default(results),
+            contests: check_results
+                .parts
+                .iter()
+                .filter_map(ContestTotals::of)
+                .collect(),
+            delegates: (check_results.parts.first().filter(|it| {
                 it.rules.contest().is_none()
                     && it.rules.first_contest().delegate_rule_of_count().is_some()
             }))
@@ -190,7 +194,7 @@ impl Summary {
             observed: None,
             elapsed_ms: 0,
             kept: None,
-            receipts_failed: checked.receipts.failed,
+            receipts_failed: check_results.receipts.failed,
         }
     }
 
@@ -243,9 +247,9 @@ impl Latency {
     fn of(timeline: &NightTimeline) -> Self {
         let mut histogram = Histogram::<u64>::new_with_bounds(1, 60_000_000, 3).ok();
         for receipted in &timeline.receipted {
-            let took = receipted.receipted_at.saturating_sub(receipted.sent_at);
+            let elapsed = receipted.receipted_at.saturating_sub(receipted.sent_at);
             if let Some(histogram) = &mut histogram {
-                histogram.saturating_record(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
+                histogram.saturating_record(u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX));
             }
         }
         let at = |quantile: f64| {
@@ -346,10 +350,10 @@ impl Summary {
         for reason in self.receipts_failed.iter().take(5) {
             writeln!(f, "      {reason}")?;
         }
-        let kept = mark(*lost == 0 && *duplicates == 0);
+        let durability_mark = mark(*lost == 0 && *duplicates == 0);
         writeln!(
             f,
-            "  {kept} {lost} reports lost, {duplicates} counted twice"
+            "  {durability_mark} {lost} reports lost, {duplicates} counted twice"
         )?;
         let roots = mark(self.roots_equal);
         writeln!(
@@ -367,10 +371,10 @@ impl Summary {
             f,
             "  {exports} its files ({formats}) match the leaves, cell by cell"
         )?;
-        let held = self.units_held;
+        let under_review = self.units_held;
         writeln!(
             f,
-            "  – {held} units are under review, because their sheets contradict themselves"
+            "  – {under_review} units are under review, because their sheets contradict themselves"
         )
     }
 
@@ -414,33 +418,33 @@ impl Summary {
     }
 
     fn write_kept(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(kept) = &self.kept else {
+        let Some(kept_cluster) = &self.kept else {
             return Ok(());
         };
-        writeln!(f, "\nThe cluster is up: {}", kept.apis.join(", "))?;
-        writeln!(f, "Metrics: {}", kept.operations.join(", "))?;
+        writeln!(f, "\nThe cluster is up: {}", kept_cluster.apis.join(", "))?;
+        writeln!(f, "Metrics: {}", kept_cluster.operations.join(", "))?;
         writeln!(f, "Try:")?;
-        for command in &kept.commands {
+        for command in &kept_cluster.commands {
             writeln!(f, "  {command}")?;
         }
-        writeln!(f, "End it:\n  {}", kept.stop)?;
+        writeln!(f, "End it:\n  {}", kept_cluster.stop)?;
         writeln!(f, "\nOpen in a browser:")?;
-        writeln!(f, "  the results page          {}", kept.board)?;
-        writeln!(f, "  a chair's page, her card  {}", kept.chair)?;
-        writeln!(f, "  check any receipt         {}", kept.verifier)?;
-        writeln!(f, "  the health page           {}", kept.health)?;
-        if let Some(links) = &kept.headquarters {
+        writeln!(f, "  the results page          {}", kept_cluster.board)?;
+        writeln!(f, "  a chair's page, her card  {}", kept_cluster.chair)?;
+        writeln!(f, "  check any receipt         {}", kept_cluster.verifier)?;
+        writeln!(f, "  the health page           {}", kept_cluster.health)?;
+        if let Some(links) = &kept_cluster.headquarters {
             writeln!(
                 f,
                 "Headquarters, each with a card; the first use chooses a PIN of four digits:"
             )?;
-            for (who, addresses) in [
+            for (role, addresses) in [
                 ("operator", &links.operators),
                 ("reviewer", &links.reviewers),
                 ("publisher", &links.publishers),
             ] {
                 for address in addresses {
-                    writeln!(f, "  {who:<25} {address}")?;
+                    writeln!(f, "  {role:<25} {address}")?;
                 }
             }
             writeln!(f, "  {:<25} {}", "supervisor", links.supervisor)?;
@@ -450,16 +454,16 @@ impl Summary {
             )?;
             writeln!(f, "  {}", links.admit)?;
         }
-        match &kept.alerts {
+        match &kept_cluster.alerts {
             Some(alerts) => writeln!(f, "  alerts and their runbooks {alerts}"),
             None => Ok(()),
         }
     }
 }
 
-fn rate(count: usize, took: Duration) -> u64 {
+fn rate(count: usize, elapsed: Duration) -> u64 {
     let count = u128::try_from(count).unwrap_or(u128::MAX);
-    let millis = took.as_millis().max(1);
+    let millis = elapsed.as_millis().max(1);
     u64::try_from(count * 1000 / millis).unwrap_or(u64::MAX)
 }
 

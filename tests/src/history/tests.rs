@@ -94,8 +94,8 @@ fn histories_made_wrong_are_rejected() {
         violated(&lost, &right),
         "an acknowledged write that is not there"
     );
-    let twice = log(&[7, 8, 9, 8]);
-    assert!(violated(&ops, &twice), "one note twice");
+    let log_with_duplicate = log(&[7, 8, 9, 8]);
+    assert!(violated(&ops, &log_with_duplicate), "one note twice");
     let mut early = ops.clone();
     early[1] = read(11, 12, &[7, 8]);
     assert!(violated(&early, &right), "a read of what was not sent yet");
@@ -147,7 +147,7 @@ fn a_log_that_ends_too_early_is_not_called_right() {
 #[test]
 fn a_history_that_shows_nothing_is_not_called_right() {
     let (ops, right) = valid_history();
-    let nothing = [
+    let empty_history = [
         read(1, 2, &[]),
         Op {
             returned: None,
@@ -156,11 +156,11 @@ fn a_history_that_shows_nothing_is_not_called_right() {
         },
     ];
     assert!(matches!(check(&[], &log(&[])), Verdict::Unknown(_)));
-    assert!(matches!(check(&nothing, &right), Verdict::Unknown(_)));
-    let mut back = ops;
-    back[0].invoked = 11;
+    assert!(matches!(check(&empty_history, &right), Verdict::Unknown(_)));
+    let mut regressing_ops = ops;
+    regressing_ops[0].invoked = 11;
     assert!(
-        matches!(check(&back, &right), Verdict::Unknown(_)),
+        matches!(check(&regressing_ops, &right), Verdict::Unknown(_)),
         "a clock that went back"
     );
 }
@@ -186,14 +186,14 @@ impl Specification for LogSpec {
                 id,
                 outcome: written,
             } => {
-                let known = state.iter().position(|known| known == id);
+                let position = state.iter().position(|it| it == id);
                 if *written == WriteOutcome::Refused {
-                    known.is_none()
+                    position.is_none()
                 } else {
-                    if known.is_none() {
+                    if position.is_none() {
                         after.push(*id);
                     }
-                    let leaf_index = count(known.unwrap_or(state.len()));
+                    let leaf_index = count(position.unwrap_or(state.len()));
                     *written == WriteOutcome::Unknown || *written == WriteOutcome::At(leaf_index)
                 }
             }
@@ -238,14 +238,14 @@ fn random_history(random: &mut Random) -> (Vec<Op>, FinalLog) {
     let mut ops = Vec::new();
     for (_, invoked, end, client) in plans {
         let id = 1 + random.below(4);
-        let known = ids.iter().position(|known| *known == id);
+        let position = ids.iter().position(|it| *it == id);
         let (returned, what) = match random.below(10) {
             0..=3 => (Some(end), read(0, 0, &ids).kind),
-            4 | 5 if known.is_none() => (Some(end), write_kind(id, WriteOutcome::Refused)),
+            4 | 5 if position.is_none() => (Some(end), write_kind(id, WriteOutcome::Refused)),
             6 => (None, write_kind(id, WriteOutcome::Unknown)),
             other => {
-                let leaf_index = count(known.unwrap_or(ids.len()));
-                if known.is_none() {
+                let leaf_index = count(position.unwrap_or(ids.len()));
+                if position.is_none() {
                     ids.push(id);
                 }
                 if other == 7 {
@@ -320,7 +320,7 @@ fn tamper(random: &mut Random, ops: &mut [Op], final_log: &mut FinalLog) {
 fn a_checker_that_searches_says_the_same_of_every_small_history() {
     let mut random = Random::fork(1, "small histories");
     let mut right = 0;
-    let mut wrong = 0;
+    let mut violation_count = 0;
     let mut refused_once = 0;
     for number in 0..15_000 {
         let (mut ops, mut final_log) = random_history(&mut random);
@@ -331,7 +331,7 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
         let verdict = check(&ops, &final_log);
         match &verdict {
             Verdict::Ok(_) => right += 1,
-            Verdict::Violated(_) => wrong += 1,
+            Verdict::Violated(_) => violation_count += 1,
             Verdict::Unknown(_) => continue,
         }
         let is_linearizable = matches!(verdict, Verdict::Ok(_));
@@ -354,7 +354,7 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
         refused_once += u64::from(refused_and_recorded && is_linearizable);
     }
     assert!(
-        right > 3_000 && wrong > 1_000 && refused_once > 200,
-        "{right} right, {wrong} wrong, {refused_once} of a note refused once and recorded"
+        right > 3_000 && violation_count > 1_000 && refused_once > 200,
+        "{right} right, {violation_count} wrong, {refused_once} of a note refused once and recorded"
     );
 }

@@ -44,10 +44,10 @@ impl Link {
         }
     }
 
-    /// Loses `lost` of a thousand packets.
-    pub const fn lossy(lost: u32) -> Self {
+    /// Loses `losses_per_mille` of a thousand packets.
+    pub const fn lossy(losses_per_mille: u32) -> Self {
         Self {
-            loss_per_mille: lost,
+            loss_per_mille: losses_per_mille,
             ..Self::PERFECT
         }
     }
@@ -68,7 +68,7 @@ pub struct PacketCounts {
 
 /// What the network does with a packet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
+pub(super) enum Delivery {
     Lost,
     Arrives {
         after: Duration,
@@ -130,14 +130,14 @@ impl Links {
     }
 
     /// Decides what happens to a packet, and counts it.
-    pub(super) fn fate(&self, header: Header) -> Fate {
+    pub(super) fn delivery(&self, header: Header) -> Delivery {
         let mut state = self.state();
         let link = state.links.get(&(header.from, header.to)).copied();
         let link = link.unwrap_or(Link::PERFECT);
         let is_filtered = state.filters.iter().any(|filter| filter.drops(header));
         if link.cut || is_filtered || state.below(1_000) < u64::from(link.loss_per_mille) {
             state.count.dropped += 1;
-            return Fate::Lost;
+            return Delivery::Lost;
         }
         let jitter = u64::try_from(link.jitter.as_micros()).unwrap_or(u64::MAX);
         let after = link.delay + Duration::from_micros(state.below(jitter.saturating_add(1)));
@@ -145,7 +145,7 @@ impl Links {
         state.count.carried += 1;
         state.count.delayed += u64::from(!after.is_zero());
         state.count.doubled += u64::from(twice);
-        Fate::Arrives {
+        Delivery::Arrives {
             after,
             twice,
             in_order: link.jitter.is_zero(),
@@ -172,7 +172,7 @@ impl State {
 mod tests {
     use super::*;
 
-    const ARRIVES: Fate = Fate::Arrives {
+    const ARRIVES: Delivery = Delivery::Arrives {
         after: Duration::ZERO,
         twice: false,
         in_order: true,
@@ -187,10 +187,10 @@ mod tests {
     fn a_cut_is_one_way_until_it_is_healed() {
         let links = Links::new(3, 1);
         links.set(1, 2, Link::CUT);
-        assert_eq!(links.fate(packet(1, 2)), Fate::Lost);
-        assert_eq!(links.fate(packet(2, 1)), ARRIVES);
+        assert_eq!(links.delivery(packet(1, 2)), Delivery::Lost);
+        assert_eq!(links.delivery(packet(2, 1)), ARRIVES);
         links.heal();
-        assert_eq!(links.fate(packet(1, 2)), ARRIVES);
+        assert_eq!(links.delivery(packet(1, 2)), ARRIVES);
         let count = links.count();
         assert_eq!((count.carried, count.dropped), (2, 1));
     }
@@ -205,7 +205,7 @@ mod tests {
         };
         links.set(1, 2, link);
         for _ in 0..10_000 {
-            links.fate(packet(1, 2));
+            links.delivery(packet(1, 2));
         }
         let count = links.count();
         assert!((1_800..2_200).contains(&count.dropped), "{count:?}");

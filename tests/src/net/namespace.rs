@@ -26,10 +26,11 @@ impl Namespace {
         let device = device_name(network, ordinal);
         let address = format!("{address}/24");
         ip(&["link", "set", &device, "netns", &namespace.name])?;
-        let inside = |words: &[&str]| ip(&[&["-n", namespace.name.as_str()], words].concat());
-        inside(&["link", "set", "lo", "up"])?;
-        inside(&["addr", "add", &address, "dev", &device])?;
-        inside(&["link", "set", &device, "up"])?;
+        let ip_in_namespace =
+            |words: &[&str]| ip(&[&["-n", namespace.name.as_str()], words].concat());
+        ip_in_namespace(&["link", "set", "lo", "up"])?;
+        ip_in_namespace(&["addr", "add", &address, "dev", &device])?;
+        ip_in_namespace(&["link", "set", &device, "up"])?;
         Ok(namespace)
     }
 

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tun_rs::{AsyncDevice, SyncDevice};
 
 use super::filter::Header;
-use super::link::{Fate, Links};
+use super::link::{Delivery, Links};
 
 /// The most packets that wait on one link. Further packets are dropped, as in a router.
 const QUEUE_CAPACITY: usize = 1_000;
@@ -41,7 +41,7 @@ impl Switch {
         links: Arc<Links>,
     ) -> anyhow::Result<Self> {
         let stop = CancellationToken::new();
-        let stopping = stop.clone();
+        let stop_token = stop.clone();
         // The switch has its own thread, so that a busy test does not look like a slow network.
         let thread = std::thread::Builder::new()
             .name("switch".to_owned())
@@ -50,7 +50,7 @@ impl Switch {
                     .enable_all()
                     .build();
                 match runtime {
-                    Ok(runtime) => runtime.block_on(carry(devices, subnet, links, stopping)),
+                    Ok(runtime) => runtime.block_on(carry(devices, subnet, links, stop_token)),
                     Err(error) => anstream::eprintln!("the switch cannot run: {error}"),
                 }
             })
@@ -85,7 +85,7 @@ async fn carry(
             return;
         }
     };
-    let receiving = (0..devices.len()).map(|from| {
+    let receivers = (0..devices.len()).map(|from| {
         let port = Port {
             from,
             devices: Arc::clone(&devices),
@@ -96,7 +96,7 @@ async fn carry(
         port.run()
     });
     tokio::select! {
-        _ended = futures::future::join_all(receiving) => {}
+        _ended = futures::future::join_all(receivers) => {}
         () = stop.cancelled() => {}
     }
 }
@@ -132,12 +132,12 @@ impl Port {
         };
         let party = |index: usize| u64::try_from(index).unwrap_or(u64::MAX);
         let header = Header::read(party(self.from), party(to), packet);
-        let Fate::Arrives {
+        let Delivery::Arrives {
             after,
             twice,
             in_order,
             rate,
-        } = self.links.fate(header)
+        } = self.links.delivery(header)
         else {
             return;
         };

@@ -25,14 +25,19 @@ pub struct LineError(String);
 
 impl Line {
     pub fn parse(text: &str) -> Result<Self, LineError> {
-        let wrong = || LineError(text.to_owned());
-        let value: Value = serde_json::from_str(text).map_err(|_| wrong())?;
-        let object = value.as_object().ok_or_else(wrong)?;
-        let number = |name: &str| object.get(name).and_then(Value::as_u64).ok_or_else(wrong);
+        let line_error = || LineError(text.to_owned());
+        let value: Value = serde_json::from_str(text).map_err(|_| line_error())?;
+        let object = value.as_object().ok_or_else(line_error)?;
+        let number = |name: &str| {
+            object
+                .get(name)
+                .and_then(Value::as_u64)
+                .ok_or_else(line_error)
+        };
         let event = object
             .get("event")
             .and_then(Value::as_str)
-            .ok_or_else(wrong)?;
+            .ok_or_else(line_error)?;
         let numbers = object.iter().filter_map(|(name, value)| {
             let number = value.as_u64()?;
             Some((name.clone(), number))

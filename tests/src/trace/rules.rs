@@ -103,11 +103,11 @@ impl Checker {
         &mut self,
         line: &Line,
         rule: &'static str,
-        holds: bool,
+        is_satisfied: bool,
         found: impl FnOnce() -> String,
     ) -> Result<(), Violation> {
         self.checked.evaluations += 1;
-        if holds {
+        if is_satisfied {
             return Ok(());
         }
         Err(Violation {
@@ -243,12 +243,12 @@ impl Checker {
         node.committed = node.committed.max(index);
         node.ever_committed = node.ever_committed.max(index);
         if let Some(index) = index {
-            let known = *self.committed.entry(index).or_insert(term);
+            let first_term = *self.committed.entry(index).or_insert(term);
             self.require(
                 line,
                 "an index is committed in one term",
-                known == term,
-                || format!("{index} is committed in terms {known} and {term}"),
+                first_term == term,
+                || format!("{index} is committed in terms {first_term} and {term}"),
             )?;
         }
         self.require(line, "committed never falls", index >= before, || {
@@ -291,12 +291,12 @@ impl Checker {
         let Some(index) = index else {
             return Ok(());
         };
-        let known = *self.sizes.entry(index).or_insert(size);
+        let first_size = *self.sizes.entry(index).or_insert(size);
         self.require(
             line,
             "the tree has one size after an entry",
-            known == size,
-            || format!("{known} leaves elsewhere, {size} here"),
+            first_size == size,
+            || format!("{first_size} leaves elsewhere, {size} here"),
         )
     }
 
@@ -358,9 +358,9 @@ impl Checker {
         let durable = line.number("durable").unwrap_or_default();
         let before = node.cosigned_size;
         node.cosigned_size = before.max(size);
-        let known = *self.roots.entry(size).or_insert(root);
-        self.require(line, "one root for a size", known == root, || {
-            format!("{known:x} and {root:x} for {size} leaves")
+        let first_root = *self.roots.entry(size).or_insert(root);
+        self.require(line, "one root for a size", first_root == root, || {
+            format!("{first_root:x} and {root:x} for {size} leaves")
         })?;
         self.require(line, "a node signs no smaller tree", size >= before, || {
             format!("it had signed {before}")

@@ -2,7 +2,7 @@
 
 use super::{Checker, Line, check};
 
-const GOOD: &str = r#"
+const VALID_TRACE: &str = r#"
 {"at":1,"node":1,"incarnation":1,"event":"started"}
 {"at":2,"node":2,"incarnation":1,"event":"started"}
 {"at":3,"node":3,"incarnation":1,"event":"started"}
@@ -29,14 +29,14 @@ fn lines(text: &str) -> Vec<Line> {
 
 #[test]
 fn a_trace_that_keeps_the_rules_is_right() {
-    let checked = check(lines(GOOD), 3).unwrap();
+    let checked = check(lines(VALID_TRACE), 3).unwrap();
     assert_eq!(checked.lines, 17);
     assert!(checked.evaluations > 12);
     assert_eq!(checked.events.get("flushed"), Some(&2));
 }
 
 /// The violated rule, a part of the correct trace, and its replacement.
-const WRONG: [(&str, &str, &str); 12] = [
+const VIOLATIONS: [(&str, &str, &str); 12] = [
     (
         "an answer follows a flush on a majority",
         r#""at":10,"#,
@@ -101,18 +101,18 @@ const WRONG: [(&str, &str, &str); 12] = [
 
 #[test]
 fn each_rule_is_broken_by_a_trace_that_breaks_it() {
-    for (rule, part, instead) in WRONG {
-        let text = GOOD.replacen(part, instead, 1);
-        assert_ne!(text, GOOD, "{rule}");
-        let broken = check(lines(&text), 3).unwrap_err();
-        assert_eq!(broken.rule, rule, "{broken}");
+    for (rule, part, replacement) in VIOLATIONS {
+        let text = VALID_TRACE.replacen(part, replacement, 1);
+        assert_ne!(text, VALID_TRACE, "{rule}");
+        let violation = check(lines(&text), 3).unwrap_err();
+        assert_eq!(violation.rule, rule, "{violation}");
     }
 }
 
 #[test]
 fn tear_excuses_only_the_entries_that_were_torn_off() {
     let restarts_with = |last: u64| {
-        let mut lines = lines(GOOD);
+        let mut lines = lines(VALID_TRACE);
         let mut restart = lines.pop().unwrap();
         restart.numbers.insert("last".to_owned(), last);
         let mut checker = Checker::new(3);

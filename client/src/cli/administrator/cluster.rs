@@ -145,7 +145,7 @@ struct StartedJson<'a> {
 impl InitCluster {
     async fn run(self, output: Output) -> CliResult {
         self.remote.trust.warn_if_short_fingerprint(output);
-        let opened = trust::open_bundle(&self.remote.trust)?;
+        let verified_election = trust::open_bundle(&self.remote.trust)?;
         if self.remote.trust.fingerprint.is_none() {
             let what = "a fingerprint is needed to start a cluster";
             return Err(CliError::usage(what)
@@ -156,17 +156,17 @@ impl InitCluster {
         let key = self.admin_key.open(output)?;
         let start = ClusterStart {
             connections: &connections,
-            bundle: &opened.bundle,
-            election: &opened.election,
+            bundle: &verified_election.bundle,
+            election: &verified_election.election,
             key: &key,
         };
         let clock = SystemClock::start();
-        let units = opened.election.latest().roster().unit_count();
+        let units = verified_election.election.latest().roster().unit_count();
         let progress = Progress::start(output, "the nodes are loading", units, "precincts");
         start.initialize(&clock).await?;
         drop(progress);
-        let election = opened.election.id().as_str();
-        let fingerprint = Fingerprint::of(*opened.election.genesis()).to_string();
+        let election = verified_election.election.id().as_str();
+        let fingerprint = Fingerprint::of(*verified_election.election.genesis()).to_string();
         let nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();
         let json = StartedJson {
             election,

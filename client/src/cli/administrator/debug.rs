@@ -154,7 +154,7 @@ async fn fetch_page(address: &NodeAddress, page: &str) -> String {
     match web.get(page).await {
         Ok(Some(bytes)) => String::from_utf8_lossy(&bytes).into_owned(),
         Ok(None) => "there is no such page\n".to_owned(),
-        Err(trouble) => format!("{trouble}\n"),
+        Err(failure) => format!("{failure}\n"),
     }
 }
 

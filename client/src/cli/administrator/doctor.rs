@@ -84,8 +84,8 @@ pub(crate) async fn checkup(
         }
         report_names(reports, &Wording::default().with_zone_of(network).await)
     };
-    let checking = Checkup::run(&connections, &ca_pem, view, verdict, pages, name_reports);
-    let mut checkup = Box::pin(checking).await;
+    let checkup_future = Checkup::run(&connections, &ca_pem, view, verdict, pages, name_reports);
+    let mut checkup = Box::pin(checkup_future).await;
     for line in &mut checkup.checks {
         line.remedy = line.remedy.as_deref().map(with_local_paths);
     }
@@ -94,14 +94,14 @@ pub(crate) async fn checkup(
 
 fn report_names(reports: &[EarlyReport], wording: &Wording) -> String {
     const MAX_NAMED: usize = 10;
-    let named = reports.iter().take(MAX_NAMED).map(|report| {
+    let descriptions = reports.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
         let preposition = wording.screen_or_json("on", "at");
         format!("{} ({}) {preposition} {time}", report.name, report.unit)
     });
-    let more = reports.len().saturating_sub(MAX_NAMED);
-    let more = (more > 0).then(|| format!("and {more} more"));
-    let names: Vec<String> = named.chain(more).collect();
+    let remainder = reports.len().saturating_sub(MAX_NAMED);
+    let remainder = (remainder > 0).then(|| format!("and {remainder} more"));
+    let names: Vec<String> = descriptions.chain(remainder).collect();
     names.join(wording.screen_or_json("; ", ", "))
 }
 

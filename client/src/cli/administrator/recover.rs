@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use admin::auditor::log::folder::BUNDLE;
 use admin::cluster;
-use admin::recovery::{self, HandedIn, LogCopy, ParsedNote, Recovered};
+use admin::recovery::{self, LogCopy, ParsedNote, Recovered, SurvivingData};
 use clap::{Args, Subcommand};
 use cluster_client::connection::LONG_PATIENCE;
 use serde::Serialize;
@@ -102,7 +102,7 @@ impl StartRecovery {
         let NoteSources { mut receipts, logs } = self.sources;
         let has_only_outbox = receipts.is_empty() && logs.is_empty();
         receipts.extend(outbox.is_dir().then(|| outbox.clone()));
-        let handed_in = HandedIn { receipts, logs };
+        let surviving_data = SurvivingData { receipts, logs };
         let copy = open_copy(&self.remote.trust, self.from.as_deref())?;
         let manifest = copy.signed_version()?;
         let key = self.admin_key.open(output)?;
@@ -114,8 +114,16 @@ impl StartRecovery {
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
         let name =
             |note: &ParsedNote| refill::note_name(note, copy.election.latest().roster(), output);
-        let mut recovered =
-            recovery::start(&copy, &connections, &key, &handed_in, &out, output, name).await?;
+        let mut recovered = recovery::start(
+            &copy,
+            &connections,
+            &key,
+            &surviving_data,
+            &out,
+            output,
+            name,
+        )
+        .await?;
         if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
         }
@@ -163,11 +171,13 @@ struct RetiredJson {
 
 impl RetireNodes {
     async fn run(self, output: Output) -> CliResult {
-        let opened = trust::open_bundle(&self.remote.trust)?;
-        recovery::recovering_version(&opened.election)?;
+        let verified_election = trust::open_bundle(&self.remote.trust)?;
+        recovery::recovering_version(&verified_election.election)?;
         let connections = self.remote.network.connect()?;
         let mut json = RetiredJson::default();
-        for (address, answer) in cluster::retire_old_nodes(&connections, &opened.bundle).await {
+        for (address, answer) in
+            cluster::retire_old_nodes(&connections, &verified_election.bundle).await
+        {
             match answer {
                 Ok(_) => json.retired.push(address.to_string()),
                 Err(error) => json.not_reached.push(format!("{address}: {error}")),
@@ -187,9 +197,9 @@ impl RetireNodes {
 /// Opens a copy of the log. Without `--bundle`, the copy's own bundle counts.
 pub(crate) fn open_copy(flags: &BundleFlags, folder: Option<&Path>) -> CliResult<LogCopy> {
     let own_bundle = folder.map(|it| it.join(BUNDLE)).filter(|it| it.is_dir());
-    let opened = trust::open_bundle(&BundleFlags {
+    let verified_election = trust::open_bundle(&BundleFlags {
         bundle: flags.bundle.clone().or(own_bundle),
         fingerprint: flags.fingerprint,
     })?;
-    LogCopy::open(opened.bundle, opened.election, folder)
+    LogCopy::open(verified_election.bundle, verified_election.election, folder)
 }

@@ -96,10 +96,12 @@ impl StatusReport<&Verdict> {
             "no fault found, but not every node was checked"
         };
         lines.extend(self.healthy.then(|| summary.to_owned()));
-        let not_asked = contact::not_asked(view).collect::<Vec<_>>().join(", ");
-        if !not_asked.is_empty() {
+        let skipped_nodes = contact::uncontacted_voters(view)
+            .collect::<Vec<_>>()
+            .join(", ");
+        if !skipped_nodes.is_empty() {
             let advice = "give the addresses of all nodes";
-            lines.push(format!("not checked: {not_asked}; {advice}"));
+            lines.push(format!("not checked: {skipped_nodes}; {advice}"));
         }
         lines.extend(untested_line(view));
         lines.push(restartable_line(&self.restartable));
@@ -120,7 +122,7 @@ fn row(contact: &Contact<'_>) -> [String; 4] {
         Reach::Responds(_) => "not ready",
         Reach::Fails(_) => "no answer",
         Reach::UnreachableFrom(_) => "unreachable",
-        Reach::NotAsked => "not asked",
+        Reach::NotContacted => "not asked",
     };
     let role = contact.status().map_or("?", role_text);
     [contact.id.unwrap_or("?"), contact.address, role, state].map(str::to_owned)
@@ -246,11 +248,11 @@ mod tests {
 
     #[test]
     fn a_node_that_is_behind_is_no_contradiction() {
-        let behind = NodeStatus {
+        let lagging_node = NodeStatus {
             tree_size: 3,
             ..status(3, 9)
         };
-        let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(behind)]);
+        let cluster = cluster([Ok(status(1, 1)), Ok(status(2, 1)), Ok(lagging_node)]);
         assert!(cluster.problems().is_empty(), "{:?}", cluster.problems());
     }
 

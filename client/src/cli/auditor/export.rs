@@ -270,9 +270,10 @@ async fn download(
         let (node, files) = answer.map_err(no_answer)?;
         (files, None, format!("says {node}"))
     } else {
-        let (shown, agreement) = connections.ask_majority(request).await.map_err(no_answer)?;
-        let source = agreement_text(&agreement, &shown.node);
-        (shown.answer, Some(agreement), source)
+        let (majority_answer, agreement) =
+            connections.ask_majority(request).await.map_err(no_answer)?;
+        let source = agreement_text(&agreement, &majority_answer.node);
+        (majority_answer.answer, Some(agreement), source)
     };
     let size = files.first().map_or(0, |(head, _)| head.tree_size);
     let provenance = format!("results at {size} leaves, {source}");

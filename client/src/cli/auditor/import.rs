@@ -162,11 +162,11 @@ impl ReplayReleases {
             let bundle = election.bundle.clone();
             return Ok((Keys::from(election), bundle));
         };
-        let opened = trust::open_at(&folder.join("bundle"), None)?;
-        let keys = Keys::read(folder, &opened.election, &roster_files.roster)
+        let verified_election = trust::open_at(&folder.join("bundle"), None)?;
+        let keys = Keys::read(folder, &verified_election.election, &roster_files.roster)
             .or_fail(Exit::Usage, "the election's keys cannot be read")
             .advise("make it with `tally election new --development NIGHT --releases DIR`")?;
-        Ok((keys, opened.bundle))
+        Ok((keys, verified_election.bundle))
     }
 
     /// Replays the published releases, then the generated one.
@@ -223,9 +223,9 @@ impl ReplayReleases {
         let notes = replayer.notes();
         let (reports, acts) = notes.split_at(notes.len().saturating_sub(act_count));
         let outbox = &self.outbox.open()?;
-        let opened = trust::open_at(&folder.join("bundle"), None)?;
+        let verified_election = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
-        let client = &Client::new(connections.clone(), opened.election);
+        let client = &Client::new(connections.clone(), verified_election.election);
         let send_one = |AppliedNote { note, what, .. }: &'r AppliedNote| async move {
             let name = send::save(outbox, note)?;
             let result = send::deliver(outbox, client, &name, note, self.retry).await?;
@@ -247,7 +247,7 @@ impl ReplayReleases {
         let entries = fetch::fetch_log(&connections, 0).await.map_err(|error| {
             CliError::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
         })?;
-        let state = fetch::recompute(&opened.bundle, &entries)
+        let state = fetch::recompute(&verified_election.bundle, &entries)
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
         let cluster_results = ledger::View::new(&state).results(caucus::Basis::Reported);
         let local_results = replayer.results()?;

@@ -85,12 +85,12 @@ impl Results {
             Snapshot::from(fetch(&connections, request).await?)
         } else {
             let answer = connections.ask_majority(&request).await;
-            let (shown, agreement) =
+            let (majority_answer, agreement) =
                 answer.map_err(|error| contest::no_answer("fetch the results", &error))?;
             Snapshot {
                 confirmed_by_majority: matches!(agreement, Agreement::Majority { .. }),
                 agreement: Some(agreement),
-                ..Snapshot::from(shown.answer)
+                ..Snapshot::from(majority_answer.answer)
             }
         };
         let wording = snapshot.wording(output, &self.network).await;
@@ -240,7 +240,7 @@ impl Snapshot {
             )
         };
         let scope = if self.wire.embargoed {
-            let planned = match self.wire.first_results.as_str() {
+            let planned_time_text = match self.wire.first_results.as_str() {
                 "" => String::new(),
                 time => ", with the release planned for ".to_owned() + &release_time(time, wording),
             };
@@ -249,7 +249,7 @@ impl Snapshot {
             } else {
                 "readers see them with --unreleased --read-key FILE"
             };
-            format!("figures are UNDER EMBARGO{planned}: {advice}")
+            format!("figures are UNDER EMBARGO{planned_time_text}: {advice}")
         } else if self.wire.unreleased {
             "all recorded figures, published or not".to_owned()
         } else {
@@ -267,14 +267,14 @@ impl Snapshot {
             under_review,
             not_published,
         } = progress(&self.wire);
-        let disputed = match self.wire.units_disputed {
+        let disputes_text = match self.wire.units_disputed {
             0 => String::new(),
             units => format!("; {units} disputed"),
         };
         format!(
             "{rehearsal}{}{contest}: {} of {precincts} precincts reported: {confirmed} confirmed, \
              {reported_once} reported once, {under_review} under review, {not_published} not published, \
-             {not_reported} not reported{disputed}\n{}{scope}; {confirmation}",
+             {not_reported} not reported{disputes_text}\n{}{scope}; {confirmation}",
             self.wire.election,
             precincts.saturating_sub(not_reported),
             self.official_text(wording),

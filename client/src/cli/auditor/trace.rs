@@ -80,10 +80,12 @@ enum ReceiptState {
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let flags = &self.remote.trust;
-        let opened = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
-        let opened = opened.transpose()?;
+        let verified_election = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
+        let verified_election = verified_election.transpose()?;
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let election = opened.as_ref().map(|opened| opened.election.as_ref());
+        let election = verified_election
+            .as_ref()
+            .map(|verified_election| verified_election.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
         let lookup = match &wire.head {
             Some(current_report) => {

@@ -104,10 +104,10 @@ pub(super) fn write_first_version(
 
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let opened = trust::open_bundle(&self.trust)?;
-        let previous = opened.election.latest().manifest();
+        let verified_election = trust::open_bundle(&self.trust)?;
+        let previous = verified_election.election.latest().manifest();
         let plan = plan::read(output, &self.plan, Roster::parse, ElectionRules::parse)?;
-        let plan = immutable_files::checked_plan(plan, &opened)?;
+        let plan = immutable_files::checked_plan(plan, &verified_election)?;
         let now = SystemClock::start().unix();
         let draft = setup::draft(&plan, Some(previous), SystemRandom.id(), now)?;
         let differences = setup::differences(previous, &draft.manifest);

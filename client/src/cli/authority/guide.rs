@@ -167,6 +167,6 @@ fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Guide
 }
 
 fn labelled_rows<const FACTS: usize>(facts: [(&str, &str); FACTS]) -> Vec<(String, String)> {
-    let owned = facts.map(|(name, value)| (name.to_owned(), value.to_owned()));
-    owned.into()
+    let owned_facts = facts.map(|(name, value)| (name.to_owned(), value.to_owned()));
+    owned_facts.into()
 }

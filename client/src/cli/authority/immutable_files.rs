@@ -38,18 +38,18 @@ pub(super) fn check_unchanged(previous: &Manifest, [rules, roster]: [Hash; 2]) -
 /// `tally election new` has added, the signed ones take their place.
 pub(super) fn checked_plan(
     mut plan: ManifestParts,
-    opened: &VerifiedElection,
+    verified_election: &VerifiedElection,
 ) -> CliResult<ManifestParts> {
-    let latest = opened.election.latest();
-    let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
+    let latest = verified_election.election.latest();
+    let text = |hash: &Hash| std::str::from_utf8(verified_election.bundle.files.get(hash)?).ok();
     if let Some(Ok(original)) = text(&latest.manifest().rules_hash).map(ElectionRules::parse) {
-        let protected = Protections::of(&original).apply(plan.rules.clone());
+        let protected_rules = Protections::of(&original).apply(plan.rules.clone());
         let adds_embargo = plan.rules.has_embargo() && !original.has_embargo();
         let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.level())
             > (original.has_safeguards(), original.level());
         let is_same = [latest.rules(), &original]
             .map(at_newest_level)
-            .contains(&protected);
+            .contains(&protected_rules);
         if is_same && !adds_embargo && !adds_safeguards {
             plan.rules = original;
         }

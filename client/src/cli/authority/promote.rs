@@ -81,8 +81,8 @@ struct Listener {
 impl PromoteRehearsal {
     pub(crate) fn run(self, output: Output) -> CliResult {
         container::expect_persistent(&self.out)?;
-        let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
-        let rehearsal = &opened.election;
+        let verified_election = trust::open_at(&self.rehearsal.join("bundle"), None)?;
+        let rehearsal = &verified_election.election;
         if rehearsal.kind() == ElectionKind::Live {
             return Err(CliError::usage("this election is live already")
                 .advise("give the folder of a rehearsal"));
@@ -93,15 +93,15 @@ impl PromoteRehearsal {
         let names = setup::person_names(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
-        let live = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;
-        let reused_names = setup::carried_over(rehearsal.versions(), &live);
+        let live_election = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;
+        let reused_names = setup::carried_over(rehearsal.versions(), &live_election);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
             let failure = CliError::usage(what).why_each(reused_names);
             return Err(failure.advise("give other names with --election and --origin"));
         }
-        let calendar = self.zone_flag.day_and_zone(live.plan.opens);
-        setup::write(&live, &self.out, calendar, now)?;
+        let calendar = self.zone_flag.day_and_zone(live_election.plan.opens);
+        setup::write(&live_election, &self.out, calendar, now)?;
         drop(progress);
         warn(&format!(
             "every secret key of this live election is in `{}`, unencrypted; anybody with a copy can sign as any \
@@ -109,12 +109,12 @@ impl PromoteRehearsal {
             self.out.display()
         ));
         let facts = Facts::default()
-            .with("election", live.plan.election.as_str())
-            .with("kind", live.plan.kind.to_string())
-            .with("fingerprint", live.fingerprint.to_string())
+            .with("election", live_election.plan.election.as_str())
+            .with("kind", live_election.plan.kind.to_string())
+            .with("fingerprint", live_election.fingerprint.to_string())
             .with("rehearsal", rehearsal.id().as_str())
             .with("folder", &self.out)
-            .with("hand_out", handout_list(&live));
+            .with("hand_out", handout_list(&live_election));
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
         output.print_facts("tally.promoted/v1", headline, &facts)
     }
@@ -144,21 +144,21 @@ impl PromoteRehearsal {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn handout_list(live: &setup::KeyedElection) -> Vec<String> {
+fn handout_list(live_election: &setup::KeyedElection) -> Vec<String> {
     let mut lines = vec![
-        format!("the fingerprint {}, in print", live.fingerprint),
+        format!("the fingerprint {}, in print", live_election.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),
         format!(
             "{} precincts: the cards of chair, spare and secretary, and the vouchers; \
              collect and destroy those of the rehearsal",
-            live.units.len()
+            live_election.units.len()
         ),
     ];
     let node_files = "node.toml, both keys, certificates; an empty data directory";
-    for node in &live.nodes {
+    for node in &live_election.nodes {
         lines.push(format!("node {}: {node_files}", node.id));
     }
-    for (role, keys) in &live.people {
+    for (role, keys) in &live_election.people {
         let names = keys.iter().map(|key| key.verifier().name().as_str());
         let kind = if *role == Role::Authority {
             "keys of the authority, to offline machines"

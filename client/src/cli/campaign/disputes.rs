@@ -146,13 +146,17 @@ impl Plan {
 
     /// Adds a dispute without the claims that were made before.
     fn add(&mut self, mut dispute: Dispute, recorded: &[Dispute], unsent: &[Dispute]) {
-        let Dispute { cells, of, .. } = &mut dispute;
+        let Dispute {
+            cells,
+            of: disputed_leaf,
+            ..
+        } = &mut dispute;
         let repeated_cells = cells.extract_if(.., |claim| {
             recorded.iter().any(|it| it.cells.contains(claim))
         });
         self.repeated_cells = self.repeated_cells.saturating_add(repeated_cells.count());
         let unsent_cells = cells.extract_if(.., |claim| {
-            let mut about_report = unsent.iter().filter(|it| it.of == *of);
+            let mut about_report = unsent.iter().filter(|it| it.of == *disputed_leaf);
             about_report.any(|it| it.cells.contains(claim))
         });
         self.unsent_cells = self.unsent_cells.saturating_add(unsent_cells.count());
@@ -207,14 +211,14 @@ fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
 /// Signs and sends the disputes in their order. It stops when a whole batch fails, because then the key or the cluster
 /// is at fault.
 async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> CliResult<Vec<SendResult>> {
-    let quiet = session.output.with_quiet(true);
+    let quiet_output = session.output.with_quiet(true);
     let count_text = counted(disputes.len(), "dispute");
     session.output.say(&format!("sending {count_text}"));
     let mut results = Vec::new();
     for leaves in disputes.chunks(MAX_IN_FLIGHT) {
         let sends = leaves.iter().map(|leaf| async {
             let note = session.sign(leaf, Vec::new())?;
-            session.send_with_output(quiet, &note).await
+            session.send_with_output(quiet_output, &note).await
         });
         let batch = try_join_all(sends).await?;
         let has_failed = batch.iter().all(|it| it.exit != Exit::Done);

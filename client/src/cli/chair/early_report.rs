@@ -56,6 +56,6 @@ async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> boo
     let view = View::fetch(connections).await;
     let responding_nodes = view.responding();
     let node_times = responding_nodes.filter_map(|node| node.status.time);
-    let (early, on_time): (Vec<u64>, Vec<u64>) = node_times.partition(|time| is_early(*time));
-    early.len() > on_time.len()
+    let (early_times, on_time): (Vec<u64>, Vec<u64>) = node_times.partition(|time| is_early(*time));
+    early_times.len() > on_time.len()
 }

@@ -173,14 +173,15 @@ impl Send {
             return print_results(output, &[]);
         }
         let folder = outbox.disk().path();
-        let (opened, connections, _) =
+        let (verified_election, connections, _) =
             trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
             CliError::usage("no nodes were given")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let connections = self.reader.add_to(output, connections)?;
-        let client = Client::new(connections, Arc::clone(&opened.election)).sending_waiting_notes();
+        let client = Client::new(connections, Arc::clone(&verified_election.election))
+            .sending_waiting_notes();
         let mut results = Vec::new();
         let mut acts = Vec::new();
         for (name, note) in in_send_order(entries) {
@@ -303,7 +304,7 @@ impl ExportOutbox {
     fn run(self, output: Output) -> CliResult {
         let outbox = self.outbox.open()?;
         file_io::make_folder(&self.folder)?;
-        let mut copied = Vec::new();
+        let mut copied_files = Vec::new();
         for entry in find_entries(&outbox, &self.prefix)? {
             let (note, receipt) = outbox.files(&entry);
             for name in std::iter::once(note).chain(receipt) {
@@ -311,9 +312,9 @@ impl ExportOutbox {
                 let bytes = file_io::read(&outbox.disk().path().join(name))?;
                 // An earlier copy has the same or an older answer, so it may be overwritten.
                 whole::replace(&target, &bytes, Access::Owner).or_unwritable(&target)?;
-                copied.push(target.display().to_string());
+                copied_files.push(target.display().to_string());
             }
         }
-        output.print_files(&copied)
+        output.print_files(&copied_files)
     }
 }

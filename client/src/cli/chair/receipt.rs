@@ -204,8 +204,8 @@ impl ReceiptVerdict {
         let valid = verification.receipt();
         let valid = valid.filter(|it| it.lost_in_recovery().is_none());
         let check_row = |check: &receipt::Check| {
-            let plain = valid.and_then(|it| plain_words::check(check, it, election));
-            CheckRow::new(check, plain.as_deref())
+            let plain_check = valid.and_then(|it| plain_words::check(check, it, election));
+            CheckRow::new(check, plain_check.as_deref())
         };
         let result = ReceiptVerdict {
             file: file.display().to_string(),

@@ -61,14 +61,14 @@ struct FindingJson {
 impl ReportSession {
     pub(crate) async fn open(
         output: Output,
-        signing: SigningFlags,
+        signing_flags: SigningFlags,
         sheet: Option<&Path>,
         unit: Option<String>,
     ) -> CliResult<ReportSession> {
-        let channel = signing.channel;
-        let voucher = signing.voucher.read(output, channel, sheet)?;
-        check_channel(channel, voucher.as_ref(), &signing.photos)?;
-        let session = signing.signers.open(output).await?;
+        let channel = signing_flags.channel;
+        let voucher = signing_flags.voucher.read(output, channel, sheet)?;
+        check_channel(channel, voucher.as_ref(), &signing_flags.photos)?;
+        let session = signing_flags.signers.open(output).await?;
         let raw_sheet = sheet.map(sheet_file::read).transpose()?;
         let unit = match (channel, &raw_sheet) {
             (None, _) => chair_unit(&session).await?,
@@ -80,7 +80,7 @@ impl ReportSession {
         };
         Ok(ReportSession {
             is_settled: session.is_settled(&unit.id).await,
-            evidence: sheet_file::evidence(&signing.photos)?,
+            evidence: sheet_file::evidence(&signing_flags.photos)?,
             session,
             unit,
             channel,

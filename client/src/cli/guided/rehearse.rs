@@ -143,7 +143,7 @@ impl Rehearse {
     ) -> CliResult {
         let drill_flag = if self.drill { " --drill" } else { "" };
         let command = rehearsal.resume_command() + drill_flag;
-        let stopped = stop_signal()?;
+        let stop_request = stop_signal()?;
         let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
         let resume_hint = if welcome::is_temporary(rehearsal, &proxy) {
             "the rehearsal is deleted with its container".to_owned()
@@ -155,7 +155,7 @@ impl Rehearse {
         let outcome = tokio::select! {
             // Ctrl-C reaches the nodes too. Their end is then no fault.
             biased;
-            () = stopped => Ok(Exit::Done),
+            () = stop_request => Ok(Exit::Done),
             failure = nodes.watch(output, &command) => Err(failure),
             failure = Box::pin(self.serve(output, rehearsal, proxy)) => failure,
         };
@@ -184,8 +184,8 @@ impl Rehearse {
         }
         if self.drill {
             let minutes = self.minutes;
-            let publishes = !self.import.protections.embargo;
-            let prepare = move |it: &Rehearsal| drill::prepare(output, it, minutes, publishes);
+            let should_publish = !self.import.protections.embargo;
+            let prepare = move |it: &Rehearsal| drill::prepare(output, it, minutes, should_publish);
             on_thread(rehearsal, prepare).await?;
         }
         page_files::warn_if_missing();
@@ -195,7 +195,7 @@ impl Rehearse {
         listener::serve(address, health_page.merge(documents.routes())).await?;
         self.welcome(output, rehearsal, &proxy, &documents)?;
         // People may be working at the desks, so a failure from here on does not stop the nodes.
-        let drawing = async {
+        let draw_future = async {
             if !draws_first {
                 match draw().await {
                     Ok(()) => {
@@ -205,14 +205,14 @@ impl Rehearse {
                 }
             }
         };
-        let playing = async {
+        let play_future = async {
             if self.drill
                 && let Err(failure) = on_thread(rehearsal, move |it| drill::play(output, it)).await
             {
                 output.failure(&failure);
             }
         };
-        tokio::join!(proxy.forward(), drawing, playing);
+        tokio::join!(proxy.forward(), draw_future, play_future);
         Ok(Exit::Done)
     }
 }

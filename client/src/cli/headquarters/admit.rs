@@ -167,14 +167,14 @@ async fn fetch_offered_keys(desks: &DeskClient, session: &SigningSession) -> Cli
             .advise("give all nodes in --nodes, and start those that are down"));
     }
     let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|state| state.offered).collect();
-    let (agreed, minority_offers) = offers::split_by_majority(&node_offers, majority);
+    let (majority_offers, minority_offers) = offers::split_by_majority(&node_offers, majority);
     for (offer, node_count) in minority_offers {
         warn(&format!(
             "skipped: {} {}, because only {node_count} of {nodes} nodes list this key",
             offer.number.0, offer.name
         ));
     }
-    Ok(agreed)
+    Ok(majority_offers)
 }
 
 /// Whether a key has the name from which nodes identify its owner.

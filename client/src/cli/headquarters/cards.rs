@@ -118,19 +118,19 @@ impl StaffCards {
         }
         lists.replace().map_err(file_io::unwritten(&lists_file))?;
         pdf.finish().map_err(file_io::unwritten(&self.out))?;
-        let signing = if registrars.len() > 1 {
+        let signing_start = if registrars.len() > 1 {
             self.admit_keys(output, &cards, registrars).await?
         } else {
             SigningStart::Later
         };
-        self.print_result(output, &assignees, signing)
+        self.print_result(output, &assignees, signing_start)
     }
 
     fn print_result(
         &self,
         output: Output,
         assignees: &[NumberedPerson],
-        signing: SigningStart,
+        signing_start: SigningStart,
     ) -> CliResult {
         let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
         let describe = NumberedPerson::describe_replaced;
@@ -142,8 +142,8 @@ impl StaffCards {
             .with("file", &self.out)
             .with("lists", self.lists_file())
             .with("proven", true)
-            .with("signing", signing == SigningStart::Now);
-        let suffix = match signing {
+            .with("signing", signing_start == SigningStart::Now);
+        let suffix = match signing_start {
             SigningStart::Now => ", and their holders' signatures count",
             SigningStart::Later => "",
         };
@@ -152,7 +152,7 @@ impl StaffCards {
              Keep the lists: they make the cards work again if the log must be recovered."
         );
         output.print_facts("tally.headquarters-cards/v1", &headline, &facts)?;
-        if signing == SigningStart::Later {
+        if signing_start == SigningStart::Later {
             output.say(ADMIT_ADVICE);
         }
         Ok(Exit::Done)

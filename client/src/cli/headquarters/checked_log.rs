@@ -124,7 +124,7 @@ fn change_text<T: Tables>(
     });
     let cells = cells.joined("; ");
     let entry = view.leaf(leaf_change.leaf.index)?.unwrap_or_default();
-    let how = match Leaf::parse_entry(&entry) {
+    let action = match Leaf::parse_entry(&entry) {
         _ if cells.is_empty() && cards.is_empty() => return Ok(None),
         _ if cells.is_empty() => "kept the figures",
         Ok((Leaf::Submission(it), _)) if it.is_call_without_code() => {
@@ -133,10 +133,12 @@ fn change_text<T: Tables>(
         Ok((Leaf::Submission(_), _)) => "reported: ",
         _ => "decided: ",
     };
-    let who = match cards.as_slice() {
+    let signed_by = match cards.as_slice() {
         [] => "the precinct's card or a key file".to_owned(),
         numbers => format!("card {}", numbers.join(" and card ")),
     };
     let caucus::Unit { name, id, .. } = unit.unit;
-    Ok(Some(format!("  {name} ({id}), {who}, {how}{cells}")))
+    Ok(Some(format!(
+        "  {name} ({id}), {signed_by}, {action}{cells}"
+    )))
 }

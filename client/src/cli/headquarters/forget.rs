@@ -174,12 +174,12 @@ fn copy_locations(election: &Election) -> Vec<String> {
     let versions = election.versions().iter();
     let old_versions = versions.take_while(|it| it.hash() != election.latest().hash());
     let old_nodes = old_versions.flat_map(|it| &it.manifest().nodes);
-    let replaced = old_nodes.filter(|it| !nodes.contains(it));
-    let replaced: BTreeSet<String> = replaced.map(|node| node.id.to_string()).collect();
+    let replaced_nodes = old_nodes.filter(|it| !nodes.contains(it));
+    let replaced_nodes: BTreeSet<String> = replaced_nodes.map(|node| node.id.to_string()).collect();
     let describe_disk =
         |id| format!("the disk of the replaced machine {id}, which deletes nothing by itself");
     let locations = COPY_LOCATIONS.map(str::to_owned).into_iter();
-    let disks = replaced.iter().map(describe_disk);
+    let disks = replaced_nodes.iter().map(describe_disk);
     locations.chain(disks).collect()
 }
 

@@ -109,7 +109,7 @@ impl PollMailbox {
         }
         loop {
             let mut pause = POLL_INTERVAL;
-            let polling = async {
+            let poll_future = async {
                 let sign_in = credentials.sign_in().await?;
                 let marks = TakenMarks::of(&uploader.election);
                 let tls = Arc::clone(&tls);
@@ -122,7 +122,7 @@ impl PollMailbox {
                     tokio::time::sleep(POLL_INTERVAL).await;
                 }
             };
-            match polling.await {
+            match poll_future.await {
                 Ok(()) => {
                     let counts = &poller.counts;
                     return output.result("tally.mailbox/v1", counts, || {

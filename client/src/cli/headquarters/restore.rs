@@ -75,9 +75,9 @@ impl RestoreData {
         let mut counts = RestoreCounts::default();
         if !self.lists.is_empty() {
             let lists = read_lists(&self.lists)?;
-            let lost = self.lost_cards(output, &lists)?;
+            let lost_cards = self.lost_cards(output, &lists)?;
             let desks = self.remote.network.desk_client()?;
-            counts.lists = resend_lists(&desks, lists, &lost).await?;
+            counts.lists = resend_lists(&desks, lists, &lost_cards).await?;
         }
         if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
             let connections = self.reader.connect(output, &self.remote.network)?;
@@ -90,10 +90,10 @@ impl RestoreData {
         }
         output.result("tally.headquarters-restored/v1", &counts, || {
             let lists = counts.lists;
-            let known = counts.known;
-            let queued = counts.photographs;
+            let skipped_photographs = counts.known;
+            let queued_count = counts.photographs;
             format!(
-                "{lists} lists of cards work again; {queued} photographs are in headquarters' queue, {known} were already there"
+                "{lists} lists of cards work again; {queued_count} photographs are in headquarters' queue, {skipped_photographs} were already there"
             )
         })
     }
@@ -105,10 +105,10 @@ impl RestoreData {
         let parse = |text: &str| {
             let words = text.split([',', ' ']).filter(|it| !it.is_empty());
             let card = |word: &str| Some(people.get(&word.parse().ok()?)?.number);
-            let lost = words.map(card).collect::<Option<Vec<_>>>();
-            let lost = lost.filter(|it| !it.is_empty());
-            let lost = lost.or_else(|| (text.trim() == "none").then(Vec::new));
-            lost.ok_or("give numbers of cards in these lists, or `none`")
+            let lost_cards = words.map(card).collect::<Option<Vec<_>>>();
+            let lost_cards = lost_cards.filter(|it| !it.is_empty());
+            let lost_cards = lost_cards.or_else(|| (text.trim() == "none").then(Vec::new));
+            lost_cards.ok_or("give numbers of cards in these lists, or `none`")
         };
         if let Some(text) = &self.lost {
             let failure =
@@ -186,12 +186,15 @@ fn read_lists(list_files: &[PathBuf]) -> CliResult<Vec<SavedList>> {
 async fn resend_lists(
     desks: &DeskClient,
     lists: Vec<SavedList>,
-    lost: &[PersonNumber],
+    lost_cards: &[PersonNumber],
 ) -> CliResult<usize> {
     let mut count = 0_usize;
     for SavedList { note, .. } in lists {
-        let lost = lost.to_vec();
-        let request = DeskRequest::RestoreStaff { note, lost };
+        let lost_cards = lost_cards.to_vec();
+        let request = DeskRequest::RestoreStaff {
+            note,
+            lost: lost_cards,
+        };
         match desks.ask(None, &request).await {
             Ok(_) => count = count.saturating_add(1),
             // The nodes have a newer list, for example because the command ran before.

@@ -76,12 +76,12 @@ impl ActArgs for Review {
             check_claims(&current, &cells)?;
             let worksheet = current.worksheet;
             let old_cell = |cell: &Cell| (cell.clone(), worksheet.get(cell).copied().unwrap_or(0));
-            let was = cells.iter().map(|it| old_cell(&it.cell));
+            let old_cells = cells.iter().map(|it| old_cell(&it.cell));
             return Ok(Leaf::CellCorrection(Box::new(CellCorrection {
                 header: session.header(),
                 unit,
                 of: report_hash,
-                was: was.collect(),
+                was: old_cells.collect(),
                 figures: Figures {
                     worksheet: worksheet.with(cells.into_iter().map(|it| (it.cell, it.claimed))),
                     evidence: Vec::new(),

@@ -258,17 +258,18 @@ impl ActArgs for CloseUnit {
 impl ActArgs for Merge {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let from = session.unit_id(&self.from).await?;
-        let into = session.unit_id(&self.into).await?;
-        if from == into {
+        let target_unit = session.unit_id(&self.into).await?;
+        if from == target_unit {
             return Err(CliError::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
         if session.rules().sheets().next().is_some() {
-            let units = [session.unit(&from).await, session.unit(&into).await];
+            let units = [session.unit(&from).await, session.unit(&target_unit).await];
             if let [Some(one), Some(other)] = units.each_ref().map(|it| it.as_ref()?.sheet_id())
                 && one != other
             {
-                let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
+                let why =
+                    format!("`{from}` has the sheet `{one}`, and `{target_unit}` has `{other}`");
                 let what = "precincts with different contests cannot be merged";
                 let advice = "let each report its own sheet, even if they meet in one room";
                 return Err(CliError::usage(what).why(why).advise(advice));
@@ -277,7 +278,7 @@ impl ActArgs for Merge {
         let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = RosterEdit::Merge {
             from,
-            into,
+            into: target_unit,
             delegates: Delegates::new(size).unwrap_or_default(),
         };
         Ok(roster_leaf(session, self.why, merge))

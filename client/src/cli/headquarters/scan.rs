@@ -59,8 +59,11 @@ impl Scan {
         let desks = self.signers.options.remote.network.desk_client()?;
         let picture = match &self.copy {
             Some(file) => {
-                let cleaned = photo::covered_jpeg(&file_io::read(file)?);
-                Some(cleaned.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
+                let covered_jpeg = photo::covered_jpeg(&file_io::read(file)?);
+                Some(
+                    covered_jpeg
+                        .or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?,
+                )
             }
             None => None,
         };

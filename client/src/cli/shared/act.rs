@@ -125,9 +125,9 @@ fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>
         Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let narrower = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
+    let narrower_acts = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
-        alternatives: narrower.map(pending).collect(),
+        alternatives: narrower_acts.map(pending).collect(),
         first: pending(leaf),
         may_be_early: false,
     }

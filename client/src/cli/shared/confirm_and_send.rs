@@ -147,9 +147,9 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let narrower = acts.alternatives.iter().map(|act| &act.leaf);
-        let narrower = narrower.filter_map(effect::as_publish_or_hold);
-        let names = narrower.map(|act| describe::scope(&self.election, &act.scope, wording));
+        let narrower_acts = acts.alternatives.iter().map(|act| &act.leaf);
+        let narrower_acts = narrower_acts.filter_map(effect::as_publish_or_hold);
+        let names = narrower_acts.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
         description.extend((!names.is_empty()).then(|| row("also by name", names.join(", "))));
         // The nodes cannot preview these, because their effect depends on the signer.
@@ -191,19 +191,21 @@ impl SigningSession {
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
-        let needed = signers.needed;
-        let lacks_signers = signers.names.len() < needed && !answer.recorded;
+        let required_count = signers.needed;
+        let lacks_signers = signers.names.len() < required_count && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refusal) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
                 return Err(warnings::failure(refusal, wording));
             }
             if lacks_signers {
-                let what = format!("{needed} people must sign this, so nothing was signed");
+                let what = format!("{required_count} people must sign this, so nothing was signed");
                 return Err(CliError::new(Exit::Refused, what).advise(SIGN_TOGETHER));
             }
         }
         if lacks_signers && options.sign_only.is_none() {
-            warn(&format!("{needed} people must sign this; {SIGN_TOGETHER}"));
+            warn(&format!(
+                "{required_count} people must sign this; {SIGN_TOGETHER}"
+            ));
         }
         for warning in &answer.warnings {
             warnings::print(warning, wording);
@@ -266,24 +268,25 @@ impl SigningSession {
 
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
     async fn send_all(&self, notes: &[SignedNote]) -> CliResult<SendResult> {
-        let Some((first, narrower)) = notes.split_first() else {
+        let Some((first, narrower_notes)) = notes.split_first() else {
             return Err(CliError::usage("there is nothing to send"));
         };
         let mut result = self.send(first).await?;
-        if narrower.is_empty() || result.refusal.is_some() {
+        if narrower_notes.is_empty() || result.refusal.is_some() {
             return Ok(result);
         }
-        let count = narrower.len();
+        let count = narrower_notes.len();
         if result.state == "waiting" {
-            for note in narrower {
+            for note in narrower_notes {
                 send::save(&self.outbox, note)?;
             }
             result.add_line(&format!("{count} acts by name wait there too."));
             return Ok(result);
         }
-        let quiet = self.output.with_quiet(true);
+        let quiet_output = self.output.with_quiet(true);
         self.output.say(&format!("sending {count} acts by name"));
-        let sends = stream::iter(narrower).map(|note| self.send_with_output(quiet, note));
+        let sends =
+            stream::iter(narrower_notes).map(|note| self.send_with_output(quiet_output, note));
         let mut outcomes = sends.buffered(MAX_IN_FLIGHT);
         let mut recorded = 0_usize;
         while let Some(outcome) = outcomes.next().await {

@@ -246,13 +246,14 @@ pub(crate) fn change_lines(
         format!("{cell}: {change}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
-    let added = before.missing_groups(rules).into_iter();
+    let added_groups = before.missing_groups(rules).into_iter();
     // Contests that the unit does not have are missing from both sheets.
-    let absent = after.missing_groups(rules);
-    let added = added.filter(|group| !(rules.has_contests() && absent.contains(group)));
-    let added =
-        added.map(|group| format!("{}: the row was missing", wording.row_name(group.as_str())));
-    added.chain(changes).chain(ties).collect()
+    let missing_groups = after.missing_groups(rules);
+    let added_groups =
+        added_groups.filter(|group| !(rules.has_contests() && missing_groups.contains(group)));
+    let added_groups = added_groups
+        .map(|group| format!("{}: the row was missing", wording.row_name(group.as_str())));
+    added_groups.chain(changes).chain(ties).collect()
 }
 
 /// The report that an act is about.

@@ -113,8 +113,8 @@ pub(crate) fn group(rules: &SheetRules, id: &GroupId) -> String {
 }
 
 pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
-    let known = election.latest().roster().unit(id);
-    known.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
+    let roster_unit = election.latest().roster().unit(id);
+    roster_unit.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
 }
 
 /// Everything that a unit's line of the roster says.
@@ -151,9 +151,9 @@ pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> St
 
 /// A list for a sentence, which only counts the names after the first `limit`. `None` if there are no names.
 pub(crate) fn abridged_list(mut names: Vec<String>, limit: usize) -> Option<String> {
-    let more = names.len().saturating_sub(limit);
+    let unlisted_count = names.len().saturating_sub(limit);
     names.truncate(limit);
-    names.extend((more > 0).then(|| format!("{more} more")));
+    names.extend((unlisted_count > 0).then(|| format!("{unlisted_count} more")));
     (!names.is_empty()).then(|| caucus::listed(&names, "and"))
 }
 
@@ -353,8 +353,8 @@ impl Describer<'_> {
             format!("Report {}, a correction,", submission.seq)
         };
         let mut lines = vec![format!("{title} of {unit}{source}")];
-        let corrects = submission.supersedes.as_ref();
-        lines.extend(corrects.map(|leaf| row("in place of", leaf_code(leaf))));
+        let superseded_leaf = submission.supersedes.as_ref();
+        lines.extend(superseded_leaf.map(|leaf| row("in place of", leaf_code(leaf))));
         let voucher = submission.voucher.as_ref();
         let label = self.wording.screen_or_json("telephone code", "voucher");
         lines.extend(voucher.map(|code| row(label, code.to_string())));
@@ -437,19 +437,21 @@ impl Describer<'_> {
             ),
             RosterEdit::Merge {
                 from,
-                into,
+                into: target_unit,
                 delegates,
             } => {
                 let from = self.unit(from);
-                let into = self.unit(into);
+                let target_unit = self.unit(target_unit);
                 match (self.rules().award(), delegates.get()) {
                     (Some(_), _) => format!(
-                        "{from} meets together with {into}, which elects {} from now on",
+                        "{from} meets together with {target_unit}, which elects {} from now on",
                         caucus::counted(delegates, "delegate")
                     ),
-                    (None, 0) => format!("{from} meets together with {into}"),
+                    (None, 0) => format!("{from} meets together with {target_unit}"),
                     (None, voters) => {
-                        format!("{from} meets together with {into}; {voters} people may vote there")
+                        format!(
+                            "{from} meets together with {target_unit}; {voters} people may vote there"
+                        )
                     }
                 }
             }

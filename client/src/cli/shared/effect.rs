@@ -83,8 +83,8 @@ impl EffectView<'_> {
         rows.extend(answer.totals.iter().map(total_row));
         // Headlines say who leads after a publisher's act. A reviewer also reads who led before.
         let leads = answer.leads.iter().filter(|_| self.leaf.unit().is_some());
-        let changed = leads.filter(|lead| lead.before != lead.after);
-        rows.extend(changed.map(|lead| lead_row(lead, wording)));
+        let changed_leads = leads.filter(|lead| lead.before != lead.after);
+        rows.extend(changed_leads.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
         if is_publish_or_hold && !answer.leads.is_empty() && after.under_review > 0 {
             let units = after.under_review;
@@ -126,8 +126,9 @@ impl EffectView<'_> {
         let units = &self.answer.units;
         let unit_row = |unit| row("precinct", unit_change(unit, wording));
         let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
-        let unlisted = self.answer.unit_count.saturating_sub(row_count);
-        let remainder = (unlisted > 0).then(|| row("", format!("and {unlisted} more precincts")));
+        let unlisted_count = self.answer.unit_count.saturating_sub(row_count);
+        let remainder =
+            (unlisted_count > 0).then(|| row("", format!("and {unlisted_count} more precincts")));
         units.iter().map(unit_row).chain(remainder).collect()
     }
 }
@@ -174,8 +175,8 @@ fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> 
         ("confirmed", before.verified, after.verified),
         ("under review", before.under_review, after.under_review),
     ];
-    let changed = counts.into_iter().filter(|(_, old, new)| old != new);
-    let mut rows: Vec<String> = changed
+    let changed_counts = counts.into_iter().filter(|(_, old, new)| old != new);
+    let mut rows: Vec<String> = changed_counts
         .map(|(name, old, new)| row(name, format!("{old} -> {new} precincts")))
         .collect();
     if before.published != after.published {

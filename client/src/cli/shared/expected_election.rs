@@ -13,8 +13,8 @@ pub(crate) struct ExpectedElection(pub(crate) Option<Fingerprint>);
 
 /// Adds the flag to each command that has `--nodes` and lacks it.
 pub(crate) fn add_fingerprint_flag(command: Command) -> Command {
-    let has = |id: &str| command.get_arguments().any(|it| it.get_id() == id);
-    if !has("nodes") || !has("ca") || has(FINGERPRINT_ARG) {
+    let has_argument = |id: &str| command.get_arguments().any(|it| it.get_id() == id);
+    if !has_argument("nodes") || !has_argument("ca") || has_argument(FINGERPRINT_ARG) {
         return command.mut_subcommands(add_fingerprint_flag);
     }
     let flag = Arg::new(FINGERPRINT_ARG)

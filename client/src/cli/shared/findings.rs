@@ -39,7 +39,7 @@ pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
 /// As [`describe`], for a finding of which only the code is known.
 pub(crate) fn describe_code(code: &str) -> String {
     match FindingCode::parse(code) {
-        Some(known) => format!("{} [{code}]", sentence(known)),
+        Some(known_code) => format!("{} [{code}]", sentence(known_code)),
         None => code.to_owned(),
     }
 }
@@ -72,7 +72,7 @@ pub(crate) fn sentence(code: FindingCode) -> String {
             "nearly all other precincts of the county have reported",
         ),
     ];
-    if let Some((_, text)) = SENTENCES.iter().find(|(known, _)| *known == code) {
+    if let Some((_, text)) = SENTENCES.iter().find(|(entry_code, _)| *entry_code == code) {
         return (*text).to_owned();
     }
     let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text();

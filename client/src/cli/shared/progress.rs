@@ -23,10 +23,10 @@ pub(crate) struct Progress {
 impl Progress {
     /// Begins a step, such as `making the keys of`, for this many items. `noun` names them.
     pub(crate) fn start(output: Output, step: &str, items: usize, noun: &str) -> Self {
-        let (running, stop_signal) = mpsc::channel();
-        let done = Arc::new(AtomicUsize::new(0));
+        let (stop_sender, stop_signal) = mpsc::channel();
+        let done_count = Arc::new(AtomicUsize::new(0));
         let step = format!("{step} {items} {noun}");
-        let counter = Arc::clone(&done);
+        let counter = Arc::clone(&done_count);
         let start = Instant::now();
         let output = output.with_quiet(output.hides_progress);
         let report = move || {
@@ -36,7 +36,7 @@ impl Progress {
                 let seconds = start.elapsed().as_secs();
                 output.say(&match counter.load(Ordering::Relaxed) {
                     0 => format!("{step}: {seconds} s so far"),
-                    done => format!("{step}: {done} done after {seconds} s"),
+                    done_count => format!("{step}: {done_count} done after {seconds} s"),
                 });
             }
         };
@@ -45,8 +45,8 @@ impl Progress {
             drop(std::thread::Builder::new().spawn(report));
         }
         Self {
-            done,
-            _running: running,
+            done: done_count,
+            _running: stop_sender,
         }
     }
 
@@ -55,7 +55,7 @@ impl Progress {
         Self::start(output, "making the keys of", count, "precincts")
     }
 
-    pub(crate) fn set_done(&self, done: usize) {
-        self.done.store(done, Ordering::Relaxed);
+    pub(crate) fn set_done(&self, done_count: usize) {
+        self.done.store(done_count, Ordering::Relaxed);
     }
 }

@@ -233,7 +233,7 @@ fn ask_game(
     });
     let methods = methods.chain(["it was not played, or the result is unknown"]);
     let methods: Vec<String> = methods.map(str::to_owned).collect();
-    let Some(&by) = chances.get(prompter.choose("how it was settled", &methods)?) else {
+    let Some(&method) = chances.get(prompter.choose("how it was settled", &methods)?) else {
         return Ok(None);
     };
     let name = |group| describe::group(rules, group);
@@ -249,7 +249,7 @@ fn ask_game(
         kind: tie.kind,
         groups: tie.groups.iter().map(ToString::to_string).collect(),
         settled_for,
-        by,
+        by: method,
     }))
 }
 

@@ -61,27 +61,31 @@ pub(crate) fn check(
             return Err(CliError::usage(format!("`{name}` would sign twice"))
                 .advise("the second person must sign with another key"));
         }
-        let listed = find_key(election, name).filter(|(known, _)| known == key.verifier());
+        let manifest_key =
+            find_key(election, name).filter(|(verifier, _)| verifier == key.verifier());
         let by_name =
             || slot_of(election, name).map(|(unit, slot)| KeyPurpose::Slot { unit, slot });
-        let purpose = listed.map(|(_, purpose)| purpose).or_else(by_name);
+        let purpose = manifest_key.map(|(_, purpose)| purpose).or_else(by_name);
         if let Some(purpose) = purpose {
             check_allowed(&required, leaf.unit(), &purpose, name)?;
         }
         names.push(name.to_owned());
     }
-    let needed = needed_signatures(election, leaf);
+    let required_count = needed_signatures(election, leaf);
     if names.len() > required.max_keys() {
-        let ending = if required.max_keys() == 1 { "s" } else { "" };
-        let why = format!("only {} sign{ending} it", required_text(&required));
+        let plural_suffix = if required.max_keys() == 1 { "s" } else { "" };
+        let why = format!("only {} sign{plural_suffix} it", required_text(&required));
         return Err(CliError::usage("too many signatures on this act").why(why));
     }
-    if names.len() < needed && !may_be_partial {
+    if names.len() < required_count && !may_be_partial {
         let what = format!("{} must sign this together", required_text(&required));
-        let why = format!("{} of {needed} signatures", names.len());
+        let why = format!("{} of {required_count} signatures", names.len());
         return Err(CliError::usage(what).why(why).advise(SIGN_TOGETHER));
     }
-    Ok(NoteSigners { names, needed })
+    Ok(NoteSigners {
+        names,
+        needed: required_count,
+    })
 }
 
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {

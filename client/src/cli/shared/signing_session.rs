@@ -131,16 +131,16 @@ impl SendOptions {
         keys: Vec<SessionKey>,
     ) -> CliResult<SigningSession> {
         let outbox = self.outbox.open()?;
-        let (opened, connections, is_reachable) =
+        let (verified_election, connections, is_reachable) =
             trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
-        if opened.election.kind() == receipt::ElectionKind::Rehearsal {
+        if verified_election.election.kind() == receipt::ElectionKind::Rehearsal {
             output.say("REHEARSAL: nothing sent here counts");
         }
         Ok(SigningSession {
             output,
             options: self,
             keys,
-            election: opened.election,
+            election: verified_election.election,
             connections,
             outbox,
             is_reachable,

@@ -109,8 +109,8 @@ impl FromStr for WrittenTime {
         }
         let civil = parse_date_time(date_time).map(|time| Self::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
-        let exact = text.parse().ok().and_then(unix_seconds);
-        civil.or_else(|why| exact.map(Self::Exact).ok_or(why))
+        let exact_time = text.parse().ok().and_then(unix_seconds);
+        civil.or_else(|why| exact_time.map(Self::Exact).ok_or(why))
     }
 }
 

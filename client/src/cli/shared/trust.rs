@@ -59,10 +59,10 @@ pub(crate) fn open_at(
 }
 
 pub(crate) fn bundle_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
-    let first = bundle.manifests.iter().find(|bundled| {
-        matches!(Leaf::parse(&bundled.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)
+    let first = bundle.manifests.iter().find(|version| {
+        matches!(Leaf::parse(&version.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)
     });
-    first.map(|bundled| Fingerprint::of(bundled.note.text_hash()))
+    first.map(|version| Fingerprint::of(version.note.text_hash()))
 }
 
 /// Opens the election for sending. It fetches the bundle from a node and checks it against the fingerprint. If no node
@@ -78,7 +78,7 @@ pub(crate) async fn open_for_sending(
     let saved = saved_bundle(trust, outbox)?;
     let expected = match (&saved, trust.fingerprint) {
         (_, Some(fingerprint)) => fingerprint,
-        (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
+        (Some(verified_election), None) => Fingerprint::of(*verified_election.election.genesis()),
         (None, None) => {
             return Err(CliError::usage("no election to report to")
                 .why("neither a bundle nor a fingerprint was given")
@@ -86,9 +86,9 @@ pub(crate) async fn open_for_sending(
         }
     };
     let saved = match saved {
-        Some(opened) if network.nodes.is_empty() => {
+        Some(verified_election) if network.nodes.is_empty() => {
             output.say("no nodes given: nothing will be sent");
-            return Ok((opened, None, false));
+            return Ok((verified_election, None, false));
         }
         other => other,
     };
@@ -100,12 +100,12 @@ pub(crate) async fn open_for_sending(
                 let _ = bundle::write_folder(&bundle, &cache_folder(outbox, &expected));
             }
             let election = Arc::new(election);
-            let opened = VerifiedElection { bundle, election };
-            Ok((opened, Some(connections), true))
+            let verified_election = VerifiedElection { bundle, election };
+            Ok((verified_election, Some(connections), true))
         }
-        (Err(error), Some(opened)) => {
+        (Err(error), Some(verified_election)) => {
             explain_fallback(output, &error);
-            Ok((opened, Some(connections), false))
+            Ok((verified_election, Some(connections), false))
         }
         (Err(FetchError::NoAnswer(error)), None) => {
             Err(no_answer("fetch the election bundle", &error))
@@ -120,9 +120,11 @@ pub(crate) async fn open_for_sending(
 /// Whether reports and their receipts would still fit beside a copy of the bundle.
 fn has_room_for_reports(outbox: &Path, bundle: &Bundle) -> bool {
     const RESERVED_BYTES: usize = 4 << 20;
-    let needed = RESERVED_BYTES + bundle.files.values().map(Vec::len).sum::<usize>();
-    let free = rustix::fs::statvfs(outbox).map(|it| it.f_bavail.saturating_mul(it.f_frsize));
-    !free.is_ok_and(|free| usize::try_from(free).is_ok_and(|free| free < needed))
+    let required_bytes = RESERVED_BYTES + bundle.files.values().map(Vec::len).sum::<usize>();
+    let free_bytes = rustix::fs::statvfs(outbox).map(|it| it.f_bavail.saturating_mul(it.f_frsize));
+    !free_bytes.is_ok_and(|free_bytes| {
+        usize::try_from(free_bytes).is_ok_and(|free_bytes| free_bytes < required_bytes)
+    })
 }
 
 /// Says why the saved bundle is used.

@@ -40,10 +40,10 @@ impl Wording {
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
         let columns = [form.room(), form.group_columns(), form.each()];
-        let named = |column: &Column| (column.id.to_string(), column.name.clone());
+        let id_and_name = |column: &Column| (column.id.to_string(), column.name.clone());
         Self {
             rows: rows.collect(),
-            columns: columns.into_iter().flatten().map(named).collect(),
+            columns: columns.into_iter().flatten().map(id_and_name).collect(),
             ..Self::default()
         }
     }

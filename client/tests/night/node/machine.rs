@@ -90,7 +90,7 @@ impl v1::cluster_server::Cluster for Api {
         }
         self.requests.lock().unwrap().orders.push(order);
         let result = match responses.order_answer.clone() {
-            Ok(obeyed) => Result::Obeyed(obeyed),
+            Ok(response) => Result::Obeyed(response),
             Err(refusal) => Result::Refused(refusal),
         };
         Ok(Response::new(v1::OrderResponse {

@@ -24,7 +24,7 @@ mod verify;
 mod write;
 
 pub use inventory::{INVENTORY, Inventory, ListedFile};
-pub use keep::{Keeper, encode_metrics, unused_name};
+pub use keep::{BackupKeeper, encode_metrics, unused_name};
 pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
 pub use tar::tar_of_texts;
 pub use verify::{PassedOver, VerifiedBackup, inspect, verify, verify_best};

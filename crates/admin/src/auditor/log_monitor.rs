@@ -105,12 +105,13 @@ impl LogMonitor {
         let proven_size = self.compare().await;
         let save_result = read_result.and_then(|()| self.save());
         let histories = self.record.histories.iter();
-        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parse_checkpoint()?.size)));
-        match (lost.min(), save_result, proven_size) {
-            (Some((since, size)), ..) => Comparison::Differs(format!(
+        let lost_checkpoints =
+            histories.filter_map(|it| Some((it.lost_since?, it.parse_checkpoint()?.size)));
+        match (lost_checkpoints.min(), save_result, proven_size) {
+            (Some((lost_since, size)), ..) => Comparison::Differs(format!(
                 "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
                  have been restored from snapshots",
-                timestamp(UnixSeconds::new(since)).strftime("%F %T UTC")
+                timestamp(UnixSeconds::new(lost_since)).strftime("%F %T UTC")
             )),
             (None, Err(error), _) => {
                 let file = self.folder.join(self.file_name());

@@ -29,7 +29,7 @@ pub fn chair_lists(
 pub fn chair_request(
     election: &Election,
     unit: &UnitId,
-    wish: ChairRequestKind,
+    request_kind: ChairRequestKind,
     now: UnixSeconds,
     key: &SignerKey,
 ) -> Result<DeskRequest, NoteError> {
@@ -38,7 +38,7 @@ pub fn chair_request(
         genesis: b64::encode_hash(election.genesis()),
         unit: unit.to_string(),
         time: now.get(),
-        wish,
+        wish: request_kind,
     };
     let note = sign_note(&request, key)?;
     Ok(DeskRequest::Chair { note })

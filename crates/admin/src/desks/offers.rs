@@ -10,22 +10,22 @@ pub fn split_by_majority(
     node_offers: &[Vec<Offer>],
     majority: usize,
 ) -> (Vec<Offer>, Vec<(Offer, usize)>) {
-    let mut visited: Vec<&Offer> = Vec::new();
-    let mut agreed = Vec::new();
+    let mut visited_offers: Vec<&Offer> = Vec::new();
+    let mut agreed_offers = Vec::new();
     let mut minority_offers = Vec::new();
     for offer in node_offers.iter().flatten() {
-        if visited.contains(&offer) {
+        if visited_offers.contains(&offer) {
             continue;
         }
-        visited.push(offer);
+        visited_offers.push(offer);
         let node_count = node_offers.iter().filter(|it| it.contains(offer)).count();
         if node_count >= majority {
-            agreed.push(offer.clone());
+            agreed_offers.push(offer.clone());
         } else {
             minority_offers.push((offer.clone(), node_count));
         }
     }
-    (agreed, minority_offers)
+    (agreed_offers, minority_offers)
 }
 
 #[cfg(test)]
@@ -49,16 +49,20 @@ mod tests {
     #[test]
     fn one_node_that_lies_about_a_name_a_role_or_a_key_is_not_believed() {
         let truth = offer("Ana", Role::Operator, "k1");
-        for lie in [
+        for false_offer in [
             offer("Eve", Role::Operator, "k1"),
             offer("Ana", Role::Reviewer, "k1"),
             offer("Ana", Role::Operator, "k2"),
         ] {
-            let lies = vec![lie.clone(), lie.clone(), lie.clone()];
-            let node_offers = [vec![truth.clone()], lies, vec![truth.clone()]];
+            let false_offers = vec![
+                false_offer.clone(),
+                false_offer.clone(),
+                false_offer.clone(),
+            ];
+            let node_offers = [vec![truth.clone()], false_offers, vec![truth.clone()]];
             assert_eq!(
                 split_by_majority(&node_offers, 2),
-                (vec![truth.clone()], vec![(lie, 1)])
+                (vec![truth.clone()], vec![(false_offer, 1)])
             );
         }
     }

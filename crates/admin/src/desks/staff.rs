@@ -65,9 +65,9 @@ impl Card {
             };
             sign_note(&desk_key, &own_key)
         };
-        let signing = self.signing_key(election).map(certify_key).transpose()?;
+        let signing_key = self.signing_key(election).map(certify_key).transpose()?;
         Ok(ListedPerson {
-            signing,
+            signing: signing_key,
             ..self.entry(ListedCard::Key(own_key.verifier().to_string()))
         })
     }

@@ -125,8 +125,11 @@ impl Browser {
 
     async fn load_page(&self, site: &WebSite, machine: SocketAddr) -> Result<(), String> {
         let page = self.get(site, machine, "/report").await?;
-        if let Some(served) = page.headers().get("tally-genesis")
-            && self.genesis.as_ref().is_some_and(|own| served != own)
+        if let Some(served_genesis) = page.headers().get("tally-genesis")
+            && self
+                .genesis
+                .as_ref()
+                .is_some_and(|own_genesis| served_genesis != own_genesis)
         {
             return Err(crate::members::view::OTHER_ELECTION.to_owned());
         }

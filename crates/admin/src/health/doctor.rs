@@ -105,8 +105,8 @@ impl Checkup {
 impl CheckLine {
     /// The remedy is that of the first of the worst findings, because the others may follow from it.
     fn of(mut findings: Vec<&Finding>) -> Option<Self> {
-        let worst = findings.iter().rev().max_by_key(|it| it.check.severity)?;
-        let check = worst.check;
+        let worst_finding = findings.iter().rev().max_by_key(|it| it.check.severity)?;
+        let check = worst_finding.check;
         if check.severity != Severity::Passed {
             findings.retain(|it| it.check.severity != Severity::Passed);
         }

@@ -39,7 +39,7 @@ impl History {
         if observation.view.responding().next().is_some() {
             self.is_rehearsal = observation.view.statuses().any(|it| it.rehearsal);
         }
-        let stopped = self.record_answers(observation);
+        let stopped_nodes = self.record_answers(observation);
         let start = observation.now - observation.now % 60;
         self.minutes
             .retain(|it| it.start <= start && start - it.start < CHART_MINUTES * 60);
@@ -52,7 +52,11 @@ impl History {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
             longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),
-            stopped_nodes: [old_minute.map_or_default(|it| it.stopped_nodes), stopped].concat(),
+            stopped_nodes: [
+                old_minute.map_or_default(|it| it.stopped_nodes),
+                stopped_nodes,
+            ]
+            .concat(),
         });
     }
 
@@ -63,7 +67,7 @@ impl History {
 
     /// Returns the nodes that have stopped answering since the last poll.
     fn record_answers(&mut self, observation: &Observation) -> Vec<String> {
-        let mut stopped = Vec::new();
+        let mut stopped_nodes = Vec::new();
         for contact in observation.contacts() {
             let name = contact.name();
             if let Reach::Responds(node) = contact.reach {
@@ -80,9 +84,9 @@ impl History {
                 self.last_answers.insert(name.to_owned(), last_answer);
             } else if let Some(last_answer) = self.last_answers.get_mut(name) {
                 last_answer.missed_polls = last_answer.missed_polls.saturating_add(1);
-                stopped.extend((last_answer.missed_polls == 1).then(|| name.to_owned()));
+                stopped_nodes.extend((last_answer.missed_polls == 1).then(|| name.to_owned()));
             }
         }
-        stopped
+        stopped_nodes
     }
 }

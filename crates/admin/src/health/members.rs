@@ -21,10 +21,13 @@ pub(crate) struct Members {
 }
 
 impl Members {
-    pub(crate) fn new(configured: Vec<NodeAddress>, ca_pem: Vec<u8>) -> Result<Self, Error> {
+    pub(crate) fn new(
+        configured_addresses: Vec<NodeAddress>,
+        ca_pem: Vec<u8>,
+    ) -> Result<Self, Error> {
         Ok(Self {
-            connections: Connections::open(&configured, &ca_pem)?,
-            configured,
+            connections: Connections::open(&configured_addresses, &ca_pem)?,
+            configured: configured_addresses,
             ca_pem,
             names: BTreeMap::new(),
         })
@@ -73,9 +76,9 @@ impl Members {
                 .insert(voter.api_address.clone(), voter.name.clone());
             let is_its_address =
                 |it: &&NodeAddress| self.names.get(it.as_str()) == Some(&voter.name);
-            let configured = self.configured.iter().find(is_its_address);
-            let configured = configured.filter(|_| is_complete).cloned();
-            configured.or_else(|| voter.api_address.parse().ok())
+            let given_address = self.configured.iter().find(is_its_address);
+            let given_address = given_address.filter(|_| is_complete).cloned();
+            given_address.or_else(|| voter.api_address.parse().ok())
         });
         addresses.collect()
     }

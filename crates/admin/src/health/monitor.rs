@@ -94,8 +94,9 @@ impl Monitor {
         let is_due = last_probe.is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
         let probing = is_due.then(|| Box::pin(probe_external(&self.browser, &self.targets)));
         let fetching = Box::pin(self.members.fetch());
-        let (mut observation, probed) = futures::join!(fetching, OptionFuture::from(probing));
-        if let Some(external) = probed {
+        let (mut observation, probe_results) =
+            futures::join!(fetching, OptionFuture::from(probing));
+        if let Some(external) = probe_results {
             self.external = Some((Instant::now(), external));
         }
         self.browser.expect_election_of(&observation.view);

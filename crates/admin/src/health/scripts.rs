@@ -96,10 +96,10 @@ pub async fn compare_once(
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
 fn must_serve_our_scripts(view: &View) -> bool {
     let statuses = || view.statuses();
-    let frozen = statuses().filter(|it| it.allowed_builds == [files::VERSION]);
+    let frozen_nodes = statuses().filter(|it| it.allowed_builds == [files::VERSION]);
     let is_own_version =
         statuses().next().is_some() && statuses().all(|it| it.version == files::VERSION);
-    is_own_version || frozen.count() > contact::list(view).len() / 2
+    is_own_version || frozen_nodes.count() > contact::list(view).len() / 2
 }
 
 /// Downloads the files from each machine behind a site.
@@ -146,9 +146,9 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
         (Some(FileResponse::Forbidden), _) => name != "desk.html",
         (Some(FileResponse::Missing) | None, _) => true,
     };
-    let changed = expected.iter().filter(|(name, file)| differs(name, file));
-    let changed: Vec<String> = changed.map(|(name, _)| url_path(name)).collect();
-    (!changed.is_empty()).then_some(Difference::Files(changed))
+    let changed_files = expected.iter().filter(|(name, file)| differs(name, file));
+    let changed_files: Vec<String> = changed_files.map(|(name, _)| url_path(name)).collect();
+    (!changed_files.is_empty()).then_some(Difference::Files(changed_files))
 }
 
 impl Difference {
@@ -168,12 +168,12 @@ impl Difference {
             }
             Self::Files(paths) => {
                 let first_path = paths.first().map_or("", String::as_str);
-                let more = match paths.len().saturating_sub(1) {
+                let others_suffix = match paths.len().saturating_sub(1) {
                     0 => String::new(),
-                    more => format!(" and {more} more"),
+                    count => format!(" and {count} more"),
                 };
                 let message = format!(
-                    "{server} serves other files than version {version}: {first_path}{more}"
+                    "{server} serves other files than version {version}: {first_path}{others_suffix}"
                 );
                 (checks::SCRIPTS_DIFFER, message)
             }

@@ -133,8 +133,8 @@ impl fmt::Display for Health {
         }
         let newest = self.charts.minutes.last();
         let progress = self.progress.map(|it| {
-            let reported = with_commas(&it.reported);
-            format!("{reported} of {}", with_commas(&it.precincts))
+            let reported_count = with_commas(&it.reported);
+            format!("{reported_count} of {}", with_commas(&it.precincts))
         });
         let figure = |figure: Option<u64>| figure.map(|it| with_commas(&it));
         writeln!(f)?;

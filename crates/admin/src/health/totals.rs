@@ -32,9 +32,9 @@ pub async fn watch(connections: Connections, on_result: impl Fn(Comparison)) -> 
             (node.to_string(), Some(totals))
         });
         let failures = poll.failures.iter();
-        let silent = failures.filter(|(_, it)| !matches!(it, NodeFailure::SameNode(_)));
-        let silent = silent.map(|(node, _)| (node.to_string(), None));
-        answers.chain(silent).collect()
+        let unreachable_nodes = failures.filter(|(_, it)| !matches!(it, NodeFailure::SameNode(_)));
+        let unreachable_nodes = unreachable_nodes.map(|(node, _)| (node.to_string(), None));
+        answers.chain(unreachable_nodes).collect()
     };
     let mut differs = false;
     loop {
@@ -70,14 +70,14 @@ fn compare_rounds<F: PartialEq>([before, now, after]: &[Answers<F>; 3]) -> Compa
     else {
         return Comparison::Unknown("most nodes gave no steady totals".to_owned());
     };
-    let answered = now
+    let answers = now
         .iter()
         .filter_map(|(node, it)| Some((node, it.as_ref()?)));
-    match answered.clone().find(|(_, figures)| *figures != expected) {
+    match answers.clone().find(|(_, figures)| *figures != expected) {
         Some((node, _)) => Comparison::Differs(format!(
             "the node at {node} publishes other totals than most nodes"
         )),
-        None => Comparison::Same(format!("the same on {} nodes", answered.count())),
+        None => Comparison::Same(format!("the same on {} nodes", answers.count())),
     }
 }
 

@@ -20,8 +20,8 @@ pub(crate) fn duration_text(seconds: u64) -> String {
 
 /// A time of day in the format of `strftime`.
 pub(crate) fn format_time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
-    let zoned = timestamp(UnixSeconds::new(unix_seconds)).to_zoned_datetime(zone.clone());
-    zoned.strftime(format).to_string()
+    let local_time = timestamp(UnixSeconds::new(unix_seconds)).to_zoned_datetime(zone.clone());
+    local_time.strftime(format).to_string()
 }
 
 pub(crate) fn format_day(unix_seconds: u64) -> String {
@@ -52,5 +52,7 @@ pub(crate) fn plain_cause(error: &str) -> String {
     ];
     let lowercase = error.to_lowercase();
     let rewording = REWORDINGS.iter().find(|(part, _)| lowercase.contains(part));
-    rewording.map_or(error, |(_, plain)| plain).to_owned()
+    rewording
+        .map_or(error, |(_, plain_text)| plain_text)
+        .to_owned()
 }

@@ -63,11 +63,11 @@ impl Controls<'_> {
     async fn set_allowed(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
         let send = async || match self.send_to_all(view, builds.clone()).await {
             // A freeze must be later than the last one, by whole seconds. Wait and sign again.
-            Err(Error::Refused(refused)) if refused.code == "overtaken" => Err(refused),
+            Err(Error::Refused(refusal)) if refusal.code == "overtaken" => Err(refusal),
             result => Ok(result),
         };
-        let sent = poll_until(&self.clock, Duration::from_secs(2), send).await;
-        sent.map_err(Error::Refused)?
+        let outcome = poll_until(&self.clock, Duration::from_secs(2), send).await;
+        outcome.map_err(Error::Refused)?
     }
 
     async fn send_to_all(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
@@ -102,9 +102,11 @@ fn silent_voters(view: &View) -> Vec<String> {
     let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
     // The lists of all nodes count, so that no single node can leave a voter out.
     let members = view.statuses().flat_map(|it| &it.members);
-    let silent = members.filter(|member| member.voter && !responds(member.ordinal));
-    let silent: BTreeMap<u64, &String> = silent.map(|it| (it.ordinal, &it.name)).collect();
-    silent.into_values().cloned().collect()
+    let unreachable_voters = members.filter(|member| member.voter && !responds(member.ordinal));
+    let unreachable_voters: BTreeMap<u64, &String> = unreachable_voters
+        .map(|it| (it.ordinal, &it.name))
+        .collect();
+    unreachable_voters.into_values().cloned().collect()
 }
 
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {

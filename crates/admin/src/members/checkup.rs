@@ -18,19 +18,25 @@ pub fn restartable(view: &View) -> Vec<String> {
         return vec![leader];
     }
     let Ok(leader) = view.leader() else {
-        let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));
-        return silent.into_iter().map(str::to_owned).collect();
+        let unreachable_leader =
+            health::silent_leader(view).filter(|_| health::others_can_elect(view));
+        return unreachable_leader.into_iter().map(str::to_owned).collect();
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
-    let was_asked = |member: &&Member| view.node(&member.name).is_ok() || view.is_silent(member);
-    let is_caught_up = |it: &&Member| was_asked(it) && view::is_caught_up(leader.status, it);
+    let was_contacted =
+        |member: &&Member| view.node(&member.name).is_ok() || view.is_silent(member);
+    let is_caught_up = |it: &&Member| was_contacted(it) && view::is_caught_up(leader.status, it);
     let total = voters().count();
-    let synced = voters().filter(is_caught_up).count();
-    let keeps_majority =
-        |member: &&Member| synced.saturating_sub(usize::from(is_caught_up(member))) > total / 2;
-    let mut stoppable: Vec<_> = voters().filter(was_asked).filter(keeps_majority).collect();
-    if let Some(working) = Voters::of(view) {
-        stoppable.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
+    let caught_up_count = voters().filter(is_caught_up).count();
+    let keeps_majority = |member: &&Member| {
+        caught_up_count.saturating_sub(usize::from(is_caught_up(member))) > total / 2
+    };
+    let mut stoppable: Vec<_> = voters()
+        .filter(was_contacted)
+        .filter(keeps_majority)
+        .collect();
+    if let Some(voter_health) = Voters::of(view) {
+        stoppable.retain(|member| !voter_health.is_endangered_by(Loss::Stop, &member.name));
     }
     let must_run = |it: RespondingNode<'_>| {
         faults::find(it.status, &[Cause::FilesDeleted, Cause::Refilling]).is_some()

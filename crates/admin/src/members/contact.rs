@@ -29,7 +29,7 @@ pub enum Reach<'v> {
     /// Its address was not given, and the node with this id cannot reach it.
     UnreachableFrom(&'v str),
     /// Its address was not given, and no node has reported a failure.
-    NotAsked,
+    NotContacted,
 }
 
 impl<'v> Contact<'v> {
@@ -50,7 +50,7 @@ impl<'v> Contact<'v> {
         Self {
             id: Some(member.name.as_str()),
             address: &member.api_address,
-            reach: reporter.map_or(Reach::NotAsked, |it| Reach::UnreachableFrom(&it.node)),
+            reach: reporter.map_or(Reach::NotContacted, |it| Reach::UnreachableFrom(&it.node)),
         }
     }
 
@@ -61,11 +61,11 @@ impl<'v> Contact<'v> {
     pub const fn status(&self) -> Option<&'v NodeStatus> {
         match self.reach {
             Reach::Responds(node) => Some(node.status),
-            Reach::Fails(_) | Reach::UnreachableFrom(_) | Reach::NotAsked => None,
+            Reach::Fails(_) | Reach::UnreachableFrom(_) | Reach::NotContacted => None,
         }
     }
 
-    pub const fn was_asked(&self) -> bool {
+    pub const fn was_contacted(&self) -> bool {
         matches!(self.reach, Reach::Responds(_) | Reach::Fails(_))
     }
 }
@@ -80,8 +80,8 @@ pub(crate) fn list_with_earlier_ids<'v>(
     view: &'v View,
     earlier_id: impl Fn(&NodeAddress) -> Option<&'v str>,
 ) -> Vec<Contact<'v>> {
-    let asked = view.nodes.iter().enumerate();
-    let asked = asked.map(|(index, (address, answer))| {
+    let addressed_nodes = view.nodes.iter().enumerate();
+    let addressed_nodes = addressed_nodes.map(|(index, (address, answer))| {
         let (id, reach) = match answer {
             Ok(status) => {
                 let node = RespondingNode {
@@ -103,7 +103,7 @@ pub(crate) fn list_with_earlier_ids<'v>(
     let voters = health::members(view).iter().filter(|it| it.voter);
     let voters = voters.map(|voter| Contact::without_address(view, voter));
     let mut contacts: Vec<Contact<'v>> = Vec::new();
-    for contact in asked.chain(voters) {
+    for contact in addressed_nodes.chain(voters) {
         if contacts.iter().all(|it| it.name() != contact.name()) {
             contacts.push(contact);
         }
@@ -112,8 +112,8 @@ pub(crate) fn list_with_earlier_ids<'v>(
 }
 
 /// The ids of the voters about which nothing is known.
-pub fn not_asked(view: &View) -> impl Iterator<Item = &str> {
+pub fn uncontacted_voters(view: &View) -> impl Iterator<Item = &str> {
     let contacts = list(view).into_iter();
-    let not_asked = contacts.filter(|it| matches!(it.reach, Reach::NotAsked));
-    not_asked.map(|it| it.name())
+    let uncontacted_voters = contacts.filter(|it| matches!(it.reach, Reach::NotContacted));
+    uncontacted_voters.map(|it| it.name())
 }

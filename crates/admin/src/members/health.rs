@@ -25,15 +25,15 @@ const NO_LEADER_CAUSES: [Cause; 5] = [
 pub fn untested_nodes(view: &View) -> Vec<&str> {
     let statuses = view.statuses();
     let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
-    let untested = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
-    untested.map(|it| it.node.as_str()).collect()
+    let untested_statuses = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
+    untested_statuses.map(|it| it.node.as_str()).collect()
 }
 
 /// The [`untested_nodes`], and the voters that were not asked.
 pub fn unchecked_nodes(view: &View) -> Vec<String> {
-    let untested = untested_nodes(view).into_iter();
-    let unchecked = untested.chain(contact::not_asked(view));
-    unchecked.map(str::to_owned).collect()
+    let untested_names = untested_nodes(view).into_iter();
+    let unchecked_names = untested_names.chain(contact::uncontacted_voters(view));
+    unchecked_names.map(str::to_owned).collect()
 }
 
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
@@ -86,8 +86,9 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     if view.leader().is_ok_and(|it| has_leader(it.status)) {
         return None;
     }
-    let follows = |it: &&NodeStatus| it.ready && has_leader(it) && it.path_works != Some(false);
-    let followers = view.statuses().filter(follows);
+    let is_following =
+        |it: &&NodeStatus| it.ready && has_leader(it) && it.path_works != Some(false);
+    let followers = view.statuses().filter(is_following);
     let mut leaders = followers.filter_map(|it| view::member(it, it.leader));
     Some(&leaders.find(|leader| view.is_silent(leader))?.name)
 }
@@ -185,13 +186,13 @@ mod tests {
 
     #[test]
     fn a_leader_without_a_majority_is_none() {
-        let alone = "no majority: nothing can be recorded; 1 of 3 nodes respond";
-        let sentence = format!("leader: {alone}");
+        let no_majority_text = "no majority: nothing can be recorded; 1 of 3 nodes respond";
+        let sentence = format!("leader: {no_majority_text}");
         let last = node(false, &[(Cause::NoMajority, &sentence), UNCONFIRMED]);
         assert_eq!(root_causes(&last, true), []);
         assert_eq!(
             why_leaderless(&view(vec![last.clone()])).as_deref(),
-            Some(alone)
+            Some(no_majority_text)
         );
         assert_eq!(why_leaderless(&view(vec![last, node(true, &[])])), None);
         assert_eq!(why_leaderless(&view(Vec::new())), None);
@@ -205,8 +206,8 @@ mod tests {
 
     #[test]
     fn health_omits_a_fault_that_follows_from_another() {
-        let behind = node(true, &[(Cause::Behind, "caught_up: no"), UNCONFIRMED]);
-        assert_eq!(root_causes(&behind, false), [Cause::Behind]);
+        let lagging_node = node(true, &[(Cause::Behind, "caught_up: no"), UNCONFIRMED]);
+        assert_eq!(root_causes(&lagging_node, false), [Cause::Behind]);
         let unread = node(true, &[UNCONFIRMED]);
         assert_eq!(root_causes(&unread, false), [Cause::Unconfirmed]);
     }

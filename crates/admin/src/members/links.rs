@@ -47,13 +47,16 @@ fn connection_faults(view: &View) -> Vec<String> {
 /// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
 pub(super) fn largest_linked_set<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
     let set_from = |first: &&'n str| {
-        let mut linked = vec![*first];
+        let mut linked_nodes = vec![*first];
         for node in nodes.iter().filter(|node| *node != first) {
-            if !linked.iter().any(|other| is_broken(view, node, other)) {
-                linked.push(node);
+            if !linked_nodes
+                .iter()
+                .any(|other| is_broken(view, node, other))
+            {
+                linked_nodes.push(node);
             }
         }
-        linked
+        linked_nodes
     };
     let sets = nodes.iter().rev().map(set_from);
     sets.max_by_key(Vec::len).unwrap_or_default()
@@ -79,8 +82,10 @@ fn is_broken(view: &View, one: &str, other: &str) -> bool {
 /// Whether the node's complaint can be about a link. If every node that it misses is down, it is not.
 fn may_be_link_fault(view: &View, status: &NodeStatus) -> bool {
     let is_down = |member| view.is_silent(member);
-    let mut unreached = status.members.iter().filter(|it| it.unreached).peekable();
-    status.has_leader == Some(true) || unreached.peek().is_none() || !unreached.all(is_down)
+    let mut unreached_members = status.members.iter().filter(|it| it.unreached).peekable();
+    status.has_leader == Some(true)
+        || unreached_members.peek().is_none()
+        || !unreached_members.all(is_down)
 }
 
 fn members(view: &View) -> impl Iterator<Item = &Member> {
@@ -95,8 +100,8 @@ mod tests {
     use crate::members::faults::tests::failed;
     use crate::members::{checkup, health};
 
-    /// Node `own` of three, of which n2 leads. It does not reach `unreached`.
-    fn node(own: u64, unreached: &[u64], cut_off: u64, problem: &str) -> NodeStatus {
+    /// Node `own_ordinal` of three, of which n2 leads. It does not reach `unreached`.
+    fn node(own_ordinal: u64, unreached: &[u64], cut_off: u64, problem: &str) -> NodeStatus {
         let member = |ordinal| Member {
             ordinal,
             name: format!("n{ordinal}"),
@@ -109,10 +114,15 @@ mod tests {
             ..Member::default()
         };
         NodeStatus {
-            node: format!("n{own}"),
-            ordinal: own,
+            node: format!("n{own_ordinal}"),
+            ordinal: own_ordinal,
             leader: 2,
-            role: if own == 2 { "leader" } else { "follower" }.to_owned(),
+            role: if own_ordinal == 2 {
+                "leader"
+            } else {
+                "follower"
+            }
+            .to_owned(),
             members: (1..=3).map(member).collect(),
             checks: Vec::from_iter(
                 (!problem.is_empty()).then(|| failed(Cause::LinkBroken, problem)),
@@ -158,16 +168,16 @@ mod tests {
 
     #[test]
     fn leader_with_a_closed_public_port_is_named_and_may_be_stopped() {
-        let follower = |own| NodeStatus {
+        let follower = |own_ordinal| NodeStatus {
             has_leader: Some(true),
             ready: true,
-            ..node(own, &[], 0, "")
+            ..node(own_ordinal, &[], 0, "")
         };
-        let both = view([Some(follower(1)), None, Some(follower(3))]);
-        assert_eq!(health::silent_leader(&both), Some("n2"));
-        assert_eq!(checkup::restartable(&both), ["n2"]);
+        let two_followers = view([Some(follower(1)), None, Some(follower(3))]);
+        assert_eq!(health::silent_leader(&two_followers), Some("n2"));
+        assert_eq!(checkup::restartable(&two_followers), ["n2"]);
         assert!(
-            health::silent_leader_message(&both)
+            health::silent_leader_message(&two_followers)
                 .unwrap()
                 .contains("or stop it")
         );
@@ -183,10 +193,13 @@ mod tests {
     #[test]
     fn node_without_new_connections_is_the_only_one_that_may_be_stopped() {
         for faulty in 1..=3 {
-            let nodes = [1, 2, 3].map(|own| {
-                let mut status = node(own, &[], 0, "");
-                let others = status.members.iter_mut().filter(|it| it.ordinal != own);
-                for member in others.filter(|it| own == faulty || it.ordinal == faulty) {
+            let nodes = [1, 2, 3].map(|own_ordinal| {
+                let mut status = node(own_ordinal, &[], 0, "");
+                let others = status
+                    .members
+                    .iter_mut()
+                    .filter(|it| it.ordinal != own_ordinal);
+                for member in others.filter(|it| own_ordinal == faulty || it.ordinal == faulty) {
                     member.connection_error = "expired".to_owned();
                 }
                 Some(status)

@@ -46,8 +46,8 @@ impl Voters {
     pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
         Self::classify(view, status, |member| {
             let Ok(node) = view.node(&member.name) else {
-                let silent = view.silent().next();
-                return Some(silent.map_or("was not asked", |_| NOT_RESPONDING));
+                let first_failure = view.silent().next();
+                return Some(first_failure.map_or("was not asked", |_| NOT_RESPONDING));
             };
             let is_leader = leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
@@ -63,15 +63,17 @@ impl Voters {
         problem: impl Fn(&Member) -> Option<&'static str>,
     ) -> Self {
         let voters = || status.members.iter().filter(|member| member.voter);
-        let working = voters().filter(|member| problem(member).is_none());
-        let mut working: Vec<&str> = working.map(|member| member.name.as_str()).collect();
-        working.sort_by_key(|id| *id != status.node);
-        let linked = links::largest_linked_set(view, &working);
+        let working_voters = voters().filter(|member| problem(member).is_none());
+        let mut working_voters: Vec<&str> =
+            working_voters.map(|member| member.name.as_str()).collect();
+        working_voters.sort_by_key(|id| *id != status.node);
+        let linked_nodes = links::largest_linked_set(view, &working_voters);
         let mut healthy = Vec::new();
         let mut unhealthy = Vec::new();
         for member in voters() {
-            let unlinked = (!linked.contains(&member.name.as_str())).then_some("has a broken link");
-            match problem(member).or(unlinked) {
+            let link_problem =
+                (!linked_nodes.contains(&member.name.as_str())).then_some("has a broken link");
+            match problem(member).or(link_problem) {
                 None => healthy.push(member.name.clone()),
                 Some(problem) => unhealthy.push((member.name.clone(), problem)),
             }

@@ -84,7 +84,7 @@ impl Controls<'_> {
         let order = note.bytes().to_vec().into();
         let request = v1::OrderRequest { order };
         match self.call(node, &request).await?.result {
-            Some(v1::order_response::Result::Obeyed(obeyed)) => Ok(obeyed),
+            Some(v1::order_response::Result::Obeyed(confirmation)) => Ok(confirmation),
             Some(v1::order_response::Result::Refused(refusal)) => Err(refusal.into()),
             None => Err(Error::EmptyAnswer),
         }

@@ -38,8 +38,8 @@ impl Outage {
         let leader = health::named_leader(view);
         let has_silent_node = view.silent().next().is_some();
         let is_leader_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
-        let waiting = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
-        if waiting <= view::voters(status).len() / 2 {
+        let waiting_count = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
+        if waiting_count <= view::voters(status).len() / 2 {
             return None;
         }
         let voters = Voters::without_leader(view, status, leader);

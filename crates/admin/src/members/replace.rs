@@ -186,7 +186,7 @@ impl Controls<'_> {
         })?;
         // A version that was activated earlier needs no second activation.
         match send_successor(self.connections, successor, &self.clock).await {
-            Err(Error::Refused(refused)) if refused.code == "not_activated" => {
+            Err(Error::Refused(refusal)) if refusal.code == "not_activated" => {
                 self.activate(replacement, successor, signers).await?;
                 send_successor(self.connections, successor, &self.clock).await?;
             }

@@ -178,7 +178,7 @@ fn all_healthy(view: &View) -> bool {
     let mut voters = leader.members.iter().filter(|member| member.voter);
     !leader.joint
         && voters.all(|member| {
-            let ready = view.node(&member.name).is_ok_and(|node| {
+            let is_ready = view.node(&member.name).is_ok_and(|node| {
                 let mut peers = node.status.members.iter().filter(|peer| peer.voter);
                 node.status.ready
                     && node.status.path_works != Some(false)
@@ -186,7 +186,7 @@ fn all_healthy(view: &View) -> bool {
                     && node.status.leader == leader.ordinal
                     && view::voters(node.status) == view::voters(leader)
             });
-            ready && view::is_caught_up(leader, member)
+            is_ready && view::is_caught_up(leader, member)
         })
 }
 

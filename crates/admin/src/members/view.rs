@@ -125,8 +125,8 @@ impl View {
 
     /// Whether this member's public address was asked, and gave no answer.
     pub(super) fn is_silent(&self, member: &Member) -> bool {
-        let mut silent = self.silent();
-        silent.any(|(address, _)| address.as_str() == member.api_address)
+        let mut failures = self.silent();
+        failures.any(|(address, _)| address.as_str() == member.api_address)
     }
 
     /// A process that answers at several addresses counts once. Two machines with one id stay two.
@@ -157,8 +157,8 @@ impl View {
         };
         let leader = leaders.max_by_key(|node| (follower_count(node), node.status.term));
         leader.ok_or_else(|| {
-            let silent = self.silent().map(|(at, why)| (at.clone(), why.clone()));
-            Error::NoLeader(silent.collect())
+            let failures = self.silent().map(|(at, why)| (at.clone(), why.clone()));
+            Error::NoLeader(failures.collect())
         })
     }
 }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use tlog::{SignedCheckpoint, leaf_hash};
 
 use super::lost_notes::{read_receipts, waiting_notes};
-use super::{HandedIn, LogCopy, describe, read_leaves, root_of};
+use super::{LogCopy, SurvivingData, describe, read_leaves, root_of};
 use crate::auditor::log::folder::CHECKPOINT;
 
 /// What a copy has, and what it lacks.
@@ -61,14 +61,14 @@ impl LogCopy {
     /// Compares the copy with everything that was handed in, and with the last checkpoints of witnesses.
     pub fn summarize(
         &self,
-        handed_in: &HandedIn,
+        surviving_data: &SurvivingData,
         witnesses: &[PathBuf],
         narrator: impl Narrator,
     ) -> CliResult<CopySummary> {
         let election = &self.election;
         let leaves = &self.leaves;
         let size = u64::try_from(leaves.len()).unwrap_or(u64::MAX);
-        let receipts = read_receipts(&handed_in.receipts, election, narrator)?;
+        let receipts = read_receipts(&surviving_data.receipts, election, narrator)?;
         check_receipts(leaves, &receipts)?;
         let mut missing = BTreeMap::new();
         let mut add_missing = |index: u64, entry: &[u8], shown_by| {
@@ -91,7 +91,7 @@ impl LogCopy {
             observed.push(ObservedTree { by, leaves });
         }
         let mut longest_copy: Option<(u64, String)> = None;
-        for folder in &handed_in.logs {
+        for folder in &surviving_data.logs {
             let other_leaves = read_leaves(folder)?;
             check_same_prefix(leaves, &other_leaves, folder)?;
             let end = u64::try_from(other_leaves.len()).unwrap_or(u64::MAX);
@@ -108,14 +108,14 @@ impl LogCopy {
             observed.extend(witnessed_tree(path, election, narrator)?);
         }
         let max_size = observed.iter().map(|observed| observed.leaves).max();
-        let lost = max_size.unwrap_or(size).saturating_sub(size);
-        let identified = u64::try_from(missing.len()).unwrap_or(u64::MAX);
+        let lost_count = max_size.unwrap_or(size).saturating_sub(size);
+        let identified_count = u64::try_from(missing.len()).unwrap_or(u64::MAX);
         Ok(CopySummary {
             leaves: size,
             root: tlog::b64::encode_hash(&root_of(leaves)),
             receipts: receipts.len(),
-            unaccounted: lost.saturating_sub(identified),
-            waiting: self.waiting(&handed_in.receipts)?,
+            unaccounted: lost_count.saturating_sub(identified_count),
+            waiting: self.waiting(&surviving_data.receipts)?,
             missing: missing.into_values().collect(),
             observed,
             longer: longest_copy.map(|(_, folder)| folder),

@@ -20,7 +20,7 @@ use crate::auditor::log::verify::verify_checkpoint;
 
 /// Data from people and machines that were not affected by the loss.
 #[derive(Debug)]
-pub struct HandedIn {
+pub struct SurvivingData {
     /// Receipts, and folders with receipts and waiting notes.
     pub receipts: Vec<PathBuf>,
     /// Other copies of the log.
@@ -49,7 +49,7 @@ struct OtherLog<'p> {
     cosigned_at: Option<UnixSeconds>,
 }
 
-impl HandedIn {
+impl SurvivingData {
     /// The notes in order, each once. `current_leaves` are the leaves of the log, of which `recovered_len` come from the
     /// old one.
     pub(super) fn read_notes(
@@ -72,7 +72,7 @@ impl HandedIn {
         receipts.retain(|it| !in_other_logs.contains(&it.leaf_hash()));
 
         // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
-        let mut ranked = Vec::new();
+        let mut ranked_notes = Vec::new();
         let indexes: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
         let sizes = logs.iter().map(|it| it.leaves.len()).chain([recovered_len]);
         let sizes: BTreeSet<u64> = sizes.filter_map(|it| u64::try_from(it).ok()).collect();
@@ -81,12 +81,13 @@ impl HandedIn {
             let earlier_logs = logs.iter().filter(|log| log.precedes(receipt)).count();
             let gap_start = sizes.range(..=index).next_back().unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
-            let lost = ParsedNote::new(name, receipt.entry(), Some(index)).map(|note| ParsedNote {
-                follows_recovered_copy: receipt.lost_in_recovery().is_some(),
-                follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
-                ..note
-            });
-            ranked.extend(lost.map(|note| (earlier_logs.saturating_mul(2), note)));
+            let lost_note =
+                ParsedNote::new(name, receipt.entry(), Some(index)).map(|note| ParsedNote {
+                    follows_recovered_copy: receipt.lost_in_recovery().is_some(),
+                    follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
+                    ..note
+                });
+            ranked_notes.extend(lost_note.map(|note| (earlier_logs.saturating_mul(2), note)));
         }
         let first_receipt = indexes.first().copied().unwrap_or(u64::MAX);
         for (rank, log) in (1..).step_by(2).zip(&logs) {
@@ -101,12 +102,12 @@ impl HandedIn {
                 } else {
                     rank
                 };
-                let lost = ParsedNote::new(name, entry, Some(index));
-                let lost = lost.filter(|it| !is_canary(&it.leaf, election));
-                ranked.extend(lost.map(|note| (rank, note)));
+                let lost_note = ParsedNote::new(name, entry, Some(index));
+                let lost_note = lost_note.filter(|it| !is_canary(&it.leaf, election));
+                ranked_notes.extend(lost_note.map(|note| (rank, note)));
             }
         }
-        ranked.sort_by_key(|(rank, note)| (*rank, note.old_index));
+        ranked_notes.sort_by_key(|(rank, note)| (*rank, note.old_index));
         let waiting = waiting_notes(&self.receipts)?.into_iter();
         let waiting = waiting.filter_map(|(file, note)| {
             ParsedNote::new(format!("`{}`", file.display()), note.bytes(), None)
@@ -114,9 +115,14 @@ impl HandedIn {
         // One outbox may serve several elections.
         let genesis = Some(*election.genesis());
         let waiting = waiting.filter(|it| it.leaf.header().is_some_and(|it| it.genesis == genesis));
-        let mut seen = HashSet::new();
-        let all = ranked.into_iter().map(|(_, note)| note).chain(waiting);
-        Ok(all.filter(|it| seen.insert(it.note.leaf_hash())).collect())
+        let mut note_hashes = HashSet::new();
+        let all = ranked_notes
+            .into_iter()
+            .map(|(_, note)| note)
+            .chain(waiting);
+        Ok(all
+            .filter(|it| note_hashes.insert(it.note.leaf_hash()))
+            .collect())
     }
 }
 
@@ -138,9 +144,10 @@ impl ParsedNote {
 impl<'p> OtherLog<'p> {
     fn read(folder: &'p Path, election: &Election) -> CliResult<Self> {
         let leaves = read_leaves(folder)?;
-        let signed = Folder::at(folder).checkpoint().ok().flatten();
-        let signed = signed.filter(|it| it.checkpoint().root == root_of(&leaves));
-        let Some(endorsement) = signed.and_then(|it| verify_checkpoint(&it, election).ok()) else {
+        let checkpoint = Folder::at(folder).checkpoint().ok().flatten();
+        let checkpoint = checkpoint.filter(|it| it.checkpoint().root == root_of(&leaves));
+        let Some(endorsement) = checkpoint.and_then(|it| verify_checkpoint(&it, election).ok())
+        else {
             let what = format!("`{}` is no cosigned log of this election", folder.display());
             let advice = "`tally log verify --from DIR` names the cause";
             return Err(CliError::invalid(what).advise(advice));

@@ -32,11 +32,12 @@ pub struct RebuiltLog {
     pub gaps: Vec<u64>,
 }
 
-/// Writes the longest copy that these receipts prove into the new folder `out`. `beginning` has the first manifest.
+/// Writes the longest copy that these receipts prove into the new folder `output_folder`.
+/// `beginning` has the first manifest.
 pub fn rebuild(
     beginning: &LogCopy,
     receipt_paths: &[PathBuf],
-    out: &Path,
+    output_folder: &Path,
     narrator: impl Narrator,
 ) -> CliResult<RebuiltLog> {
     let mut receipts = read_receipts(receipt_paths, &beginning.election, narrator)?;
@@ -54,16 +55,16 @@ pub fn rebuild(
         .map_while(|it| entries.get(&it).copied())
         .collect();
     let (signed, tree) = longest_tree(&prefix, &receipts)?;
-    file_io::write_folder(out, Access::Everyone, |hidden| {
-        let folder = Folder::at(hidden);
-        write_log(&folder, &prefix, &tree, signed).or_unwritable(out)?;
-        let archive = Archive::open(folder).or_unwritable(out)?;
+    file_io::write_folder(output_folder, Access::Everyone, |temporary_folder| {
+        let folder = Folder::at(temporary_folder);
+        write_log(&folder, &prefix, &tree, signed).or_unwritable(output_folder)?;
+        let archive = Archive::open(folder).or_unwritable(output_folder)?;
         let written = archive.write_bundle(&beginning.bundle, &beginning.election);
-        written.or_unwritable(out)
+        written.or_unwritable(output_folder)
     })?;
     let gaps = (0..newest.size.get()).filter(|it| !entries.contains_key(it));
     Ok(RebuiltLog {
-        folder: out.display().to_string(),
+        folder: output_folder.display().to_string(),
         origin: signed.checkpoint().origin.to_string(),
         leaves: signed.checkpoint().size.get(),
         root: signed.checkpoint().root.to_hex(),

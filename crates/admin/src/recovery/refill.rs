@@ -16,7 +16,7 @@ use serde::Serialize;
 use tlog::SignedNote;
 
 use super::GAP_ADVICE;
-use super::lost_notes::{HandedIn, ParsedNote, certifies, is_canary};
+use super::lost_notes::{ParsedNote, SurvivingData, certifies, is_canary};
 use crate::auditor::log::fetch::fetch_log;
 
 /// The cluster before the first note is sent again.
@@ -30,7 +30,7 @@ pub struct Refill {
 
 /// What a refill has done, and one line for each note that people must look at.
 #[derive(Debug, Default, Serialize)]
-pub struct Refilled {
+pub struct RefillSummary {
     pub sent: usize,
     /// How many of them the log lacked until now.
     pub recorded: usize,
@@ -72,28 +72,29 @@ impl Refill {
         })
     }
 
-    /// Sends the lost notes in their order, and saves the new receipts in `out`. `name` names a note for the reader.
+    /// Sends the lost notes in their order, and saves the new receipts in `output_folder`.
+    /// `name` names a note for the reader.
     pub async fn run(
         &self,
         bundle: &Bundle,
-        handed_in: &HandedIn,
-        out: &Path,
+        surviving_data: &SurvivingData,
+        output_folder: &Path,
         narrator: impl Narrator,
         name: impl Fn(&ParsedNote) -> String,
-    ) -> CliResult<Refilled> {
+    ) -> CliResult<RefillSummary> {
         let election = self.client.election();
         let log = self.log.as_deref().unwrap_or_default();
         let notes =
-            handed_in.read_notes(bundle, election, log, recovered_size(election), narrator)?;
-        self.send(notes, out, name).await
+            surviving_data.read_notes(bundle, election, log, recovered_size(election), narrator)?;
+        self.send(notes, output_folder, name).await
     }
 
     pub(super) async fn send(
         &self,
         notes: Vec<ParsedNote>,
-        out: &Path,
+        output_folder: &Path,
         name: impl Fn(&ParsedNote) -> String,
-    ) -> CliResult<Refilled> {
+    ) -> CliResult<RefillSummary> {
         let connections = self.client.connections();
         let election = self.client.election();
         let log = self.log.as_deref();
@@ -105,42 +106,44 @@ impl Refill {
             late_units: None,
         };
         let in_log: HashSet<&[u8]> = log.into_iter().flatten().map(Vec::as_slice).collect();
-        let mut refilled = Refilled::default();
+        let mut summary = RefillSummary::default();
         for lost in notes {
             match triage.decide(&lost).await {
                 Ok(Decision::Done) => {}
-                Ok(Decision::SignAgain) => refilled.sign_again.push(name(&lost)),
-                Ok(Decision::KeepBack) => refilled.after_certification.push(name(&lost)),
-                Ok(Decision::Send) => match resend(&self.client, &lost.note, &in_log, out).await? {
-                    Resent::Receipted(effect) => {
-                        refilled.add(&lost, effect, newer.as_deref(), election, &name);
+                Ok(Decision::SignAgain) => summary.sign_again.push(name(&lost)),
+                Ok(Decision::KeepBack) => summary.after_certification.push(name(&lost)),
+                Ok(Decision::Send) => {
+                    match resend(&self.client, &lost.note, &in_log, output_folder).await? {
+                        Resent::Receipted(effect) => {
+                            summary.add(&lost, effect, newer.as_deref(), election, &name);
+                        }
+                        Resent::Refused(why) => {
+                            summary.not_sent.push(format!("{}: {why}", name(&lost)));
+                        }
+                        Resent::Unanswered => summary.stop_at(&name(&lost), "no receipt in time"),
                     }
-                    Resent::Refused(why) => {
-                        refilled.not_sent.push(format!("{}: {why}", name(&lost)));
-                    }
-                    Resent::Unanswered => refilled.stop_at(&name(&lost), "no receipt in time"),
-                },
-                Err(error) => refilled.stop_at(&name(&lost), &error.to_string()),
+                }
+                Err(error) => summary.stop_at(&name(&lost), &error.to_string()),
             }
             // What becomes of the later notes depends on this one.
-            if refilled.has_stopped {
+            if summary.has_stopped {
                 break;
             }
         }
         if self.was_certified {
             match fetch_certification(connections).await {
-                Ok(now) => refilled.changes_certified = now != Certification::Certified,
+                Ok(now) => summary.changes_certified = now != Certification::Certified,
                 Err(error) => {
                     let line = format!("whether the certified results have changed: {error}");
-                    refilled.not_checked.push(line);
+                    summary.not_checked.push(line);
                 }
             }
         }
-        Ok(refilled)
+        Ok(summary)
     }
 }
 
-impl Refilled {
+impl RefillSummary {
     /// Whether people have nothing to look at.
     pub fn is_complete(&self) -> bool {
         self.sections().iter().all(|(_, list)| list.is_empty()) && !self.changes_certified
@@ -195,43 +198,44 @@ impl Refilled {
     /// `newer` is `None` if the log cannot be read.
     fn add(
         &mut self,
-        lost: &ParsedNote,
+        lost_note: &ParsedNote,
         effect: Effect,
         newer: Option<&[ParsedNote]>,
         election: &Election,
         name: impl Fn(&ParsedNote) -> String,
     ) {
         let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
-        let adds_to_sent = is_new || lost.follows_recovered_copy || lost.old_index.is_none();
+        let adds_to_sent =
+            is_new || lost_note.follows_recovered_copy || lost_note.old_index.is_none();
         self.sent = self.sent.saturating_add(adds_to_sent.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
-            let after_gap = lost.old_index.filter(|_| lost.follows_gap);
+            let after_gap = lost_note.old_index.filter(|_| lost_note.follows_gap);
             self.gap_before = self.gap_before.max(after_gap);
         }
-        if !is_new || is_canary(&lost.leaf, election) {
+        if !is_new || is_canary(&lost_note.leaf, election) {
             return;
         }
-        let lost_name = name(lost);
+        let lost_name = name(lost_note);
         let has_safeguards = election.latest().rules().has_safeguards();
-        if effect == Effect::Corrected && lost.follows_gap && has_safeguards {
+        if effect == Effect::Corrected && lost_note.follows_gap && has_safeguards {
             self.corrections.push(lost_name.clone());
         }
         let mut new_notes = newer.into_iter().flatten();
-        let is_contested =
-            !lost.follows_recovered_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
+        let is_contested = !lost_note.follows_recovered_copy
+            || new_notes.any(|it| it.leaf.unit() == lost_note.leaf.unit());
         if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
             self.rivals.push(lost_name.clone());
         }
         let can_block =
-            matches!(lost.leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(&lost.leaf);
+            matches!(lost_note.leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(&lost_note.leaf);
         if newer.is_none() && can_block {
             self.not_blocked.push(format!(
                 "not checked for {lost_name}: no node sends the log; under an embargo give --read-key"
             ));
         }
         for new in newer.into_iter().flatten() {
-            if would_block(&lost.leaf, new, election) {
+            if would_block(&lost_note.leaf, new, election) {
                 let line = format!("{}; stopped by {lost_name}", name(new));
                 self.not_blocked.push(line);
             }
@@ -239,7 +243,7 @@ impl Refilled {
     }
 }
 
-impl fmt::Display for Refilled {
+impl fmt::Display for RefillSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let recorded = self.recorded;
         let mut lines = vec![format!("lost entries that were recorded now: {recorded}")];
@@ -268,8 +272,9 @@ async fn fetch_certification(
     connections: &Connections,
 ) -> Result<Certification, connection::Error> {
     let read = |effect: v1::ActEffect| {
-        let known = Certification::parse(&effect.before.unwrap_or_default().certification);
-        known.ok_or_else(|| NodeFailure::Misbehaved("an answer without the state".to_owned()))
+        let certification = Certification::parse(&effect.before.unwrap_or_default().certification);
+        certification
+            .ok_or_else(|| NodeFailure::Misbehaved("an answer without the state".to_owned()))
     };
     let request = v1::GetEffectRequest::default();
     Ok(connections.ask_any_that(&request, read).await?.1)
@@ -278,19 +283,19 @@ async fn fetch_certification(
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
 fn recovered_size(election: &Election) -> usize {
     let mut versions = election.versions().iter().rev();
-    let recovered = versions.find_map(|it| it.manifest().recovered_prefix.as_ref());
-    recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
+    let recovered_prefix = versions.find_map(|it| it.manifest().recovered_prefix.as_ref());
+    recovered_prefix.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
-fn newer_notes(log: &[Vec<u8>], lost: &[ParsedNote], election: &Election) -> Vec<ParsedNote> {
+fn newer_notes(log: &[Vec<u8>], lost_notes: &[ParsedNote], election: &Election) -> Vec<ParsedNote> {
     let start = match recovered_size(election) {
-        0 => lost.iter().filter_map(|it| it.old_index).min(),
+        0 => lost_notes.iter().filter_map(|it| it.old_index).min(),
         recovered_len => u64::try_from(recovered_len).ok(),
     };
-    let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
+    let lost_notes: HashSet<&[u8]> = lost_notes.iter().map(|it| it.note.bytes()).collect();
     let newer = (0..).zip(log).filter(|(index, entry)| {
-        start.is_some_and(|start| *index >= start) && !lost.contains(entry.as_slice())
+        start.is_some_and(|start| *index >= start) && !lost_notes.contains(entry.as_slice())
     });
     let note = |(index, entry): (u64, &Vec<u8>)| {
         ParsedNote::new(format!("leaf {index}"), entry, Some(index))
@@ -318,33 +323,34 @@ struct Triage<'c> {
 }
 
 impl Triage<'_> {
-    async fn decide(&mut self, lost: &ParsedNote) -> Result<Decision, connection::Error> {
-        let leaf = &lost.leaf;
-        let decision =
-            if lost.old_index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
-                Decision::SignAgain
-            } else if certifies(leaf) {
-                let certification = fetch_certification(self.connections).await?;
-                if self.is_certified_again && certification == Certification::Certified {
-                    return Ok(Decision::Done);
-                }
-                if self.has_safeguards && certification == Certification::Uncertified {
-                    self.late_units.get_or_insert_default();
-                }
-                Decision::SignAgain
-            } else if matches!(leaf, Leaf::Publish(_)) {
-                let night = self.connections.night_state().await?;
-                if night.published > 0 && night.published == night.reported {
-                    return Ok(Decision::Done);
-                }
-                Decision::SignAgain
-            } else if self.is_late(leaf) {
-                Decision::KeepBack
-            } else {
-                return Ok(Decision::Send);
-            };
+    async fn decide(&mut self, lost_note: &ParsedNote) -> Result<Decision, connection::Error> {
+        let leaf = &lost_note.leaf;
+        let decision = if lost_note.old_index.is_none()
+            && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_))
+        {
+            Decision::SignAgain
+        } else if certifies(leaf) {
+            let certification = fetch_certification(self.connections).await?;
+            if self.is_certified_again && certification == Certification::Certified {
+                return Ok(Decision::Done);
+            }
+            if self.has_safeguards && certification == Certification::Uncertified {
+                self.late_units.get_or_insert_default();
+            }
+            Decision::SignAgain
+        } else if matches!(leaf, Leaf::Publish(_)) {
+            let night = self.connections.night_state().await?;
+            if night.published > 0 && night.published == night.reported {
+                return Ok(Decision::Done);
+            }
+            Decision::SignAgain
+        } else if self.is_late(leaf) {
+            Decision::KeepBack
+        } else {
+            return Ok(Decision::Send);
+        };
         // The note may be in the log all the same. An embargo may hide that, and then the note is listed.
-        match self.connections.effect_of(lost.note.text()).await {
+        match self.connections.effect_of(lost_note.note.text()).await {
             Ok(effect) if effect.recorded => Ok(Decision::Done),
             Err(error) if error.embargo_notice().is_none() => Err(error),
             Ok(_) | Err(_) => Ok(decision),
@@ -379,20 +385,20 @@ async fn resend(
     client: &Client,
     note: &SignedNote,
     in_log: &HashSet<&[u8]>,
-    out: &Path,
+    output_folder: &Path,
 ) -> CliResult<Resent> {
     let is_new = !in_log.contains(note.bytes());
     let client = client.clone().sending_new_notes(is_new);
     match client.submit_signed(note).await {
-        Delivery::Receipted(receipted) => {
-            let file = out.join(format!("{}.receipt", receipted.receipt.code()));
-            file_io::replace(&file, &receipted.receipt.to_bytes())?;
+        Delivery::Receipted(delivery_receipt) => {
+            let file = output_folder.join(format!("{}.receipt", delivery_receipt.receipt.code()));
+            file_io::replace(&file, &delivery_receipt.receipt.to_bytes())?;
             // If an attempt without an answer has recorded a report that is not current, people must look at it.
-            let is_own_retry = is_new && receipted.attempts > 1;
-            if is_own_retry && receipted.effect == Effect::AlreadyRecorded {
+            let is_own_retry = is_new && delivery_receipt.attempts > 1;
+            if is_own_retry && delivery_receipt.effect == Effect::AlreadyRecorded {
                 return Ok(Resent::Receipted(Effect::Rival));
             }
-            Ok(Resent::Receipted(receipted.effect))
+            Ok(Resent::Receipted(delivery_receipt.effect))
         }
         Delivery::Refused { refusal, .. } => Ok(Resent::Refused(refusal.message)),
         Delivery::NotYet(_) => Ok(Resent::Unanswered),
@@ -473,16 +479,16 @@ mod tests {
             let note = fixture.submission(report);
             ParsedNote::new(format!("report {index}"), note.bytes(), Some(index))
         });
-        let out = tempfile::tempdir().unwrap();
+        let output_folder = tempfile::tempdir().unwrap();
         let name = |note: &ParsedNote| note.source_name.clone();
 
-        let sending = refill.send(notes.collect(), out.path(), name);
-        let refilled = Box::pin(sending).await.unwrap();
+        let sending = refill.send(notes.collect(), output_folder.path(), name);
+        let summary = Box::pin(sending).await.unwrap();
 
         let expected = "report 1, and all after it: no receipt in time";
-        assert_eq!(refilled.not_checked, [expected]);
-        assert!(refilled.not_sent.is_empty() && !refilled.is_complete());
-        let failure = refilled.expect_all_answered().unwrap_err();
+        assert_eq!(summary.not_checked, [expected]);
+        assert!(summary.not_sent.is_empty() && !summary.is_complete());
+        let failure = summary.expect_all_answered().unwrap_err();
         assert_eq!(failure.exit, Exit::NoAnswer);
     }
 }

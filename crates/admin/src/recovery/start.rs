@@ -13,7 +13,7 @@ use receipt::Fingerprint;
 use serde::Serialize;
 use tlog::SignerKey;
 
-use super::{HandedIn, LogCopy, ParsedNote, Refill, Refilled, describe};
+use super::{LogCopy, ParsedNote, Refill, RefillSummary, SurvivingData, describe};
 use crate::cluster::{self, ClusterStart};
 use crate::desks::images_of;
 
@@ -28,7 +28,7 @@ pub struct Recovered {
     pub photographs: usize,
     /// The lost amendments that are in force again.
     pub amendments: usize,
-    pub refill: Refilled,
+    pub refill: RefillSummary,
     #[serde(skip)]
     pub publication: Publication,
     /// The photographs that the recovered log names; `None` if no node has sent it.
@@ -50,13 +50,13 @@ pub enum Publication {
 }
 
 /// Recovers the log, with an administrator's key. The nodes take only the lost notes until each has got an answer. The
-/// new receipts are saved in `out`. `name` names a note for the reader.
+/// new receipts are saved in `output_folder`. `name` names a note for the reader.
 pub async fn start(
     copy: &LogCopy,
     connections: &Connections,
     key: &SignerKey,
-    handed_in: &HandedIn,
-    out: &Path,
+    surviving_data: &SurvivingData,
+    output_folder: &Path,
     narrator: impl Narrator,
     name: impl Fn(&ParsedNote) -> String,
 ) -> CliResult<Recovered> {
@@ -64,8 +64,8 @@ pub async fn start(
     let election = &*copy.election;
     let leaves = &copy.leaves;
     let manifest = copy.signed_version()?;
-    let notes = handed_in.read_notes(bundle, election, leaves, leaves.len(), narrator)?;
-    file_io::make_folder(out)?;
+    let notes = surviving_data.read_notes(bundle, election, leaves, leaves.len(), narrator)?;
+    file_io::make_folder(output_folder)?;
     let nodes = ClusterStart {
         connections,
         bundle,
@@ -85,10 +85,10 @@ pub async fn start(
     let refill = Refill::begin(Client::new(connections.clone(), Arc::new(newest))).await;
     let what = "cannot check whether the results are certified";
     let refill = refill.or_fail(Exit::NoAnswer, what).advise(RUN_AGAIN)?;
-    let refilled = refill.send(notes, out, name).await?;
+    let summary = refill.send(notes, output_folder, name).await?;
     // The next run finds the recorded notes in the log, so only this run can say what people must check about them.
-    let with_findings = |failure: CliError| failure.why(refilled.to_string());
-    refilled.expect_all_answered().map_err(with_findings)?;
+    let with_findings = |failure: CliError| failure.why(summary.to_string());
+    summary.expect_all_answered().map_err(with_findings)?;
     // An empty list lifts the restriction.
     check(nodes.accept_only(manifest, &[], &clock).await).map_err(with_findings)?;
     Ok(Recovered {
@@ -96,7 +96,7 @@ pub async fn start(
         leaves: leaves.len(),
         nodes: manifest.nodes.len(),
         photographs: images_of(leaves).len(),
-        refill: refilled,
+        refill: summary,
         amendments: count_amendments(copy, connections, narrator).await,
         publication: match connections.night_state().await {
             Ok(state) if state.published == 0 && !state.shows_reports => Publication::Nothing,

@@ -135,26 +135,28 @@ enum Terminator {
 /// one.
 fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Value<'t>)> {
     let split = |text: &'t str, terminator| {
-        let between = after.get(..after.len().saturating_sub(text.len()))?;
-        Some((between, Value { text, terminator }))
+        let gap = after.get(..after.len().saturating_sub(text.len()))?;
+        Some((gap, Value { text, terminator }))
     };
-    let spaced = after.trim_start_matches([' ', '\t']);
-    if SCHEMES.contains(&name) && spaced.len() < after.len() {
-        return split(spaced, Terminator::Word);
+    let after_spaces = after.trim_start_matches([' ', '\t']);
+    if SCHEMES.contains(&name) && after_spaces.len() < after.len() {
+        return split(after_spaces, Terminator::Word);
     }
     if !is_secret(name) {
         return None;
     }
-    let unquoted = after.strip_prefix(quote).filter(|_| !quote.is_empty());
-    let separator = unquoted.unwrap_or(after).trim_start_matches([' ', '\t']);
+    let after_quote = after.strip_prefix(quote).filter(|_| !quote.is_empty());
+    let separator = after_quote.unwrap_or(after).trim_start_matches([' ', '\t']);
     let value = separator
         .strip_prefix(['=', ':'])
         .filter(|value| !value.starts_with([':', '=']));
     let Some(value) = value else {
         // `--password hunter2`, `PIN 4711`
-        let digits = spaced.bytes().take_while(u8::is_ascii_digit).count();
-        let has_value = spaced.len() < after.len() && (name.starts_with("--") || digits >= 4);
-        return has_value.then(|| split(spaced, Terminator::Word)).flatten();
+        let digits = after_spaces.bytes().take_while(u8::is_ascii_digit).count();
+        let has_value = after_spaces.len() < after.len() && (name.starts_with("--") || digits >= 4);
+        return has_value
+            .then(|| split(after_spaces, Terminator::Word))
+            .flatten();
     };
     let value = value.trim_start_matches([' ', '\t']);
     let unescaped = value.trim_start_matches('\\');
@@ -163,7 +165,7 @@ fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, 
         let escapes = value.len().saturating_sub(unescaped.len());
         return split(text, Terminator::Quote(quote_char, escapes));
     }
-    match unquoted {
+    match after_quote {
         Some(_) => split(value, Terminator::Element),
         None => split(value, Terminator::Line),
     }

@@ -79,15 +79,16 @@ impl<'a> Shares<'a> {
     /// furthest below, until the sum is right.
     pub(super) fn correct_total(mut self) -> Award {
         let to_award = self.to_award;
-        let mut awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
-        if awarded != to_award {
-            self.log.add(|| award_steps::wrong_sum(awarded, to_award));
+        let mut awarded_total = Delegates::sum(self.rows.iter().map(|row| row.delegates));
+        if awarded_total != to_award {
+            self.log
+                .add(|| award_steps::wrong_sum(awarded_total, to_award));
         }
         loop {
-            let (direction, gap) = match awarded.cmp(&to_award) {
+            let (direction, gap) = match awarded_total.cmp(&to_award) {
                 Ordering::Equal => return self.into_settled(),
-                Ordering::Greater => (Direction::Take, awarded.checked_sub(to_award)),
-                Ordering::Less => (Direction::Give, to_award.checked_sub(awarded)),
+                Ordering::Greater => (Direction::Take, awarded_total.checked_sub(to_award)),
+                Ordering::Less => (Direction::Give, to_award.checked_sub(awarded_total)),
             };
             let gap = gap.unwrap_or_default().get();
             let Some((claim, count)) = self.strongest_claim(direction) else {
@@ -99,7 +100,7 @@ impl<'a> Shares<'a> {
                 return self.into_tie(direction, claim, gap);
             }
             self.apply_step(direction, claim);
-            awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
+            awarded_total = Delegates::sum(self.rows.iter().map(|row| row.delegates));
         }
     }
 
@@ -145,8 +146,8 @@ impl<'a> Shares<'a> {
 
     fn into_tie(self, direction: Direction, claim: i128, prizes: u64) -> Award {
         let has_claim = |row: &&ShareRow<'_>| row.claim(direction, self.attendees) == Some(claim);
-        let tied = self.rows.iter().filter(has_claim);
-        let groups = tied.map(|row| row.group.clone()).collect();
+        let tied_rows = self.rows.iter().filter(has_claim);
+        let groups = tied_rows.map(|row| row.group.clone()).collect();
         let so_far = Self::by_group(self.rows);
         TieToBreak::open_award(direction.kind(), groups, prizes, so_far, self.log)
     }

@@ -27,19 +27,20 @@ impl SheetFacts<'_> {
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
-    pub(super) fn check_distribution(&self, needed: People, findings: &mut Vec<Finding>) {
+    pub(super) fn check_distribution(&self, needed_people: People, findings: &mut Vec<Finding>) {
         let before = findings.len();
-        let viable = count_viable(&self.rows, needed, |row| row.final_size);
+        let viable = count_viable(&self.rows, needed_people, |row| row.final_size);
         for row in &self.rows {
             let mut report = |code| {
                 let cells = award_cells(row.group);
                 let size = row.final_size;
                 let count = row.reported;
-                let detail = alloc::format!("final {size}, needed {needed}, {count} delegates");
+                let detail =
+                    alloc::format!("final {size}, needed {needed_people}, {count} delegates");
                 findings.push(Finding::new(code, cells, detail));
             };
             let has_delegate = row.reported > Delegates::ZERO;
-            if has_delegate && row.final_size < needed {
+            if has_delegate && row.final_size < needed_people {
                 report(FindingCode::NonviableAwarded);
                 // If no group reached the threshold, its rounding is not the cause.
                 if viable > 0 && self.is_one_short(row.final_size) {
@@ -49,12 +50,12 @@ impl SheetFacts<'_> {
                     report(FindingCode::AwardWithoutVotes);
                 }
             }
-            if viable <= self.seats.get() && row.final_size >= needed && !has_delegate {
+            if viable <= self.seats.get() && row.final_size >= needed_people && !has_delegate {
                 report(FindingCode::ViableUnrewarded);
             }
         }
         let are_groups_right = findings.len() == before;
-        self.check_inversions(needed, findings);
+        self.check_inversions(needed_people, findings);
         if self.computed_award.permits(&self.counts.reported_delegates) {
             return;
         }
@@ -81,13 +82,17 @@ impl SheetFacts<'_> {
     }
 
     /// A larger viable group has fewer delegates than a smaller viable one. No game of chance can lead to this.
-    fn check_inversions(&self, needed: People, findings: &mut Vec<Finding>) {
-        let viable = || self.rows.iter().filter(move |row| row.final_size >= needed);
+    fn check_inversions(&self, needed_people: People, findings: &mut Vec<Finding>) {
+        let viable = || {
+            self.rows
+                .iter()
+                .filter(move |row| row.final_size >= needed_people)
+        };
         for larger in viable() {
-            let favoured = |row: &&Row<'_>| {
+            let is_favoured = |row: &&Row<'_>| {
                 row.final_size < larger.final_size && row.reported > larger.reported
             };
-            let Some(smaller) = viable().find(favoured) else {
+            let Some(smaller) = viable().find(is_favoured) else {
                 continue;
             };
             let mut cells = award_cells(larger.group);
@@ -107,7 +112,7 @@ impl SheetFacts<'_> {
 
     /// The reported award and that of the rules, as text.
     fn award_diff(&self) -> String {
-        let reported = format_counts(self.counts.reported_delegates.iter());
+        let reported_text = format_counts(self.counts.reported_delegates.iter());
         let describe = |awards: &BTreeMap<GroupId, Delegates>| {
             format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };
@@ -123,7 +128,7 @@ impl SheetFacts<'_> {
             Award::OneDelegate { .. } => String::from("one delegate by the whole room"),
             Award::NobodyViable { .. } | Award::NoAttendees => String::from("none"),
         };
-        alloc::format!("reported {reported}; by the rules {expected}")
+        alloc::format!("reported {reported_text}; by the rules {expected}")
     }
 
     /// R8: the room decides, so a delegate for another group than the largest is only a warning.

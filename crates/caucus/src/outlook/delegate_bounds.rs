@@ -22,7 +22,8 @@ pub(super) fn can_change(
     open: &[&OpenUnit<'_>],
 ) -> bool {
     let open: Vec<_> = open.iter().filter(|it| it.has_effect()).collect();
-    let Some(mut fixed) = Apportionment::new(rules, results).filter(|_| !open.is_empty()) else {
+    let Some(mut fixed_votes) = Apportionment::new(rules, results).filter(|_| !open.is_empty())
+    else {
         return false;
     };
     // A satellite changes the worth of its whole pool.
@@ -47,30 +48,30 @@ pub(super) fn can_change(
     };
     for unit in &open {
         let at_risk = by_group(&|index| worth(unit, unit.max_loss(index)));
-        fixed.remove(roster.district_of(rules, unit.unit), &at_risk);
+        fixed_votes.remove(roster.district_of(rules, unit.unit), &at_risk);
     }
     let cases_in = |district: Option<&DistrictId>, votes: &Votes| {
         let is_in_area = |unit| district.is_none() || roster.district_of(rules, unit) == district;
         let units = open.iter().filter(|it| is_in_area(it.unit));
-        let claimed = units.clone().filter(|it| it.max_votes() == Some(0));
+        let claimed_units = units.clone().filter(|it| it.max_votes() == Some(0));
         let gains = by_group(&|index| {
-            claimed
+            claimed_units
                 .clone()
                 .map(|it| worth(it, it.max_gain(index)))
                 .sum()
         });
-        let free = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
-        extreme_cases(votes, &gains, &free.sum())
+        let free_votes = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
+        extreme_cases(votes, &gains, &free_votes.sum())
     };
-    let rule = &fixed.rule;
-    let statewide = cases_in(None, &fixed.statewide);
+    let rule = &fixed_votes.rule;
+    let statewide = cases_in(None, &fixed_votes.statewide);
     let winners: BTreeSet<Option<&GroupId>> =
         statewide.iter().map(|votes| rule.winner(votes)).collect();
     if winners.iter().any(Option::is_some) {
         return winners.len() > 1;
     }
     let mut districts = rule.districts.iter();
-    districts.any(|(id, seats)| match fixed.districts.get(id) {
+    districts.any(|(id, seats)| match fixed_votes.districts.get(id) {
         Some(votes) => outcomes_differ(rule, &cases_in(Some(id), votes), *seats),
         None => outcomes_differ(rule, &statewide, *seats),
     }) || [rule.at_large, rule.party_leaders]
@@ -78,20 +79,24 @@ pub(super) fn can_change(
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
-// Each line can gain its entry in `gains`, and one line the `free` votes too.
-fn extreme_cases(fixed: &Votes, gains: &Votes, free: &Score) -> BTreeSet<Votes> {
-    let claimed = gains.iter().filter(|(_, it)| **it > Score::zero());
-    let mut base_cases = BTreeSet::from([fixed.clone()]);
-    for lowest_line in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
-        let others = claimed.clone().filter(|(id, _)| Some(*id) != lowest_line);
-        base_cases.insert(others.fold(fixed.clone(), |votes, (id, it)| with_gain(votes, id, it)));
+// Each line can gain its entry in `gains`, and one line the `free_votes` too.
+fn extreme_cases(fixed_votes: &Votes, gains: &Votes, free_votes: &Score) -> BTreeSet<Votes> {
+    let gaining_groups = gains.iter().filter(|(_, it)| **it > Score::zero());
+    let mut base_cases = BTreeSet::from([fixed_votes.clone()]);
+    for lowest_line in gaining_groups.clone().map(|(id, _)| Some(id)).chain([None]) {
+        let others = gaining_groups
+            .clone()
+            .filter(|(id, _)| Some(*id) != lowest_line);
+        base_cases.insert(others.fold(fixed_votes.clone(), |votes, (id, it)| {
+            with_gain(votes, id, it)
+        }));
     }
     let mut cases = base_cases.clone();
-    for (id, least) in fixed {
-        let most = least.plus(&gains.get(id).cloned().unwrap_or_default());
+    for (id, least) in fixed_votes {
+        let most_votes = least.plus(&gains.get(id).cloned().unwrap_or_default());
         for mut votes in base_cases.iter().cloned() {
-            votes.insert(id.clone(), most.clone());
-            cases.extend([with_gain(votes.clone(), id, free), votes]);
+            votes.insert(id.clone(), most_votes.clone());
+            cases.extend([with_gain(votes.clone(), id, free_votes), votes]);
         }
     }
     cases
@@ -106,8 +111,8 @@ fn with_gain(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
 fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: Delegates) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
         let allocation = rule.allocate(votes, seats);
-        let qualified = rule.qualified(votes);
-        let groups = || qualified.iter().map(|(group, _)| *group);
+        let qualified_votes = rule.qualified(votes);
+        let groups = || qualified_votes.iter().map(|(group, _)| *group);
         let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
         let is_ordered = rule.rounding == DelegateRounding::UpFromTop;
         let order: Vec<&GroupId> = groups()

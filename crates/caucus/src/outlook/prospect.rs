@@ -122,8 +122,8 @@ impl OutlookInput<'_> {
     /// The candidates with and without a seat whose order is least safe. A question with a threshold has none.
     fn closest_pair<'r>(&self, ranking: &'r Ranking) -> Option<(&'r Line, &'r Line)> {
         let seats = usize::from(self.rules.method().seats());
-        let (seated, trailing) = ranking.candidates().split_at_checked(seats)?;
-        let pairs = seated.iter().filter(|_| ranking.yes_line().is_none());
+        let (seated_lines, trailing) = ranking.candidates().split_at_checked(seats)?;
+        let pairs = seated_lines.iter().filter(|_| ranking.yes_line().is_none());
         let pairs = pairs.flat_map(|ahead| trailing.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
             let open = self.swing(&OutlookArea::Statewide, ahead, behind);

@@ -33,9 +33,9 @@ pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenU
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let needed = [0, 1].map(|side| {
-        let claimed = open.iter().filter_map(|unit| unit.base_range.get(side));
-        let base = claimed.fold(base, |base, it| base.with(*it));
+    let needed_range = [0, 1].map(|side| {
+        let open_bases = open.iter().filter_map(|unit| unit.base_range.get(side));
+        let base = open_bases.fold(base, |base, it| base.with(*it));
         let threshold = ranking.method().threshold();
         threshold.map_or(1, |it| {
             it.votes_needed(base.net().saturating_add(max_votes))
@@ -45,7 +45,7 @@ pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenU
         ranking,
         open,
         max_votes,
-        needed,
+        needed: needed_range,
     };
     !ranking.doubtful_units().is_empty() || !bounds.is_decided()
 }
@@ -76,12 +76,12 @@ impl VoteBounds<'_> {
             return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
         // A ballot's marks are shared among these lines, so the first gets them all.
-        let unnamed = self
+        let unnamed_lines = self
             .ranking
             .unnamed_lines()
             .zip([method.marks()].into_iter().chain(core::iter::repeat(0)));
-        let unnamed = unnamed.map(|(line, marks)| self.range(line, marks));
-        let (min_write_ins, max_write_ins) = unnamed.fold((0_u64, 0_u64), |sum, it| {
+        let unnamed_lines = unnamed_lines.map(|(line, marks)| self.range(line, marks));
+        let (min_write_ins, max_write_ins) = unnamed_lines.fold((0_u64, 0_u64), |sum, it| {
             (sum.0.saturating_add(it.0), sum.1.saturating_add(it.1))
         });
         let seats = usize::from(method.seats());

@@ -75,8 +75,9 @@ impl Roster {
     /// Whether a unit lies in the county with this id, or in that of the section with this id.
     pub fn is_in_county(&self, unit: &Unit, id: &CountyId) -> bool {
         let county_id = |id| self.county(id).map(|it| &it.id);
-        unit.section()
-            .is_some_and(|own| own == id || county_id(own) == county_id(id))
+        unit.section().is_some_and(|own_district| {
+            own_district == id || county_id(own_district) == county_id(id)
+        })
     }
 
     /// The county lines, ascending by id.
@@ -90,11 +91,11 @@ impl Roster {
 
     pub fn sections_of(&self, id: &CountyId) -> impl Iterator<Item = &County> {
         let county = self.county(id).map(|it| &it.id);
-        let own = self
+        let county_districts = self
             .counties
             .iter()
             .filter(move |(_, it)| Some(&it.id) == county);
-        own.filter_map(|(id, _)| self.section(id))
+        county_districts.filter_map(|(id, _)| self.section(id))
     }
 
     /// The district that a unit counts for: that of its county or its pool.

@@ -131,30 +131,30 @@ impl DelegateRule {
         let [takes_all, threshold] =
             [self.takes_all_share, self.threshold].map(|it| it.map(RequiredShare::in_words));
         let condition = threshold.map(|it| format!(" with {it} of the votes{location}"));
-        let who = condition.unwrap_or_default();
+        let condition_text = condition.unwrap_or_default();
         let proportion = "share them in proportion to their votes";
         let division = match self.rounding {
             DelegateRounding::LargestFraction => format!(
-                "{start} candidates{who} {proportion}. Each gets her whole delegates, and the largest fractions get the rest"
+                "{start} candidates{condition_text} {proportion}. Each gets her whole delegates, and the largest fractions get the rest"
             ),
             DelegateRounding::UpFromTop => format!(
-                "{start} candidates{who} {proportion}. Shares are rounded up, from first place down, until none is left"
+                "{start} candidates{condition_text} {proportion}. Shares are rounded up, from first place down, until none is left"
             ),
             DelegateRounding::MostVotesByPart if has_parts => format!(
-                "{start} candidate{who} who has the most votes in a part takes all its delegates"
+                "{start} candidate{condition_text} who has the most votes in a part takes all its delegates"
             ),
             DelegateRounding::MostVotes | DelegateRounding::MostVotesByPart => format!(
-                "{start} candidate{who} who has the most votes in the whole state takes all"
+                "{start} candidate{condition_text} who has the most votes in the whole state takes all"
             ),
         };
-        let lacks =
+        let lacks_threshold =
             |share: Option<RequiredShare>| share.is_none() && self.rounding.is_proportional();
         let sentences = [
             is_separate.then(|| "Each part is divided separately".into()),
             takes_all.map(|it| format!("A candidate with {it} of {owner} votes takes all")),
             Some(division),
-            lacks(self.threshold).then(|| "There is no threshold".into()),
-            lacks(self.takes_all_share).then(|| "No share of the votes takes all".into()),
+            lacks_threshold(self.threshold).then(|| "There is no threshold".into()),
+            lacks_threshold(self.takes_all_share).then(|| "No share of the votes takes all".into()),
         ];
         sentences.into_iter().flatten().collect()
     }

@@ -140,8 +140,8 @@ impl ElectionRules {
 
     fn with_settings(&self, change: impl Fn(&ContestRules, &mut ContestSettings)) -> Self {
         let mut outline = self.outline();
-        for (contest, changed) in self.parts().zip(&mut outline.contests) {
-            change(contest, &mut changed.settings);
+        for (contest, contest_outline) in self.parts().zip(&mut outline.contests) {
+            change(contest, &mut contest_outline.settings);
         }
         outline.build()
     }

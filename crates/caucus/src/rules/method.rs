@@ -124,7 +124,9 @@ impl fmt::Display for Method {
             match threshold.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),
-                Base::Room(column, Some(deducted)) => writeln!(f, "{column} - {deducted}"),
+                Base::Room(column, Some(deducted_column)) => {
+                    writeln!(f, "{column} - {deducted_column}")
+                }
             }?;
         }
         if self.is_partial {
@@ -170,12 +172,13 @@ impl RequiredShare {
 
     /// Whether `part` of `all`, as a percentage with these decimals, is on its own side of the threshold.
     fn rounds_to_same_side(self, places: u8, part: &Score, all: &Score) -> bool {
-        let printed = part.percent_of(all, places);
+        let percent_text = part.percent_of(all, places);
         if !self.is_reached(part, all) {
-            return printed != percent(self.share.numerator(), self.share.denominator(), places);
+            return percent_text
+                != percent(self.share.numerator(), self.share.denominator(), places);
         }
         let scale = 10_u64.saturating_pow(u32::from(places).saturating_add(2));
-        let digits = printed.and_then(|it| it.replace('.', "").parse::<u64>().ok());
+        let digits = percent_text.and_then(|it| it.replace('.', "").parse::<u64>().ok());
         digits.is_some_and(|it| it >= self.votes_needed(scale))
     }
 

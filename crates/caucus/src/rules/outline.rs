@@ -81,8 +81,8 @@ impl Outline {
         let contests: Vec<_> = contests
             .map(|it| Arc::new(build_contest(&template, it)))
             .collect();
-        if let Some(only) = contests.first().filter(|it| it.heading.is_none()) {
-            return ElectionRules(Contests::One(Arc::clone(only)));
+        if let Some(only_contest) = contests.first().filter(|it| it.heading.is_none()) {
+            return ElectionRules(Contests::One(Arc::clone(only_contest)));
         }
         let whole = combined_sheet(&template, contests);
         let sheets = self.sheets.into_iter().map(|(id, contests)| {

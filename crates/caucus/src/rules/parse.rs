@@ -183,12 +183,12 @@ fn read_contests(
     if form.is_explicit() {
         form::check_size(form, first_line, &groups)?;
     }
-    let only = ContestOutline {
+    let only_contest = ContestOutline {
         heading: None,
         settings,
         groups,
     };
-    Ok((alloc::vec![only], Vec::new()))
+    Ok((alloc::vec![only_contest], Vec::new()))
 }
 
 /// Reads a line that is only this word, if it comes next.

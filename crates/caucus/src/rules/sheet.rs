@@ -112,14 +112,15 @@ impl SheetRules {
     pub fn cells(&self) -> impl Iterator<Item = Cell> {
         let room = self.form.precinct_columns.iter();
         let room = room.map(|column| Cell::total(column.id));
-        let own = (!self.has_contests()).then(|| self.cells_of_groups());
+        let own_cells = (!self.has_contests()).then(|| self.cells_of_groups());
         let of_contests = self.contests.iter().flat_map(|part| {
             let numbers = part.per_contest_columns().iter();
             let numbers = numbers.map(|column| Cell::total(column.id));
             let cells = part.cells_of_groups().chain(numbers);
             cells.map(|cell| part.whole_cell(&cell))
         });
-        room.chain(own.into_iter().flatten()).chain(of_contests)
+        room.chain(own_cells.into_iter().flatten())
+            .chain(of_contests)
     }
 
     fn cells_of_groups(&self) -> impl Iterator<Item = Cell> {
@@ -176,8 +177,8 @@ impl SheetRules {
     /// Whether a cell of this sheet is a number of the room that all contests share.
     pub(super) fn is_shared(&self, cell: &Cell) -> bool {
         let room = self.form.precinct_columns.iter();
-        let mut shared = room.take(self.shared_column_count);
-        shared.any(|column| column.id == cell.column)
+        let mut shared_columns = room.take(self.shared_column_count);
+        shared_columns.any(|column| column.id == cell.column)
     }
 
     /// How delegates are awarded. `None` in a count.

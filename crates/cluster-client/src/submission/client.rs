@@ -99,10 +99,10 @@ impl Client {
             never = self.refresh_bundle(&bad_receipt) => match never {},
         };
         if let Some(earlier_attempts) = self.earlier_attempts
-            && let Delivery::Receipted(receipted) = &mut delivery
-            && receipted.attempts.saturating_add(earlier_attempts) > 1
+            && let Delivery::Receipted(delivery_receipt) = &mut delivery
+            && delivery_receipt.attempts.saturating_add(earlier_attempts) > 1
         {
-            receipted.effect = effect_after_retries(receipted);
+            delivery_receipt.effect = effect_after_retries(delivery_receipt);
         }
         delivery
     }
@@ -116,11 +116,13 @@ impl Client {
     async fn refresh_bundle(&self, bad_receipt: &Notify) -> Infallible {
         loop {
             bad_receipt.notified().await;
-            let known = self.newest();
-            if let Ok(Some((_, fetched))) = bundle::fetch_newer(&self.connections, &known).await {
+            let known_election = self.newest();
+            if let Ok(Some((_, newer_election))) =
+                bundle::fetch_newer(&self.connections, &known_election).await
+            {
                 let mut newest = self.newest.write();
-                if fetched.in_force_count() > newest.in_force_count() {
-                    *newest = Arc::new(fetched);
+                if newer_election.in_force_count() > newest.in_force_count() {
+                    *newest = Arc::new(newer_election);
                 }
             }
             self.clock.sleep(REFETCH_PAUSE).await;
@@ -155,7 +157,7 @@ pub fn verify_receipt_for(
     let unverified = UnverifiedReceipt::parse(bytes).map_err(|error| error.to_string())?;
     let receipt = verify_receipt(&unverified, election)?;
     match SignedNote::parse(receipt.entry()) {
-        Ok(recorded) if recorded.text_hash() == note.text_hash() => Ok(receipt),
+        Ok(recorded_note) if recorded_note.text_hash() == note.text_hash() => Ok(receipt),
         Ok(_) | Err(_) => Err("it is a receipt for another note".to_owned()),
     }
 }

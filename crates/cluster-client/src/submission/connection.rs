@@ -203,8 +203,11 @@ impl Connections {
 
     /// The same connections, whose reads wait this long for nodes that run but cannot answer yet.
     #[must_use]
-    pub fn with_patience(self, patience: Duration) -> Connections {
-        Connections { patience, ..self }
+    pub fn with_patience(self, time_limit: Duration) -> Connections {
+        Connections {
+            patience: time_limit,
+            ..self
+        }
     }
 
     /// The same connections, which refuse the nodes of any other election than this one.
@@ -266,9 +269,9 @@ impl Connections {
         })
     }
 
-    /// Whether to ask again after a round without any answer. The first such round ended at `since`.
-    pub(crate) fn should_ask_again(&self, failures: &Failures, since: Instant) -> bool {
-        since.elapsed() < self.patience && may_answer_soon(failures)
+    /// Whether to ask again after a round without any answer. The first such round ended at `first_failure_at`.
+    pub(crate) fn should_ask_again(&self, failures: &Failures, first_failure_at: Instant) -> bool {
+        first_failure_at.elapsed() < self.patience && may_answer_soon(failures)
     }
 
     /// The addresses, in the order in which this client numbers the nodes.
@@ -305,8 +308,8 @@ impl Connections {
                 Ok(answer) => return Ok(answer),
                 Err(failures) => failures,
             };
-            let since = *first_failure.get_or_insert_with(Instant::now);
-            if had_answer || !self.should_ask_again(&failures, since) {
+            let first_failure_at = *first_failure.get_or_insert_with(Instant::now);
+            if had_answer || !self.should_ask_again(&failures, first_failure_at) {
                 return Err(Error::AllFailed(failures));
             }
             tokio::time::sleep(ROUND_PAUSE).await;
@@ -320,11 +323,11 @@ impl Connections {
         mut accept: impl FnMut(R::Answer) -> Result<U, NodeFailure>,
     ) -> Result<(&NodeAddress, U), Failures> {
         let mut failures = Vec::new();
-        let mut unasked = self.nodes.iter();
+        let mut untried_nodes = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
         let mut was_rejected = false;
         loop {
-            let next = unasked.next();
+            let next = untried_nodes.next();
             if let Some((address, channel)) = next {
                 let call = with_timeout(self.timeout::<R>(), self.call(channel, request));
                 in_flight.push(async move { (address, call.await) });
@@ -430,8 +433,8 @@ impl Connections {
 
 /// Whether the headers of an answer name another election than the expected one. Proxies' own answers name none.
 pub fn is_of_other_election(headers: &HeaderMap, expected: Option<&Fingerprint>) -> bool {
-    let named = headers.get("tally-genesis").and_then(|it| it.to_str().ok());
-    let genesis = named.and_then(tlog::b64::decode_hash);
+    let genesis_header = headers.get("tally-genesis").and_then(|it| it.to_str().ok());
+    let genesis = genesis_header.and_then(tlog::b64::decode_hash);
     expected
         .zip(genesis)
         .is_some_and(|(expected, genesis)| !expected.matches(&genesis))

@@ -102,9 +102,9 @@ pub struct UnprovenRecord {
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The disk failed. A note is sent only after it was stored.
-    #[error("{doing} in the outbox")]
+    #[error("{action} in the outbox")]
     Disk {
-        doing: &'static str,
+        action: &'static str,
         #[source]
         source: io::Error,
     },
@@ -142,12 +142,12 @@ impl<D: Disk> Outbox<D> {
         stored.map_err(disk_error("keep a file"))
     }
 
-    pub fn mark_recorded(&self, name: &EntryName, recorded: &UnprovenRecord) -> Result<(), Error> {
-        self.mark(name, RECORDED_SUFFIX, &to_json(recorded))
+    pub fn mark_recorded(&self, name: &EntryName, record: &UnprovenRecord) -> Result<(), Error> {
+        self.mark(name, RECORDED_SUFFIX, &to_json(record))
     }
 
-    pub fn mark_refused(&self, name: &EntryName, refused: &NodeRefusal) -> Result<(), Error> {
-        self.mark(name, REFUSED_SUFFIX, &to_json(refused))
+    pub fn mark_refused(&self, name: &EntryName, refusal: &NodeRefusal) -> Result<(), Error> {
+        self.mark(name, REFUSED_SUFFIX, &to_json(refusal))
     }
 
     /// Stores a receipt beside its note. The caller must have verified it.
@@ -198,13 +198,16 @@ impl<D: Disk> Outbox<D> {
         };
         // The strongest evidence counts. A receipt is proof. A claim that the note is recorded outweighs
         // a refusal, because asking again may yield the receipt.
-        let recorded: Option<UnprovenRecord> = self.read_json(&name, RECORDED_SUFFIX)?;
+        let record: Option<UnprovenRecord> = self.read_json(&name, RECORDED_SUFFIX)?;
         let state = if let Some(receipt) = self.read(&name, RECEIPT_SUFFIX)? {
-            State::Receipted { receipt, recorded }
-        } else if let Some(recorded) = recorded {
-            State::Recorded(recorded)
-        } else if let Some(refused) = self.read_json(&name, REFUSED_SUFFIX)? {
-            State::Refused(refused)
+            State::Receipted {
+                receipt,
+                recorded: record,
+            }
+        } else if let Some(record) = record {
+            State::Recorded(record)
+        } else if let Some(refusal) = self.read_json(&name, REFUSED_SUFFIX)? {
+            State::Refused(refusal)
         } else {
             State::Waiting
         };
@@ -231,8 +234,8 @@ const RECORDED_SUFFIX: &str = ".recorded";
 const REFUSED_SUFFIX: &str = ".refused";
 const RECEIPT_SUFFIX: &str = ".receipt";
 
-fn disk_error(doing: &'static str) -> impl Fn(io::Error) -> Error {
-    move |source| Error::Disk { doing, source }
+fn disk_error(action: &'static str) -> impl Fn(io::Error) -> Error {
+    move |source| Error::Disk { action, source }
 }
 
 /// The values contain only strings and numbers, so encoding cannot fail.

@@ -27,12 +27,12 @@ pub trait Courier: Sync {
     fn nodes(&self) -> usize;
 
     /// Sends the exact bytes of a note to the node at this place in the list and waits for the answer,
-    /// for at most `patience`, not counting the transport.
+    /// for at most `time_limit`, not counting the transport.
     fn carry(
         &self,
         node: usize,
         note: &[u8],
-        patience: Duration,
+        time_limit: Duration,
     ) -> impl Future<Output = Result<NodeAnswer, NodeFailure>> + Send;
 }
 
@@ -100,8 +100,8 @@ impl SlowNodes {
     }
 
     fn is_slow(&self, node: usize, now: Duration) -> bool {
-        let since = self.slow.lock().get(&node).copied();
-        since.is_some_and(|since| now < since.saturating_add(Self::PENALTY))
+        let slow_since = self.slow.lock().get(&node).copied();
+        slow_since.is_some_and(|slow_since| now < slow_since.saturating_add(Self::PENALTY))
     }
 }
 
@@ -289,10 +289,10 @@ impl DeliveryState {
 
     /// What recording did. The first answer decides, because later answers to the same bytes can only be
     /// "already recorded".
-    fn effect(&self, claimed: Effect) -> Effect {
-        match (claimed, self.not_yet.recorded) {
+    fn effect(&self, claimed_effect: Effect) -> Effect {
+        match (claimed_effect, self.not_yet.recorded) {
             (Effect::AlreadyRecorded, Some((first, _))) => first,
-            (claimed, _) => claimed,
+            (claimed_effect, _) => claimed_effect,
         }
     }
 
@@ -349,8 +349,8 @@ impl DeliveryState {
         let half = pause / 2;
         let extra = half.saturating_mul(u32::from(jitter.unwrap_or(0))) / 255;
         let pause = half.saturating_add(extra);
-        if let Some(NodeFailure::Busy(requested)) = self.not_yet.failures.get(&node) {
-            return pause.max(*requested);
+        if let Some(NodeFailure::Busy(requested_pause)) = self.not_yet.failures.get(&node) {
+            return pause.max(*requested_pause);
         }
         pause
     }

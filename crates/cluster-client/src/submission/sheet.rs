@@ -192,8 +192,8 @@ impl Sheet {
             text.push_str(&blank_table(contest_rules));
         }
         if let Some(award) = rules.award() {
-            let quoted = |chance: &Chance| format!("\"{chance}\"");
-            let chances: Vec<String> = award.games_of_chance().iter().map(quoted).collect();
+            let quote = |chance: &Chance| format!("\"{chance}\"");
+            let chances: Vec<String> = award.games_of_chance().iter().map(quote).collect();
             let games = chances.join("           # or ");
             let _ = write!(
                 text,
@@ -261,16 +261,18 @@ pub fn parse_as<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
 
 impl Game {
     pub fn to_raw(&self) -> Result<RawTie, BadSheet> {
-        let Game { kind, by, .. } = self;
+        let Game {
+            kind, by: chance, ..
+        } = self;
         let bad_kind = format!("a tie is `award`, `reduce` or `merge`, not `{kind}`");
         let kind = TieKind::parse(kind).ok_or(BadSheet(bad_kind))?;
-        let bad_chance = format!("a tie is settled by `coin`, `straws` or `cards`, not `{by}`");
-        let by = Chance::parse(by).ok_or(BadSheet(bad_chance))?;
+        let bad_chance = format!("a tie is settled by `coin`, `straws` or `cards`, not `{chance}`");
+        let chance = Chance::parse(chance).ok_or(BadSheet(bad_chance))?;
         Ok(RawTie {
             kind,
             groups: self.groups.clone(),
             settled_for: self.settled_for.clone(),
-            by,
+            by: chance,
         })
     }
 }
@@ -310,14 +312,14 @@ mod tests {
     #[test]
     fn a_misspelt_field_is_named_beside_the_one_that_is_missing() {
         let unit = caucus::Unit::parse_line("unit P-12 precinct C 5 One").unwrap();
-        for (from, to, named) in [
+        for (from, to, expected_text) in [
             ("attendees", "atendees", ["attendees", "atendees"]),
             ("final = 50", "last = 50", ["biden final", "biden last"]),
         ] {
             let sheet = read(&TOML.replace(from, to)).unwrap();
             let raw = sheet.to_raw().unwrap();
             let problems = raw.check(&unit, &ElectionRules::iowa_2020()).unwrap_err();
-            for name in named {
+            for name in expected_text {
                 assert!(
                     problems.iter().any(|one| one.field == name),
                     "{name}: {problems:?}"

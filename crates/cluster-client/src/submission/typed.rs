@@ -31,19 +31,19 @@ impl CellValue for i64 {
 pub(crate) fn without_point_zero(json: &str) -> String {
     let mut is_quoted = false;
     let mut is_escaped = false;
-    let mut plain = String::with_capacity(json.len());
+    let mut plain_json = String::with_capacity(json.len());
     for character in json.chars() {
         if !is_quoted
             && (character.is_whitespace() || matches!(character, ',' | '}'))
-            && plain.ends_with(".0")
+            && plain_json.ends_with(".0")
         {
-            plain.replace_range(plain.len().saturating_sub(2).., "  ");
+            plain_json.replace_range(plain_json.len().saturating_sub(2).., "  ");
         }
         is_quoted ^= character == '"' && !is_escaped;
         is_escaped = character == '\\' && !is_escaped;
-        plain.push(character);
+        plain_json.push(character);
     }
-    plain
+    plain_json
 }
 
 struct NumberVisitor;

@@ -72,7 +72,7 @@ impl Records {
     /// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
     pub(super) fn leaders(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Vec<String> {
         let ranking = self.ranking(rules, sheets);
-        let seated = ranking.iter().flat_map(Ranking::seat_claimants);
+        let seated_lines = ranking.iter().flat_map(Ranking::seat_claimants);
         let name = |line: &Line| {
             if line.seat == Seat::BelowThreshold {
                 format!("{} (not enough)", line.name)
@@ -80,7 +80,7 @@ impl Records {
                 line.name.clone()
             }
         };
-        seated.map(name).collect()
+        seated_lines.map(name).collect()
     }
 
     fn ranking(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Option<Ranking> {

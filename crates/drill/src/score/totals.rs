@@ -118,9 +118,9 @@ fn compare(mut sums: Sums, export: &[u8]) -> Result<Vec<String>, csv::Error> {
     Ok(differences)
 }
 
-fn describe(key: &[String; 4], exported: &str, sum: u128) -> String {
+fn describe(key: &[String; 4], exported_value: &str, sum: u128) -> String {
     let mut words = key.to_vec();
     words.retain(|word| !word.is_empty());
     let name = words.join(" ");
-    format!("{name}: the export has {exported}, the reports add up to {sum}")
+    format!("{name}: the export has {exported_value}, the reports add up to {sum}")
 }

@@ -114,11 +114,11 @@ impl StartedUnit<'_> {
     }
 
     fn wrong_cells(&self, sheet: &Worksheet) -> Vec<(Cell, u64, u64)> {
-        let wrong = sheet.cells().iter().filter_map(|(cell, number)| {
+        let wrong_cells = sheet.cells().iter().filter_map(|(cell, number)| {
             let true_figure = self.plan.paper.number(cell.column, cell.group.as_ref());
             (true_figure != *number).then(|| (cell.clone(), *number, true_figure))
         });
-        wrong.collect()
+        wrong_cells.collect()
     }
 }
 

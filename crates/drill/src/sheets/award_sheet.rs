@@ -42,9 +42,12 @@ pub fn to_worksheet(
     // People who voted early are counted in the first column, and the others in the second.
     let attendee_columns: Vec<ColumnId> = inputs.attendees.columns().collect();
     if let [early_column, later_column, ..] = *attendee_columns {
-        let rest = counts.attendees.get().saturating_sub(early_total);
-        cells.insert(Cell::total(early_column), counts.attendees.get() - rest);
-        cells.insert(Cell::total(later_column), rest);
+        let remaining_people = counts.attendees.get().saturating_sub(early_total);
+        cells.insert(
+            Cell::total(early_column),
+            counts.attendees.get() - remaining_people,
+        );
+        cells.insert(Cell::total(later_column), remaining_people);
     }
     Worksheet::new(cells, counts.ties.clone())
 }

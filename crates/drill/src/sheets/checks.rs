@@ -15,8 +15,8 @@ pub(super) fn satisfy_checks(
     // Fixing one check can break another that shares a column.
     for check in checks.iter().flat_map(|_| checks) {
         for row in checked_rows(rules, check) {
-            let changed = adjust(random, check, row, &sheet, free_cells);
-            sheet = sheet.with(changed);
+            let adjustment = adjust(random, check, row, &sheet, free_cells);
+            sheet = sheet.with(adjustment);
         }
     }
     sheet

@@ -17,12 +17,12 @@ impl Generator<'_> {
             let split_count = parts.filter(|it| it.is_split_in(unit)).count();
             let divisor = u64::try_from(split_count).unwrap_or(u64::MAX).max(2);
             let percent = self.random.between(70, 100);
-            let mut scaled = sheet.cells().to_vec();
-            scaled.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
-            for (_, number) in &mut scaled {
+            let mut scaled_cells = sheet.cells().to_vec();
+            scaled_cells.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
+            for (_, number) in &mut scaled_cells {
                 *number = *number * percent / 100 / divisor;
             }
-            sheet = sheet.with(scaled);
+            sheet = sheet.with(scaled_cells);
         }
         let column = part.form().result_sum().columns().next();
         let Some(column) = column.filter(|_| part.method().marks() > 1) else {
@@ -50,16 +50,16 @@ impl Generator<'_> {
         for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
             for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
                 let mut weights = strengths.clone();
-                let mut marked = first_mark;
+                let mut marked_count = first_mark;
                 for _ in 1..self.random.between(1, part.method().marks().into()) {
-                    weights.get_mut(marked).map(std::mem::take);
+                    weights.get_mut(marked_count).map(std::mem::take);
                     let Some(next) = self.random.weighted(&weights) else {
                         break;
                     };
                     if let Some(marks) = extra.get_mut(next) {
                         *marks += 1;
                     }
-                    marked = next;
+                    marked_count = next;
                 }
             }
         }

@@ -84,20 +84,24 @@ impl<'r> SeatRace<'r> {
         let parts = sheets
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
-        for ((part, sheet), lean) in parts.zip([0, 1, 2].into_iter().cycle()) {
+        for ((part, sheet), bias) in parts.zip([0, 1, 2].into_iter().cycle()) {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
-            let both = votes + other;
+            let combined_votes = votes + other;
             base_votes += rules.base_of(&part);
             tested_group_votes += sheet.sum_of_group(rules.form().result_sum(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted = threshold
+            let missing_votes = threshold
                 .votes_needed(base_votes)
                 .saturating_sub(tested_group_votes)
-                + both * lean / 12;
-            let new_votes = wanted.saturating_sub(both / 12).min(both);
+                + combined_votes * bias / 12;
+            let new_votes = missing_votes
+                .saturating_sub(combined_votes / 12)
+                .min(combined_votes);
             tested_group_votes += new_votes;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
-            *sheet = sheet.clone().with(cells.zip([new_votes, both - new_votes]));
+            *sheet = sheet
+                .clone()
+                .with(cells.zip([new_votes, combined_votes - new_votes]));
         }
     }
 }

@@ -48,9 +48,11 @@ pub fn simulate_caucus(
         ties: Vec::new(),
     };
     let awards = award_delegates(random, rules, unit, &mut counts);
-    let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
+    let delegates_of = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
     let groups = rules.groups().iter();
-    counts.reported_delegates = groups.map(|it| (it.id.clone(), awarded(&it.id))).collect();
+    counts.reported_delegates = groups
+        .map(|it| (it.id.clone(), delegates_of(&it.id)))
+        .collect();
     counts
 }
 
@@ -131,9 +133,9 @@ impl CaucusRoom {
         let mut remaining = viable;
         while u64::try_from(remaining.len()).is_ok_and(|groups| groups > max_groups) {
             let smallest = remaining.iter().map(|group| self.size(group)).min();
-            let mut tied = remaining.clone();
-            tied.retain(|group| Some(self.size(group)) == smallest);
-            let Some(loser) = random.pick(&tied).cloned() else {
+            let mut tied_groups = remaining.clone();
+            tied_groups.retain(|group| Some(self.size(group)) == smallest);
+            let Some(loser) = random.pick(&tied_groups).cloned() else {
                 return;
             };
             remaining.retain(|group| *group != loser);
@@ -149,14 +151,14 @@ impl CaucusRoom {
         &mut self,
         random: &mut Random,
         from: &[GroupId],
-        into: &[GroupId],
+        destinations: &[GroupId],
         may_leave: bool,
     ) {
         for group in from {
             let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
             for _ in 0..size {
                 if !(may_leave && random.chance_per_mille(LEAVERS_PER_MILLE)) {
-                    self.join(random, into);
+                    self.join(random, destinations);
                 }
             }
         }
@@ -165,10 +167,10 @@ impl CaucusRoom {
     /// The smaller groups join the largest one, smallest first, until it is viable.
     fn merge_until_viable(&mut self, threshold: Threshold) {
         while self.viable(threshold).is_empty() {
-            let occupied = self.sizes.clone().into_iter().filter(|(_, size)| *size > 0);
-            let mut occupied: Vec<(GroupId, u64)> = occupied.collect();
-            occupied.sort_by_key(|(_, size)| *size);
-            let [(smallest, size), .., (largest, _)] = occupied.as_slice() else {
+            let occupied_groups = self.sizes.clone().into_iter().filter(|(_, size)| *size > 0);
+            let mut occupied_groups: Vec<(GroupId, u64)> = occupied_groups.collect();
+            occupied_groups.sort_by_key(|(_, size)| *size);
+            let [(smallest, size), .., (largest, _)] = occupied_groups.as_slice() else {
                 return;
             };
             self.sizes.insert(smallest.clone(), 0);

@@ -58,9 +58,9 @@ pub fn plant_slip(
         let (slip, _) = FREQUENCIES.get(index)?;
         let mut cells = worksheet.cells().to_vec();
         apply(*slip, &mut cells, random);
-        let wrong = worksheet.clone().with(cells);
-        if first_error(unit, rules, &wrong).is_some() {
-            *worksheet = wrong;
+        let wrong_sheet = worksheet.clone().with(cells);
+        if first_error(unit, rules, &wrong_sheet).is_some() {
+            *worksheet = wrong_sheet;
             return Some(*slip);
         }
     }
@@ -82,9 +82,9 @@ fn plant_slip_without_alignments(
 ) -> Option<Slip> {
     let (slip, cell, number) = if rules.award().is_some() {
         let delegates = rules.form().result_sum().columns().next()?;
-        let awarded = worksheet.column(delegates).iter();
-        let awarded: Vec<_> = awarded.filter(|(_, number)| *number > 0).cloned().collect();
-        let (cell, number) = random.pick(&awarded)?.clone();
+        let awards = worksheet.column(delegates).iter();
+        let awards: Vec<_> = awards.filter(|(_, number)| *number > 0).cloned().collect();
+        let (cell, number) = random.pick(&awards)?.clone();
         (Slip::OneTooMany, cell, number + 1)
     } else {
         let total_column = rules.form().room().first()?.id;
@@ -119,8 +119,10 @@ fn apply(slip: Slip, cells: &mut [(Cell, u64)], random: &mut Random) {
             edit_cell(pick_cell(cells, DELEGATES, random, 1..), |it| it + 1);
         }
         Slip::WrongRow => {
-            let moved = pick_cell(cells, FINAL, random, 1..).map_or(0, std::mem::take);
-            edit_cell(pick_cell(cells, FINAL, random, 0..=0), |it| it + moved);
+            let moved_people = pick_cell(cells, FINAL, random, 1..).map_or(0, std::mem::take);
+            edit_cell(pick_cell(cells, FINAL, random, 0..=0), |it| {
+                it + moved_people
+            });
         }
         Slip::FirstColumnMissing => numbers_in(cells, ColumnId::FIRST).for_each(|it| *it = 0),
         Slip::DelegatesMissing => numbers_in(cells, DELEGATES).for_each(|it| *it = 0),

@@ -58,19 +58,19 @@ pub fn generate(
 
 /// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
 /// With contests the rules must be those of the sheet's unit.
-pub fn complete(rules: &ElectionRules, known: &BTreeMap<Cell, u64>) -> Worksheet {
+pub fn complete(rules: &ElectionRules, known_cells: &BTreeMap<Cell, u64>) -> Worksheet {
     if !rules.has_contests() {
-        return complete_part(rules, known);
+        return complete_part(rules, known_cells);
     }
-    let complete_contest = |part: &ContestRules, known: &BTreeMap<Cell, u64>| {
-        let cells = known.iter();
+    let complete_contest = |part: &ContestRules, known_cells: &BTreeMap<Cell, u64>| {
+        let cells = known_cells.iter();
         let part_cells = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
         complete_part(part, &part_cells.collect())
     };
     // The room must be large enough for every contest.
-    let mut with_shared = known.clone();
+    let mut with_shared = known_cells.clone();
     for part in rules.parts() {
-        for (cell, number) in shared_cells(part, &complete_contest(part, known)) {
+        for (cell, number) in shared_cells(part, &complete_contest(part, known_cells)) {
             let largest = with_shared.entry(cell).or_default();
             *largest = number.max(*largest);
         }
@@ -80,10 +80,10 @@ pub fn complete(rules: &ElectionRules, known: &BTreeMap<Cell, u64>) -> Worksheet
     Worksheet::new(cells, Vec::new())
 }
 
-fn complete_part(rules: &SheetRules, known: &BTreeMap<Cell, u64>) -> Worksheet {
+fn complete_part(rules: &SheetRules, known_cells: &BTreeMap<Cell, u64>) -> Worksheet {
     let zeros = rules.cells().map(|cell| (cell, 0));
-    let mut sheet = Worksheet::new(zeros.chain(known.clone()), Vec::new());
-    let is_free = |cell: &Cell| cell.group.is_none() && !known.contains_key(cell);
+    let mut sheet = Worksheet::new(zeros.chain(known_cells.clone()), Vec::new());
+    let is_free = |cell: &Cell| cell.group.is_none() && !known_cells.contains_key(cell);
     let free_cells: Vec<Cell> = rules.cells().filter(is_free).collect();
     if let Some(award) = rules.award() {
         let inputs = award.inputs();
@@ -102,14 +102,14 @@ fn draw_strengths(random: &mut Random, rules: &SheetRules) -> CandidateStrengths
     let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
-    let weighted = groups.into_iter().map(|group| {
+    let weighted_groups = groups.into_iter().map(|group| {
         if group.is_write_ins() || group.as_str() == "uncommitted" {
             return (group, 25);
         }
         strength = strength * random.between(55, 95) / 100 + 1;
         (group, strength)
     });
-    weighted.collect()
+    weighted_groups.collect()
 }
 
 fn contest_of(part: &ContestRules) -> Option<ContestId> {
@@ -154,18 +154,18 @@ impl Generator<'_> {
         let rules = self.rules.of_unit(unit);
         let first = rules.first_contest();
         let first_sheet = self.draw_part(unit, first, people, &[]);
-        let shared = shared_cells(first, &first_sheet);
+        let common_cells = shared_cells(first, &first_sheet);
         let mut cells = whole_cells(first, &self.apply_marks(unit, first, first_sheet.clone()));
         for part in rules.parts().skip(1) {
             // Some people skip a contest, if the form allows that.
-            let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
-            let drawn = [fewer, people].into_iter().find_map(|people| {
-                let sheet = self.draw_part(unit, part, people, &shared);
+            let fewer_people = People::of_sum(people.get() - self.random.below(people.get() / 15));
+            let drawn_sheet = [fewer_people, people].into_iter().find_map(|people| {
+                let sheet = self.draw_part(unit, part, people, &common_cells);
                 caucus::contest_findings(unit, part, &sheet)
                     .is_empty()
                     .then_some(sheet)
             });
-            let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &first_sheet));
+            let sheet = drawn_sheet.unwrap_or_else(|| derive_sheet(part, &first_sheet));
             cells.extend(whole_cells(part, &self.apply_marks(unit, part, sheet)));
         }
         Worksheet::new(cells, first_sheet.ties)
@@ -176,13 +176,13 @@ impl Generator<'_> {
         strengths.cloned().unwrap_or_default()
     }
 
-    /// The sheet of one contest. `shared` has the numbers that an earlier contest has fixed.
+    /// The sheet of one contest. `common_cells` has the numbers that an earlier contest has fixed.
     fn draw_part(
         &mut self,
         unit: &Unit,
         rules: &ContestRules,
         people: People,
-        shared: &[(Cell, u64)],
+        common_cells: &[(Cell, u64)],
     ) -> Worksheet {
         let strengths = &self.strengths_in(rules);
         let votes = if rules.award().is_some() {
@@ -191,7 +191,7 @@ impl Generator<'_> {
             to_worksheet(rules, &alignments, |number| number * percent_early / 100)
         } else {
             self.draw_votes(rules, strengths, people)
-                .with(shared.iter().cloned())
+                .with(common_cells.iter().cloned())
         };
         let free_cells: Vec<Cell> = rules.cells().filter(|it| votes.get(it).is_none()).collect();
         let fillers = free_cells

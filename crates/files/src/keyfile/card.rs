@@ -302,8 +302,8 @@ mod tests {
                 assert!(is_valid_from(1) && !is_valid_from(2));
                 let text = chunks.join(" ");
                 assert_eq!(seed_of(&text), Ok(seed));
-                let careless = text.to_lowercase().replace('0', "o").replace('1', "l");
-                assert_eq!(seed_of(&careless.replace(' ', "-")), Ok(seed));
+                let carelessly_typed = text.to_lowercase().replace('0', "o").replace('1', "l");
+                assert_eq!(seed_of(&carelessly_typed.replace(' ', "-")), Ok(seed));
             }
         }
     }

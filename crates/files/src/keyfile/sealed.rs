@@ -200,10 +200,10 @@ mod tests {
     fn a_wrong_passphrase_is_named_and_a_missing_one_asked_for() {
         let text = sealed(&signer(1));
         let wrong = passphrase("incorrect horse");
-        let open = |with| {
+        let open = |passphrase_text| {
             KeyFile::parse(&text)
                 .unwrap()
-                .open(with)
+                .open(passphrase_text)
                 .unwrap_err()
                 .to_string()
         };
@@ -267,10 +267,10 @@ mod tests {
             salt: [8; 16],
             ..SALT_AND_IV
         };
-        let again = signer(1)
+        let resealed = signer(1)
             .to_sealed(&passphrase("correct horse"), &other)
             .unwrap();
-        assert_ne!(sealed(&signer(1)), again);
+        assert_ne!(sealed(&signer(1)), resealed);
     }
 
     #[test]

@@ -50,10 +50,10 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     }
     if is_malformed && let Some((valid, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
         let last = valid.rsplit('\n').next().unwrap_or_default();
-        let skipped = last.chars().count().saturating_sub(20);
+        let skipped_count = last.chars().count().saturating_sub(20);
         return Err(NotText::Encoding {
             line: line_at_end(valid),
-            before: last.chars().skip(skipped).collect(),
+            before: last.chars().skip(skipped_count).collect(),
         });
     }
     Ok(text)

@@ -27,8 +27,8 @@ impl DecimalMark {
 /// and others a little more than 1. An exponent is read as [`without_exponent`] does.
 pub fn whole_number_digits(text: &str, mark: DecimalMark) -> Option<String> {
     let text = text.trim();
-    if let Some(plain) = without_exponent(text) {
-        return is_digits(&plain).then_some(plain);
+    if let Some(plain_number) = without_exponent(text) {
+        return is_digits(&plain_number).then_some(plain_number);
     }
     let whole = match text.split_once(mark.as_char()) {
         Some((whole, "0" | "00")) => whole,
@@ -63,14 +63,19 @@ pub fn without_exponent(text: &str) -> Option<String> {
     if first.len() != 1 || !is_digits(&digits) || exponent > 2 && decimals.len() < places {
         return None;
     }
-    let plain = if exponent < 0 {
+    let plain_number = if exponent < 0 {
         format!("0.{}{digits}", "0".repeat(places - 1))
     } else {
         let digits = format!("{digits:0<width$}", width = places + 1);
         let (whole, rest) = digits.split_at_checked(places + 1)?;
         format!("{whole}.{rest}")
     };
-    Some(plain.trim_end_matches('0').trim_end_matches('.').to_owned())
+    Some(
+        plain_number
+            .trim_end_matches('0')
+            .trim_end_matches('.')
+            .to_owned(),
+    )
 }
 
 pub fn is_digits(text: &str) -> bool {

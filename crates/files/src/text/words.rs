@@ -8,22 +8,22 @@ use icu_normalizer::DecomposingNormalizerBorrowed;
 /// other scripts stay.
 pub fn words(text: &str) -> Vec<String> {
     let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(text);
-    let mut plain = String::with_capacity(text.len());
+    let mut plain_text = String::with_capacity(text.len());
     for character in decomposed.chars().flat_map(char::to_lowercase) {
         match character {
             '\u{300}'..='\u{36f}' | '\'' | '’' | '‘' | 'ʼ' => {}
-            'ß' => plain.push_str("ss"),
-            'æ' => plain.push_str("ae"),
-            'œ' => plain.push_str("oe"),
-            'ø' => plain.push('o'),
-            'ł' => plain.push('l'),
-            'đ' => plain.push('d'),
-            'ı' => plain.push('i'),
-            letter if letter.is_alphanumeric() => plain.push(letter),
-            _ => plain.push(' '),
+            'ß' => plain_text.push_str("ss"),
+            'æ' => plain_text.push_str("ae"),
+            'œ' => plain_text.push_str("oe"),
+            'ø' => plain_text.push('o'),
+            'ł' => plain_text.push('l'),
+            'đ' => plain_text.push('d'),
+            'ı' => plain_text.push('i'),
+            letter if letter.is_alphanumeric() => plain_text.push(letter),
+            _ => plain_text.push(' '),
         }
     }
-    plain.split_whitespace().map(str::to_owned).collect()
+    plain_text.split_whitespace().map(str::to_owned).collect()
 }
 
 /// The [`words`] of a text that are not in `word_list`.

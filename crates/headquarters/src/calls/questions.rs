@@ -63,18 +63,19 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn record_answer(
         &mut self,
         id: ItemId,
-        about: ItemId,
+        subject_item: ItemId,
         figures: BTreeMap<String, String>,
         answer_text: &str,
     ) -> Result<DeskReply, CommandError> {
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
-        let is_about_item = |it: &Remark| it.question.as_ref().map(|it| it.about) == Some(about);
+        let is_about_item =
+            |it: &Remark| it.question.as_ref().map(|it| it.about) == Some(subject_item);
         if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());
         }
         call.remarks.retain(|remark| !is_about_item(remark));
-        if let Some(mut item) = self.rows.find_open_item(about)? {
+        if let Some(mut item) = self.rows.find_open_item(subject_item)? {
             for reading in &mut item.readings {
                 for (name, figure_read) in &mut reading.figures {
                     if let Some(figure) = figures.get(name).filter(|_| figure_read == ILLEGIBLE) {

@@ -94,8 +94,8 @@ impl Messages {
     /// The messages that the chair of a precinct has not read yet.
     pub fn unread_by(&self, unit: &str) -> impl Iterator<Item = &SentMessage> {
         let last_read = self.last_read.get(unit).copied().unwrap_or_default();
-        let sent = self.sent.iter();
-        sent.filter(move |sent| sent.number > last_read && sent.to.contains(unit))
+        let sent_messages = self.sent.iter();
+        sent_messages.filter(move |it| it.number > last_read && it.to.contains(unit))
     }
 }
 
@@ -124,8 +124,11 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn messages(&self) -> Result<Messages, Fault> {
         let chairs = self.rows.entries(CHAIRS)?.into_iter();
         let last_read = chairs.map(|(unit, chair)| (unit, chair.read)).collect();
-        let sent = self.rows.all(MESSAGES)?;
-        Ok(Messages { sent, last_read })
+        let sent_messages = self.rows.all(MESSAGES)?;
+        Ok(Messages {
+            sent: sent_messages,
+            last_read,
+        })
     }
 
     /// Messages to many chairs, the newest first, with the number of chairs who have read them.
@@ -134,8 +137,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let precincts = roster.iter().flat_map(|it| it.real_units());
         let precincts: BTreeSet<&str> = precincts.map(|it| it.id.as_str()).collect();
         let mut views = Vec::new();
-        for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
-            let Some((_, message)) = parse_note::<ChairMessage>(&sent.note) else {
+        for sent_message in self.rows.all(MESSAGES)?.into_iter().rev() {
+            let Some((_, message)) = parse_note::<ChairMessage>(&sent_message.note) else {
                 continue;
             };
             if matches!(message.to, Addressees::Unit(_)) {
@@ -143,15 +146,21 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             let mut read_count = 0_usize;
             // The test line has no chair.
-            let chairs = sent.to.iter().filter(|it| precincts.contains(it.as_str()));
+            let chairs = sent_message
+                .to
+                .iter()
+                .filter(|it| precincts.contains(it.as_str()));
             for unit in chairs.clone() {
-                let has_read = self.rows.chair(unit)?.read >= sent.number;
+                let has_read = self.rows.chair(unit)?.read >= sent_message.number;
                 read_count = read_count.saturating_add(usize::from(has_read));
             }
             views.push(MessageView {
-                number: sent.number,
-                at: sent.at,
-                by: self.rows.name_of(Some(sent.by))?.unwrap_or_default(),
+                number: sent_message.number,
+                at: sent_message.at,
+                by: self
+                    .rows
+                    .name_of(Some(sent_message.by))?
+                    .unwrap_or_default(),
                 to: message.to,
                 text: message.text,
                 chairs: chairs.count(),
@@ -180,13 +189,16 @@ impl<T: Tables> Actor<'_, '_, T> {
         let enrolment = enrolment.ok_or(Refusal::BadSignature)?.hash.to_hex();
         let to = self.rows.addressed_units(&message.to)?;
         let sent_messages = self.rows.all(MESSAGES)?;
-        if sent_messages.iter().any(|sent| sent.note == note) {
+        if sent_messages
+            .iter()
+            .any(|sent_message| sent_message.note == note)
+        {
             // The same message came again. Chairs must not get it twice.
             return Ok(DeskReply::DONE);
         }
-        let last_number = sent_messages.last().map(|sent| sent.number);
+        let last_number = sent_messages.last().map(|sent_message| sent_message.number);
         let number = last_number.unwrap_or_default().saturating_add(1);
-        let sent = SentMessage {
+        let sent_message = SentMessage {
             number,
             note,
             enrolment,
@@ -194,7 +206,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             at: self.rows.now,
             to,
         };
-        self.rows.put(MESSAGES, &format!("{number:020}"), &sent);
+        self.rows
+            .put(MESSAGES, &format!("{number:020}"), &sent_message);
         match answered_item {
             Some(item) => self.close_questions(item),
             None => Ok(DeskReply::DONE),
@@ -224,7 +237,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     fn close_questions(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
         let is_only_written = item.is_written_question();
         // An answer is to the first question at least.
-        item.seen_questions = item.seen_questions.map(|seen| seen.max(1));
+        item.seen_questions = item.seen_questions.map(|seen_count| seen_count.max(1));
         item.chair_questions = item.take_unseen_questions();
         self.rows.put_item(&item);
         if is_only_written && item.chair_questions.is_empty() {

@@ -209,7 +209,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn record_progress(
         &mut self,
         unit: &str,
-        practised: bool,
+        has_practised: bool,
         last_read_message: u64,
     ) -> Result<DeskReply, CommandError> {
         let old_chair = self.chair(unit)?;
@@ -219,7 +219,7 @@ impl<T: Tables> Rows<'_, T> {
         if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
             chair.last_opened = Some(now);
         }
-        if practised {
+        if has_practised {
             chair.practised.get_or_insert(now);
         }
         chair.read = chair.read.max(last_read_message);
@@ -233,7 +233,7 @@ impl<T: Tables> Rows<'_, T> {
     /// would take longer than everything else here.
     pub(crate) fn chair_view(&self, unit: &UnitId) -> Result<ChairView, Fault> {
         let chair = self.chair(unit.as_str())?;
-        let reported = self.ledger().head(unit)?.is_some();
+        let has_reported = self.ledger().head(unit)?.is_some();
         let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_AFTER_MS);
         Ok(ChairView {
             unit: unit.to_string(),
@@ -242,8 +242,8 @@ impl<T: Tables> Rows<'_, T> {
             opened: chair.opened,
             last_opened: chair.last_opened,
             practised: chair.practised,
-            reported,
-            late: !reported && chair.ends.is_some_and(is_overdue),
+            reported: has_reported,
+            late: !has_reported && chair.ends.is_some_and(is_overdue),
             ..ChairView::default()
         })
     }
@@ -284,8 +284,8 @@ impl<T: Tables> Headquarters<'_, T> {
             let county = county.or_else(|| Some(pools.next()?.name.as_str()));
             county.unwrap_or(area_id).clone_into(&mut view.county);
             if let Some(call) = calls.remove(unit.id.as_str()) {
-                let by = self.rows.name_of(call.present_holder(&present))?;
-                view.call = Some(CallOfChair { by });
+                let holder_name = self.rows.name_of(call.present_holder(&present))?;
+                view.call = Some(CallOfChair { by: holder_name });
             }
             views.push(view);
         }

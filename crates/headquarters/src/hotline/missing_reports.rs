@@ -62,17 +62,17 @@ mod tests {
 
     #[test]
     fn a_pace_of_few_reports_is_not_known() {
-        let quiet = MissingReports {
+        let quiet_evening = MissingReports {
             recent_reports: 4,
             ..EVENING
         };
-        assert_eq!(quiet.time_to_last_report(0), None);
-        assert_eq!(quiet.time_to_last_report(50), None);
-        let over = MissingReports {
+        assert_eq!(quiet_evening.time_to_last_report(0), None);
+        assert_eq!(quiet_evening.time_to_last_report(50), None);
+        let all_reported = MissingReports {
             missing: 0,
-            ..quiet
+            ..quiet_evening
         };
-        assert_eq!(over.time_to_last_report(0), Some(Duration::ZERO));
+        assert_eq!(all_reported.time_to_last_report(0), Some(Duration::ZERO));
     }
 
     #[test]

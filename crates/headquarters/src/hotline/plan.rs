@@ -29,11 +29,11 @@ pub struct Forecast {
 impl Plan {
     /// Simulates the plan with the real queue.
     pub fn forecast(&self) -> Forecast {
-        let served = simulate(&self.arrivals(), self.stations, |_, _, _| ());
-        let end_times = served.iter().map(|ServedCall { call, waited, .. }| {
+        let served_calls = simulate(&self.arrivals(), self.stations, |_, _, _| ());
+        let end_times = served_calls.iter().map(|ServedCall { call, waited, .. }| {
             call.at.saturating_add(*waited).saturating_add(call.length)
         });
-        let mut waits: Vec<Duration> = served.iter().map(|call| call.waited).collect();
+        let mut waits: Vec<Duration> = served_calls.iter().map(|call| call.waited).collect();
         waits.sort_unstable();
         Forecast {
             last_call_end: end_times.max().unwrap_or_default(),
@@ -50,16 +50,16 @@ impl Plan {
             (plan.forecast().longest_wait <= max_wait).then_some(stations)
         };
         let mut too_few = 0_u32;
-        let mut enough = MAX_STATIONS;
-        try_stations(enough)?;
-        while enough.saturating_sub(too_few) > 1 {
-            let middle = too_few.midpoint(enough);
+        let mut enough_stations = MAX_STATIONS;
+        try_stations(enough_stations)?;
+        while enough_stations.saturating_sub(too_few) > 1 {
+            let middle = too_few.midpoint(enough_stations);
             match try_stations(middle) {
-                Some(_) => enough = middle,
+                Some(_) => enough_stations = middle,
                 None => too_few = middle,
             }
         }
-        NonZeroU32::new(enough)
+        NonZeroU32::new(enough_stations)
     }
 
     /// The calls of the plan. Their rate rises until the middle of the period and falls after it.
@@ -156,11 +156,11 @@ mod tests {
     fn the_queue_clears_as_fast_as_people_can_talk() {
         for stations in [24, 50, 90] {
             let plan = plan(stations);
-            let talk = plan.call_length * plan.calls / stations;
+            let talk_time = plan.call_length * plan.calls / stations;
             let cleared = plan.forecast().last_call_end;
             assert!(
-                talk <= cleared && cleared < talk + talk / 10,
-                "{stations} stations: {talk:?}, {cleared:?}"
+                talk_time <= cleared && cleared < talk_time + talk_time / 10,
+                "{stations} stations: {talk_time:?}, {cleared:?}"
             );
         }
     }
@@ -168,9 +168,9 @@ mod tests {
     #[test]
     fn it_says_how_many_stations_a_short_wait_takes() {
         let max_wait = Duration::from_mins(15);
-        let enough = plan(1).stations_for(max_wait).unwrap().get();
-        assert!(plan(enough).forecast().longest_wait <= max_wait);
-        assert!(plan(enough - 1).forecast().longest_wait > max_wait);
+        let enough_stations = plan(1).stations_for(max_wait).unwrap().get();
+        assert!(plan(enough_stations).forecast().longest_wait <= max_wait);
+        assert!(plan(enough_stations - 1).forecast().longest_wait > max_wait);
     }
 
     #[test]
@@ -180,9 +180,9 @@ mod tests {
         assert!(arrivals.is_sorted_by_key(|call| call.at));
         assert!(arrivals.iter().all(|call| call.at <= plan.period));
         let middle = Duration::from_mins(15)..Duration::from_mins(45);
-        let within = arrivals.iter().filter(|call| middle.contains(&call.at));
+        let middle_calls = arrivals.iter().filter(|call| middle.contains(&call.at));
         // Three quarters of the area under the triangle.
-        assert!(within.count().abs_diff(1_324) < 5);
+        assert!(middle_calls.count().abs_diff(1_324) < 5);
         let no_calls = Plan { calls: 0, ..plan };
         assert_eq!(no_calls.forecast().last_call_end, Duration::ZERO);
     }

@@ -47,10 +47,10 @@ pub struct CallQueue {
 impl CallQueue {
     /// An empty queue that continues after earlier calls.
     fn restore(counts: &ItemCounts) -> Self {
-        let [chairs, others, ..] = counts.ended.map(|ended| LaneState {
+        let [chairs, others, ..] = counts.ended.map(|ended_items| LaneState {
             calls: BTreeMap::new(),
-            ended_calls: ended.items,
-            total_time: Duration::from_millis(ended.worked_ms),
+            ended_calls: ended_items.items,
+            total_time: Duration::from_millis(ended_items.worked_ms),
         });
         Self {
             chairs,
@@ -74,8 +74,13 @@ impl CallQueue {
             if let Some(holder) = item.holder.filter(|_| item.is_being_worked_on(present)) {
                 queue.add_taken(item.id, lane, Duration::from_millis(holder.since));
             } else {
-                let since = Duration::from_millis(item.arrived_at);
-                queue.add_waiting(item.id, lane, since, Duration::from_millis(item.not_before));
+                let waiting_since = Duration::from_millis(item.arrived_at);
+                queue.add_waiting(
+                    item.id,
+                    lane,
+                    waiting_since,
+                    Duration::from_millis(item.not_before),
+                );
             }
         }
         queue
@@ -86,11 +91,13 @@ impl CallQueue {
         &mut self,
         call: ItemId,
         lane: Caller,
-        since: Duration,
+        waiting_since: Duration,
         not_before: Duration,
     ) {
-        self.waiting.insert(call, (lane, (since, call)));
-        self.lane_mut(lane).calls.insert((since, call), not_before);
+        self.waiting.insert(call, (lane, (waiting_since, call)));
+        self.lane_mut(lane)
+            .calls
+            .insert((waiting_since, call), not_before);
     }
 
     pub fn add_taken(&mut self, call: ItemId, lane: Caller, since: Duration) {
@@ -145,22 +152,22 @@ impl CallQueue {
     }
 
     /// The expected wait of a chair, by the number of chairs ahead of her, if the number of busy stations stays the
-    /// same. `planned` is the planned length of a call.
+    /// same.
     pub fn chair_wait(
         &self,
         at: Duration,
-        planned: Duration,
+        planned_length: Duration,
     ) -> impl Fn(usize) -> Option<Duration> {
-        let chair_length = self.chairs.average_length(planned);
-        let other_length = self.others.average_length(planned);
+        let chair_length = self.chairs.average_length(planned_length);
+        let other_length = self.others.average_length(planned_length);
         let waiting_others = u32::try_from(self.others.calls.len()).unwrap_or(u32::MAX);
         // The stations become free one after the other, and again after each call that they take meanwhile.
-        let time_left = |taken| self.time_left(taken, at, planned);
+        let time_left = |taken_call| self.time_left(taken_call, at, planned_length);
         let mut free_in: Vec<Duration> = self.taken.values().map(time_left).collect();
         free_in.sort_unstable();
         let stations = u32::try_from(free_in.len()).unwrap_or(u32::MAX);
-        move |ahead: usize| {
-            let chairs = u32::try_from(ahead).unwrap_or(u32::MAX);
+        move |calls_ahead: usize| {
+            let chairs = u32::try_from(calls_ahead).unwrap_or(u32::MAX);
             // Of ten turns, nine go to chairs and one to another caller.
             let others = waiting_others.min(chairs / (TURN_CYCLE - 1));
             let chair_time = chair_length.saturating_mul(chairs);
@@ -174,9 +181,14 @@ impl CallQueue {
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
-    fn time_left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
-        let length = self.lane(taken.lane).average_length(planned);
-        length.saturating_sub(at.saturating_sub(taken.since))
+    fn time_left(
+        &self,
+        taken_call: &TakenCall,
+        at: Duration,
+        planned_length: Duration,
+    ) -> Duration {
+        let length = self.lane(taken_call.lane).average_length(planned_length);
+        length.saturating_sub(at.saturating_sub(taken_call.since))
     }
 
     fn lane(&self, lane: Caller) -> &LaneState {
@@ -203,10 +215,10 @@ impl LaneState {
     }
 
     /// The average length of its calls. Until many have ended, it is close to the planned length.
-    fn average_length(&self, planned: Duration) -> Duration {
-        let planned = planned.saturating_mul(PLANNED_WEIGHT);
+    fn average_length(&self, planned_length: Duration) -> Duration {
+        let planned_length = planned_length.saturating_mul(PLANNED_WEIGHT);
         let calls = self.ended_calls.saturating_add(PLANNED_WEIGHT);
-        let total = self.total_time.saturating_add(planned);
+        let total = self.total_time.saturating_add(planned_length);
         total.checked_div(calls).unwrap_or_default()
     }
 }
@@ -234,9 +246,9 @@ mod tests {
     #[test]
     fn a_call_is_given_to_one_station() {
         let mut queue = queue((0..5).map(|number| (number, Caller::Chair)));
-        let taken: Vec<_> = (0..7).map(|_| queue.take(at(9))).collect();
+        let taken_calls: Vec<_> = (0..7).map(|_| queue.take(at(9))).collect();
         let each = (0..5).map(|number| Some(ItemId(number)));
-        assert_eq!(taken, each.chain([None, None]).collect::<Vec<_>>());
+        assert_eq!(taken_calls, each.chain([None, None]).collect::<Vec<_>>());
     }
 
     #[test]
@@ -257,8 +269,8 @@ mod tests {
         let chairs = (0..40).map(|number| (number, Caller::Chair));
         let others = (100..140).map(|number| (number, Caller::Other));
         let mut queue = queue(chairs.chain(others));
-        let taken = (0..20).filter_map(|_| queue.take(at(200)));
-        let others: Vec<_> = taken.filter(|call| call.0 >= 100).collect();
+        let taken_calls = (0..20).filter_map(|_| queue.take(at(200)));
+        let others: Vec<_> = taken_calls.filter(|call| call.0 >= 100).collect();
         assert_eq!(others, [ItemId(100), ItemId(101)]);
 
         let chair_without_code = ItemId(130);
@@ -280,22 +292,22 @@ mod tests {
         let lanes = [Caller::Other, Caller::Chair, Caller::Chair];
         let calls = (0..30).zip(lanes.into_iter().cycle());
         let mut original = queue(calls.clone());
-        let taken: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
+        let taken_calls: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
         let counts = ItemCounts {
             turns: 12,
             ..ItemCounts::default()
         };
         let mut after = CallQueue::restore(&counts);
         for (number, lane) in calls {
-            if taken.contains(&ItemId(number)) {
+            if taken_calls.contains(&ItemId(number)) {
                 after.add_taken(ItemId(number), lane, at(50));
             } else {
                 after.add_waiting(ItemId(number), lane, at(number), at(number));
             }
         }
         let wait_of_last = |queue: &CallQueue| {
-            let ahead = calls_ahead(queue, Caller::Chair, ItemId(29));
-            ahead.and_then(queue.chair_wait(at(60), Duration::from_mins(8)))
+            let ahead_count = calls_ahead(queue, Caller::Chair, ItemId(29));
+            ahead_count.and_then(queue.chair_wait(at(60), Duration::from_mins(8)))
         };
         assert!(wait_of_last(&original).is_some());
         assert_eq!(wait_of_last(&original), wait_of_last(&after));

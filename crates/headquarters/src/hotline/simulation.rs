@@ -32,39 +32,47 @@ pub fn simulate(
     stations: NonZeroU32,
     mut on_wait: impl FnMut(&CallQueue, ItemId, Duration),
 ) -> Vec<ServedCall> {
-    let mut upcoming: Vec<(ItemId, Call)> = (0..).map(ItemId).zip(calls.iter().copied()).collect();
-    upcoming.sort_by_key(|(_, call)| call.at);
-    let mut upcoming = upcoming.into_iter().peekable();
+    let mut upcoming_calls: Vec<(ItemId, Call)> =
+        (0..).map(ItemId).zip(calls.iter().copied()).collect();
+    upcoming_calls.sort_by_key(|(_, call)| call.at);
+    let mut upcoming_calls = upcoming_calls.into_iter().peekable();
     let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
     let mut queue = CallQueue::default();
     let mut active_calls: BTreeSet<(Duration, ItemId)> = BTreeSet::new();
-    let mut waiting = BTreeMap::new();
-    let mut served = Vec::with_capacity(calls.len());
+    let mut waiting_calls = BTreeMap::new();
+    let mut served_calls = Vec::with_capacity(calls.len());
     loop {
         let next_end = active_calls.first().map(|(end, _)| *end);
-        let next_arrival = upcoming.peek().map(|(_, call)| call.at);
+        let next_arrival = upcoming_calls.peek().map(|(_, call)| call.at);
         let Some(now) = next_end.into_iter().chain(next_arrival).min() else {
-            return served;
+            return served_calls;
         };
         while let Some((end, call)) = active_calls.first().copied().filter(|(end, _)| *end <= now) {
             active_calls.remove(&(end, call));
             queue.finish(call, end);
         }
-        let mut arrived = Vec::new();
-        while let Some((id, call)) = upcoming.next_if(|(_, call)| call.at <= now) {
+        let mut arrived_calls = Vec::new();
+        while let Some((id, call)) = upcoming_calls.next_if(|(_, call)| call.at <= now) {
             queue.request(id, call.lane, now);
-            waiting.insert(id, call);
-            arrived.push(id);
+            waiting_calls.insert(id, call);
+            arrived_calls.push(id);
         }
         while active_calls.len() < stations
             && let Some(id) = queue.take(now)
-            && let Some(call) = waiting.remove(&id)
+            && let Some(call) = waiting_calls.remove(&id)
         {
             active_calls.insert((now.saturating_add(call.length), id));
-            let waited = now.saturating_sub(call.at);
-            served.push(ServedCall { id, call, waited });
+            let wait = now.saturating_sub(call.at);
+            served_calls.push(ServedCall {
+                id,
+                call,
+                waited: wait,
+            });
         }
-        for id in arrived.into_iter().filter(|id| waiting.contains_key(id)) {
+        for id in arrived_calls
+            .into_iter()
+            .filter(|id| waiting_calls.contains_key(id))
+        {
             on_wait(&queue, id, now);
         }
     }
@@ -81,11 +89,11 @@ mod tests {
     /// Calls of four to twelve minutes that come within an hour, most of them in its middle.
     fn peaked_hour(number: u32) -> Vec<Call> {
         let mut state = 88_172_645_463_325_252_u64;
-        let mut random = |below: u64| {
+        let mut random = |bound: u64| {
             state ^= state << 13;
             state ^= state >> 7;
             state ^= state << 17;
-            state % below
+            state % bound
         };
         let calls = (0..number).map(|_| Call {
             at: Duration::from_secs(random(1_800) + random(1_800)),
@@ -112,8 +120,8 @@ mod tests {
         for number in [24, 50, 90] {
             let mut told_wait = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                let ahead = queue.waiting_calls(Caller::Chair).position(|it| it == id);
-                let wait = ahead.and_then(queue.chair_wait(at, minutes(8)));
+                let position = queue.waiting_calls(Caller::Chair).position(|it| it == id);
+                let wait = position.and_then(queue.chair_wait(at, minutes(8)));
                 told_wait.insert(id, wait.unwrap());
             });
             assert_eq!(served.len(), 1_765);

@@ -111,7 +111,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
     pub(crate) fn start_review(&mut self, unit: String) -> Result<DeskReply, CommandError> {
         let id = self.rows.known_unit(&unit)?;
-        let me = self.person.number;
+        let person_number = self.person.number;
         let present = self.rows.present_people()?;
         let mut items = self.rows.close_answered_and_list_open()?.into_iter();
         let review_item =
@@ -124,32 +124,38 @@ impl<T: Tables> Actor<'_, '_, T> {
             let content = ItemContent::Review { note, images };
             self.rows.new_item(content, Some(unit))?
         };
-        if let Some(other) = item.present_holder(&present).filter(|holder| *holder != me) {
+        if let Some(other) = item
+            .present_holder(&present)
+            .filter(|holder| *holder != person_number)
+        {
             return Err(self.rows.taken_refusal(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
             let mut earlier_images = std::mem::replace(images, self.rows.evidence_of(&id)?);
             if self.rows.has_rule(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)? {
-                let own_item = self.rows.current_item(me)?;
+                let own_item = self.rows.current_item(person_number)?;
                 if let Some(mut own_item) =
                     own_item.filter(|own| own.unit_id().as_ref() == Some(&id))
                 {
                     earlier_images.extend_from_slice(own_item.content.images_mut());
                 }
                 for image in earlier_images {
-                    if images.iter().all(|known| known.hash != image.hash) {
+                    if images
+                        .iter()
+                        .all(|known_image| known_image.hash != image.hash)
+                    {
                         images.push(image);
                     }
                 }
             }
         }
-        self.rows.requeue_item_of(me)?;
+        self.rows.requeue_item_of(person_number)?;
         self.take_item(&mut item)
     }
 
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
-        let me = self.person.number;
+        let person_number = self.person.number;
         if self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)?
             && let Some(item) = self.rows.find_open_item(id)?
         {
@@ -163,7 +169,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 how: Ending::Settled | Ending::Press | Ending::Junk,
                 by: Some(by),
                 at,
-            }) if by == me => at,
+            }) if by == person_number => at,
             Some(_) | None => return Err(Refusal::NotYours.into()),
         };
         let mut counts = self.rows.item_counts()?;
@@ -172,8 +178,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             totals.worked_ms = totals.worked_ms.saturating_sub(item.time_worked(ended_at));
         }
         self.rows.put_item_counts(&counts);
-        self.rows.requeue_item_of(me)?;
-        if let Some(mut person) = self.rows.person(me)? {
+        self.rows.requeue_item_of(person_number)?;
+        if let Some(mut person) = self.rows.person(person_number)? {
             person.ended = person.ended.saturating_sub(1);
             self.rows.put_person(&person);
         }
@@ -182,16 +188,16 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Takes back an item that the actor has put off or handed to a supervisor, unless somebody else works on it now.
     fn take_back(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
-        let me = self.person.number;
+        let person_number = self.person.number;
         if let Some(holder) = item.present_holder(&self.rows.present_people()?) {
             return Err(self.rows.taken_refusal(holder)?.into());
         }
-        if item.left_by != Some(me) {
+        if item.left_by != Some(person_number) {
             return Err(Refusal::NotYours.into());
         }
         item.not_before = 0;
         item.for_supervisor = false;
-        self.rows.requeue_item_of(me)?;
+        self.rows.requeue_item_of(person_number)?;
         self.take_item(&mut item)
     }
 }
@@ -236,9 +242,9 @@ impl<T: Tables> Rows<'_, T> {
         items: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
         if self.has_rule(RuleLevel::SECOND_READINGS_FIRST)?
-            && let Some(begun) = items.clone().find(|item| !item.readings.is_empty())
+            && let Some(half_read_item) = items.clone().find(|item| !item.readings.is_empty())
         {
-            return Ok(Some(begun.id));
+            return Ok(Some(half_read_item.id));
         }
         let prefers_known = self.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)?;
         let mut oldest = None;
@@ -297,11 +303,11 @@ impl<T: Tables> Rows<'_, T> {
             if let Some(listen_item) = self.listen_item_of(item.id)? {
                 // What the second person has typed is also kept for the next one.
                 if keeps_readings
-                    && let Some(typed) = &listen_item.typed
-                    && item.reading_of(typed.by).is_none()
+                    && let Some(typed_entry) = &listen_item.typed
+                    && item.reading_of(typed_entry.by).is_none()
                     && !item.readings.is_empty()
                 {
-                    item.typed = Some(typed.clone());
+                    item.typed = Some(typed_entry.clone());
                 }
                 self.mark_ended(listen_item, None, Ending::Settled);
             }

@@ -37,9 +37,18 @@ impl<T: Tables> Rows<'_, T> {
         Ok(item)
     }
 
-    pub(crate) fn mark_ended(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
+    pub(crate) fn mark_ended(
+        &mut self,
+        mut item: Item,
+        person: Option<PersonNumber>,
+        ending: Ending,
+    ) {
         let at = self.now;
-        item.end = Some(EndRecord { how, by, at });
+        item.end = Some(EndRecord {
+            how: ending,
+            by: person,
+            at,
+        });
         self.put_ended(&item);
     }
 
@@ -57,22 +66,22 @@ impl<T: Tables> Rows<'_, T> {
         Ok(items.find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
     }
 
-    pub(crate) fn taken_refusal(&self, by: PersonNumber) -> Result<Refusal, Fault> {
-        let by = self.name_of(Some(by))?.unwrap_or_default();
-        Ok(Refusal::Taken { by })
+    pub(crate) fn taken_refusal(&self, person: PersonNumber) -> Result<Refusal, Fault> {
+        let person = self.name_of(Some(person))?.unwrap_or_default();
+        Ok(Refusal::Taken { by: person })
     }
 }
 
 pub(crate) fn add_remark(
     item: &mut Item,
-    by: Option<PersonNumber>,
+    person: Option<PersonNumber>,
     text: &str,
 ) -> Result<(), Refusal> {
     if text.len() > MAX_TEXT_BYTES {
         return Err(Refusal::malformed("the text is too long"));
     }
     item.remarks.push(Remark {
-        by,
+        by: person,
         text: text.to_owned(),
         is_question: false,
         at: None,

@@ -27,8 +27,11 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         check_cells(&cells)?;
-        let by = self.person.number;
-        item.typed = Some(TypedCells { by, cells });
+        let person_number = self.person.number;
+        item.typed = Some(TypedCells {
+            by: person_number,
+            cells,
+        });
         self.rows.put_item(&item);
         Ok(DeskReply::DONE)
     }
@@ -68,18 +71,22 @@ impl<T: Tables> Actor<'_, '_, T> {
         if let ItemContent::Listen { call, .. } = sheet_item.content {
             sheet_item = self.rows.find_open_item(call)?.ok_or(Refusal::NoItem)?;
         }
-        let by = self.person.number;
+        let person_number = self.person.number;
         // What another operator had begun is this reading now. She must not find it in the second call.
         if sheet_item.id == id
             && matches!(sheet_item.content, ItemContent::Call { .. })
             && self.rows.has_rule(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
-            && let Some(typed) = sheet_item.typed.take_if(|typed| typed.by != by)
+            && let Some(typed_entry) = sheet_item
+                .typed
+                .take_if(|typed_entry| typed_entry.by != person_number)
         {
-            sheet_item.begun_by = Some(typed.by);
+            sheet_item.begun_by = Some(typed_entry.by);
         }
-        sheet_item.readings.retain(|reading| reading.by != by);
+        sheet_item
+            .readings
+            .retain(|reading| reading.by != person_number);
         sheet_item.readings.push(Reading {
-            by,
+            by: person_number,
             figures,
             note,
             is_completed: false,
@@ -146,8 +153,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             self.rows
                 .put(KNOWN_SENDERS, &limits::sender_address(&mail.sender), &true);
         }
-        let me = self.person.number;
-        let mut credited_people = BTreeSet::from([me]);
+        let person_number = self.person.number;
+        let mut credited_people = BTreeSet::from([person_number]);
         for mut ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
             if is_recorded && self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)? {
@@ -155,7 +162,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
             let unit = ended_item.unit.clone().unwrap_or_default();
             let unseen_questions = ended_item.take_unseen_questions();
-            self.rows.end_and_count(ended_item, me, ending.clone())?;
+            self.rows
+                .end_and_count(ended_item, person_number, ending.clone())?;
             for question in unseen_questions {
                 self.rows.add_question(unit.clone(), question)?;
             }
@@ -192,7 +200,12 @@ impl<T: Tables> Rows<'_, T> {
         Ok(())
     }
 
-    fn end_and_count(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
+    fn end_and_count(
+        &mut self,
+        item: Item,
+        person_number: PersonNumber,
+        ending: Ending,
+    ) -> Result<(), Fault> {
         let mut counts = self.item_counts()?;
         let worked_ms = item.time_worked(self.now);
         if let Some(totals) = counts.totals_for(&item.content) {
@@ -200,14 +213,18 @@ impl<T: Tables> Rows<'_, T> {
             totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }
         self.put_item_counts(&counts);
-        self.mark_ended(item, Some(by), how);
+        self.mark_ended(item, Some(person_number), ending);
         Ok(())
     }
 }
 
 pub(crate) fn check_cells(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
-    let fits = |text: &String| text.len() <= 100;
-    if cells.len() > MAX_CELLS || !cells.iter().all(|(name, cell)| fits(name) && fits(cell)) {
+    let is_short = |text: &String| text.len() <= 100;
+    if cells.len() > MAX_CELLS
+        || !cells
+            .iter()
+            .all(|(name, cell)| is_short(name) && is_short(cell))
+    {
         let what = "more or longer figures than a sheet has";
         return Err(Refusal::malformed(what));
     }

@@ -25,13 +25,16 @@ impl<T: Tables> Actor<'_, '_, T> {
         note: String,
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
-        let ItemContent::Review { note: signed, .. } = &mut item.content else {
+        let ItemContent::Review {
+            note: signed_note, ..
+        } = &mut item.content
+        else {
             return Err(Refusal::malformed("this is not a review").into());
         };
         if note.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the note is too long").into());
         }
-        *signed = Some(note);
+        *signed_note = Some(note);
         // This counts as a reading by the first signer, who therefore does not get the item again.
         item.readings = vec![Reading {
             by: self.person.number,
@@ -67,13 +70,13 @@ impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let units_with_item = units_with_review_item(items);
-        let uncounted = self.ledger().uncounted_units()?;
+        let uncounted_units = self.ledger().uncounted_units()?;
         let includes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self.ledger().open_units()?.into_iter().filter(|open_unit| {
             let is_disputed = includes_disputes && open_unit.disputes > 0;
             (open_unit.standing == Standing::UnderReview
                 || is_disputed
-                || uncounted.contains(&open_unit.unit.id))
+                || uncounted_units.contains(&open_unit.unit.id))
                 && !units_with_item.contains(open_unit.unit.id.as_str())
         });
         let priority = |open_unit: &OpenUnit| {
@@ -82,9 +85,10 @@ impl<T: Tables> Rows<'_, T> {
             (is_undecided, Reverse(open_unit.unit.size()))
         };
         let next = waiting_units.min_by_key(priority);
-        let mut recounted = self.units_with_open_recounts()?.into_iter();
+        let mut recount_units = self.units_with_open_recounts()?.into_iter();
         let next = next.map(|open_unit| open_unit.unit.id);
-        let next = next.or_else(|| recounted.find(|unit| !units_with_item.contains(unit.as_str())));
+        let next =
+            next.or_else(|| recount_units.find(|unit| !units_with_item.contains(unit.as_str())));
         Ok(next.map(|unit| unit.to_string()))
     }
 

@@ -14,9 +14,9 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// its queue.
     pub(crate) fn take_waiting(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let mut item = self.waiting_item(id)?;
-        let me = self.person.number;
-        if !item.is_worked_on_by(me) {
-            self.rows.requeue_item_of(me)?;
+        let person_number = self.person.number;
+        if !item.is_worked_on_by(person_number) {
+            self.rows.requeue_item_of(person_number)?;
             self.take_item(&mut item)?;
         }
         Ok(DeskReply::with_item(id))
@@ -41,9 +41,14 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         item.for_supervisor = false;
         item.not_before = 0;
-        let since = self.rows.now;
-        self.rows
-            .reserve_for(&mut item, Holder { person: to, since });
+        let now = self.rows.now;
+        self.rows.reserve_for(
+            &mut item,
+            Holder {
+                person: to,
+                since: now,
+            },
+        );
         Ok(DeskReply::DONE)
     }
 

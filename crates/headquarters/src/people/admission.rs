@@ -158,8 +158,8 @@ impl<T: Tables> Rows<'_, T> {
                     code_owner.or_else(|| (other.code == request.code).then_some(other.station));
             }
         }
-        if let Some(by) = code_owner {
-            return Err(Refusal::Taken { by }.into());
+        if let Some(owner_name) = code_owner {
+            return Err(Refusal::Taken { by: owner_name }.into());
         }
         if waiting_count >= MAX_WAITING_DESKS {
             let what =

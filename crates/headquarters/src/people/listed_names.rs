@@ -48,18 +48,25 @@ impl<T: Tables> Headquarters<'_, T> {
             let (mut names, numbers): (Vec<_>, Vec<_>) =
                 chairs.map(|it| (it.name, it.phone)).unzip();
             names.extend(self.rows.all(PEOPLE)?.into_iter().map(|it| it.name));
-            let mut found = numbers.iter().filter(|it| has_number(reason, it));
-            if found.any(|it| !own_number.is_some_and(|own| has_number(own.as_str(), it))) {
+            let mut numbers_in_reason = numbers.iter().filter(|it| has_number(reason, it));
+            if numbers_in_reason
+                .any(|it| !own_number.is_some_and(|own| has_number(own.as_str(), it)))
+            {
                 return Ok(true);
             }
-            let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
-            let titled = all_words.windows(2).filter_map(<[String]>::split_first);
-            let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
-            name_parts.extend(words.windows(2).chain(titled.map(|(_, name)| name)));
-            name_parts.retain(|part| listed.iter().any(|name| is_part_of(part, name)));
+            let listed_names: Vec<_> = names.iter().map(|name| name_words(name)).collect();
+            let words_after_title = all_words.windows(2).filter_map(<[String]>::split_first);
+            let words_after_title =
+                words_after_title.filter(|(title, _)| text::is_listed_word(title, TITLES));
+            name_parts.extend(
+                words
+                    .windows(2)
+                    .chain(words_after_title.map(|(_, name)| name)),
+            );
+            name_parts.retain(|part| listed_names.iter().any(|name| is_part_of(part, name)));
             if name_parts.is_empty() && changes.is_some() {
-                let unlisted: CachedValue = Arc::new(Unlisted);
-                self.rows.overlay.remember(&key, &unlisted);
+                let unlisted_marker: CachedValue = Arc::new(Unlisted);
+                self.rows.overlay.remember(&key, &unlisted_marker);
             }
         }
         let own_names = self.own_chairs_in(leaf, reason)?;

@@ -105,12 +105,12 @@ impl<T: Tables> Rows<'_, T> {
         Ok(DeskReply::DONE)
     }
 
-    /// Applies a saved list. Cards that are `lost`, or whose keys the log has revoked, come back out of use. No signature
-    /// covers `lost`, so it cannot end a card that works already.
+    /// Applies a saved list. The `lost_cards`, and cards whose keys the log has revoked, come back out of use. No signature
+    /// covers `lost_cards`, so it cannot end a card that works already.
     pub(crate) fn restore_staff_list(
         &mut self,
         staff: Staff,
-        lost: &[PersonNumber],
+        lost_cards: &[PersonNumber],
     ) -> Result<DeskReply, CommandError> {
         let mut old_people = Vec::new();
         for entry in &staff.people {
@@ -120,14 +120,14 @@ impl<T: Tables> Rows<'_, T> {
         for (number, old_person) in old_people {
             let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
             let is_unchanged = old_person.as_ref() == Some(&person);
-            if is_unchanged && lost.contains(&number) && !person.dismissed {
+            if is_unchanged && lost_cards.contains(&number) && !person.dismissed {
                 let what = format!(
                     "card {} works already; a supervisor takes it out of use",
                     number.0
                 );
                 return Err(Refusal::malformed(what).into());
             }
-            if !is_unchanged && (lost.contains(&number) || self.has_revoked_key(&person)?) {
+            if !is_unchanged && (lost_cards.contains(&number) || self.has_revoked_key(&person)?) {
                 person.dismissed = true;
                 self.put_person(&person);
             }

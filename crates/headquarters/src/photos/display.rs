@@ -17,13 +17,13 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         id: ItemId,
         image: usize,
-        shown: DisplaySettings,
+        settings: DisplaySettings,
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         if let Some(image) = item.content.images_mut().get_mut(image) {
-            image.shown = shown;
+            image.shown = settings;
             if let Some(mut known_image) = self.rows.get(IMAGES, &image.hash)? {
-                known_image.shown = shown;
+                known_image.shown = settings;
                 self.rows.put_image(&known_image);
             }
             self.rows.put_item(&item);
@@ -74,9 +74,11 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn apply_saved_display_settings(&self, images: &mut [Image]) -> Result<(), Fault> {
         for image in images {
             let known_image = self.get(IMAGES, &image.hash)?;
-            let saved = known_image.map(|known_image| known_image.shown);
-            if let Some(shown) = saved.filter(|shown| *shown != DisplaySettings::default()) {
-                image.shown = shown;
+            let saved_settings = known_image.map(|known_image| known_image.shown);
+            if let Some(settings) =
+                saved_settings.filter(|settings| *settings != DisplaySettings::default())
+            {
+                image.shown = settings;
             }
         }
         Ok(())

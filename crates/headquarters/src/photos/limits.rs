@@ -44,9 +44,10 @@ impl<T: Tables> Rows<'_, T> {
     ) -> Result<(), CommandError> {
         let known_images = self.all(IMAGES)?;
         let exceeds = |quota: Quota, is_counted: &dyn Fn(&str) -> bool| {
-            let known = known_images.iter();
-            let counted = known.filter(|it| is_counted(it.from.as_deref().unwrap_or_default()));
-            let mut sizes: Vec<u64> = counted.map(|image| image.bytes).collect();
+            let images = known_images.iter();
+            let counted_images =
+                images.filter(|it| is_counted(it.from.as_deref().unwrap_or_default()));
+            let mut sizes: Vec<u64> = counted_images.map(|image| image.bytes).collect();
             sizes.extend(new_images.iter().map(|image| image.bytes));
             let bytes = sizes.iter().copied().fold(0, u64::saturating_add);
             sizes.len() > quota.images || bytes > quota.bytes

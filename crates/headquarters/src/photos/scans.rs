@@ -130,8 +130,8 @@ impl Scan {
 
     fn view(&self, media_type: String) -> ScanView {
         let (state, latest) = match (&self.waiting, &self.released) {
-            (Some(waiting), _) => (ScanState::Waiting, Some(waiting)),
-            (None, Some(released)) => (ScanState::Released, Some(released)),
+            (Some(waiting_item), _) => (ScanState::Waiting, Some(waiting_item)),
+            (None, Some(release)) => (ScanState::Released, Some(release)),
             (None, None) => (ScanState::Withdrawn, None),
         };
         ScanView {
@@ -151,10 +151,10 @@ impl<T: Tables> Rows<'_, T> {
         let mut kept_rows = BTreeSet::new();
         for mut scan in self.all(SCANS)? {
             scan.waiting = None;
-            let Some(released) = &scan.released else {
+            let Some(release) = &scan.released else {
                 continue;
             };
-            let copy = &released.copy.hash;
+            let copy = &release.copy.hash;
             kept_rows.extend([
                 SCANS.full_key(&scan.key()),
                 SCAN_COPIES.full_key(copy),
@@ -259,7 +259,7 @@ impl<T: Tables> Rows<'_, T> {
                 from: Some(COPY_SOURCE.to_owned()),
                 shown: DisplaySettings::default(),
             }),
-            Some(known) if known.is_copy() => {}
+            Some(known_image) if known_image.is_copy() => {}
             Some(_) => {
                 let what = "this is the original photograph; cover the names on a copy of it";
                 return Err(Refusal::malformed(what).into());
@@ -274,8 +274,8 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
         let mut scans = Vec::new();
         for scan in self.rows.with_prefix(SCANS, &format!("{unit}/"))? {
-            if let Some(released) = &scan.released
-                && self.rows.is_stored(&released.copy.hash)?
+            if let Some(release) = &scan.released
+                && self.rows.is_stored(&release.copy.hash)?
             {
                 scans.push(scan);
             }

@@ -71,12 +71,13 @@ impl DoctorChecks {
         if findings.time.abs_diff(now) > MAX_SKEW_SECONDS {
             return Err(UnusableFindings::TimeOutOfRange);
         }
-        self.0.retain(|_, stored| is_current(stored, now));
+        self.0
+            .retain(|_, stored_finding| is_current(stored_finding, now));
         for mut check in findings.checks {
             check.checked = Some(findings.time);
-            let keeps_stored = self.0.get(&check.topic).is_some_and(|stored| {
-                stored.checked > check.checked
-                    || (stored.state, check.state) == (State::Proven, State::NotChecked)
+            let keeps_stored = self.0.get(&check.topic).is_some_and(|stored_finding| {
+                stored_finding.checked > check.checked
+                    || (stored_finding.state, check.state) == (State::Proven, State::NotChecked)
             });
             if EXTERNAL_TOPICS.contains(&check.topic) && !keeps_stored {
                 self.0.insert(check.topic, check);
@@ -87,7 +88,10 @@ impl DoctorChecks {
 
     /// The findings that still count.
     pub fn current(&self, now: u64) -> Vec<Check> {
-        let current = self.0.values().filter(|stored| is_current(stored, now));
+        let current = self
+            .0
+            .values()
+            .filter(|stored_finding| is_current(stored_finding, now));
         current.cloned().collect()
     }
 }

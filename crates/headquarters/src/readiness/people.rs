@@ -130,9 +130,9 @@ impl Headcount {
 
     fn check_chairs(&self) -> Check {
         let sum = |count: fn(&CountyChairs) -> u64| self.counties.iter().map(count).sum::<u64>();
-        let practised = sum(|it| it.practised);
+        let practised_count = sum(|it| it.practised);
         let chairs = sum(|it| it.chairs);
-        let evidence = format!("{practised} of {chairs} chairs have practised");
+        let evidence = format!("{practised_count} of {chairs} chairs have practised");
         match self.counties.iter().filter(|it| it.lacking > 0).count() {
             0 => Check::proven(
                 Topic::Chairs,
@@ -155,15 +155,15 @@ impl Headcount {
         const REGISTRAR_FLAGS: &str = "--key REGISTRAR-1.key --key REGISTRAR-2.key";
         let evidence: Vec<String> = self.roles.iter().map(RoleCards::describe).collect();
         let evidence = evidence.join(", ");
-        let understaffed = || self.roles.iter().filter(|it| it.people < it.needed);
-        if understaffed().next().is_none() {
+        let understaffed_roles = || self.roles.iter().filter(|it| it.people < it.needed);
+        if understaffed_roles().next().is_none() {
             return Check::proven(
                 Topic::Staff,
                 evidence,
                 "that the cards are handed out, or that the people will come",
             );
         }
-        let remedy = if understaffed().any(|it| it.unadmitted > 0) {
+        let remedy = if understaffed_roles().any(|it| it.unadmitted > 0) {
             format!(
                 "admit their keys with `tally headquarters admit {REGISTRAR_FLAGS}`, or replace revoked cards"
             )
@@ -191,12 +191,12 @@ impl RoleCards {
         } else {
             ""
         };
-        let unadmitted = match self.unadmitted {
+        let unadmitted_text = match self.unadmitted {
             0 => String::new(),
             cards => format!("; {cards} more cannot sign"),
         };
         format!(
-            "{} {role}{plural}{key_caveat} ({} needed{unadmitted})",
+            "{} {role}{plural}{key_caveat} ({} needed{unadmitted_text})",
             self.people, self.needed
         )
     }

@@ -451,9 +451,9 @@ impl Item {
 
     /// Another person's reading with the same figures as this person's.
     pub fn agreeing_reading(&self, person: PersonNumber) -> Option<&Reading> {
-        let own = self.reading_of(person)?;
+        let own_reading = self.reading_of(person)?;
         let mut other_readings = self.readings.iter().filter(|other| other.by != person);
-        other_readings.find(|other| other.figures == own.figures)
+        other_readings.find(|other| other.figures == own_reading.figures)
     }
 
     /// Whether this person can take the item: the person has not entered its figures yet, or is one of two who must
@@ -467,13 +467,16 @@ impl Item {
             return self.must_revisit(person);
         }
         let mut readers = self.readings.iter().map(|reading| reading.by);
-        self.readings.len() < 2 || !readers.any(|by| present.contains(&by) && self.must_revisit(by))
+        self.readings.len() < 2
+            || !readers.any(|reader| present.contains(&reader) && self.must_revisit(reader))
     }
 
     /// Whether a person who has already read the sheet must work on it again.
     fn must_revisit(&self, person: PersonNumber) -> bool {
         let is_last = self.readings.last().is_some_and(|last| last.by == person);
-        let is_completed = self.reading_of(person).is_some_and(|own| own.is_completed);
+        let is_completed = self
+            .reading_of(person)
+            .is_some_and(|own_reading| own_reading.is_completed);
         is_completed
             || self.note_to_sign(person).is_some()
             || !is_last && self.agreed_figures().is_none()
@@ -481,9 +484,9 @@ impl Item {
 
     /// The other person's reading that is closest to this person's, if both have one.
     pub(crate) fn other_reading(&self, person: PersonNumber) -> Option<&Reading> {
-        let own = self.reading_of(person)?;
+        let own_reading = self.reading_of(person)?;
         let other_readings = self.readings.iter().filter(|other| other.by != person);
-        other_readings.min_by_key(|other| own.differing_cells(other).len())
+        other_readings.min_by_key(|other| own_reading.differing_cells(other).len())
     }
 
     /// The figures on which two people agree, if any two do.
@@ -497,10 +500,14 @@ impl Item {
     /// write a report has signed it.
     pub fn note_to_sign(&self, person: PersonNumber) -> Option<&str> {
         let other = self.agreeing_reading(person)?;
-        let position = |by| self.readings.iter().position(|reading| reading.by == by);
+        let position = |reader| {
+            self.readings
+                .iter()
+                .position(|reading| reading.by == reader)
+        };
         let other_is_first = position(other.by) < position(person);
-        let own = self.reading_of(person)?;
-        let uses_other_note = other_is_first || own.note.is_none();
+        let own_reading = self.reading_of(person)?;
+        let uses_other_note = other_is_first || own_reading.note.is_none();
         other.note.as_deref().filter(|_| uses_other_note)
     }
 }
@@ -508,8 +515,9 @@ impl Item {
 impl Reading {
     pub(crate) fn differing_cells(&self, other: &Self) -> Vec<String> {
         let names = self.figures.keys().chain(other.figures.keys());
-        let differing = names.filter(|name| self.figures.get(*name) != other.figures.get(*name));
-        let names: BTreeSet<&String> = differing.collect();
+        let differing_names =
+            names.filter(|name| self.figures.get(*name) != other.figures.get(*name));
+        let names: BTreeSet<&String> = differing_names.collect();
         names.into_iter().cloned().collect()
     }
 }

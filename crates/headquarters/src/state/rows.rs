@@ -163,7 +163,9 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Whether a majority of the nodes has stored an image.
     pub(crate) fn is_stored(&self, image: &str) -> Result<bool, Fault> {
-        Ok(self.get(IMAGES, image)?.is_some_and(|known| known.stored))
+        Ok(self
+            .get(IMAGES, image)?
+            .is_some_and(|known_image| known_image.stored))
     }
 
     pub(crate) fn put_image(&mut self, image: &KnownImage) {
@@ -194,8 +196,8 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// The item that a supervisor has assigned to this person, if it still waits.
     pub(crate) fn reserved_item(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
         let item = self.open_item_at(RESERVED_ITEM, &person_key(person))?;
-        let waiting = item.filter(|item| item.holder.is_none());
-        Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
+        let waiting_item = item.filter(|item| item.holder.is_none());
+        Ok(waiting_item.filter(|item| item.reserved_for(self.now) == Some(person)))
     }
 
     pub(crate) fn reserve_for(&mut self, item: &mut Item, to: Holder) {

@@ -57,8 +57,8 @@ fn openapi_file_describes_headquarters() {
 
 /// `Matter` was released as an object with one of four fields, each with a named schema.
 fn matter_as_released(schemas: &mut Schemas) {
-    let mut matter = json!({ "type": "object", "minProperties": 1, "maxProperties": 1 });
-    matter["description"] = schemas["Matter"]["description"].take();
+    let mut content_schema = json!({ "type": "object", "minProperties": 1, "maxProperties": 1 });
+    content_schema["description"] = schemas["Matter"]["description"].take();
     assert_eq!(
         schemas["Matter"]["oneOf"].as_array().unwrap().len(),
         CONTENT_VARIANTS.len()
@@ -67,7 +67,7 @@ fn matter_as_released(schemas: &mut Schemas) {
         let mut fields = schemas.remove(&format!("{variant}Fields")).unwrap();
         fields["description"] = schemas.remove(variant).unwrap()["description"].take();
         schemas.insert(name.into(), fields);
-        matter["properties"][field] = reference(name);
+        content_schema["properties"][field] = reference(name);
     }
-    schemas["Matter"] = matter;
+    schemas["Matter"] = content_schema;
 }

@@ -33,9 +33,9 @@ impl Pace {
     /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
     fn has_stopped(&self) -> bool {
         let recent = u32::try_from(self.recent_reports).unwrap_or(u32::MAX);
-        let quiet = self.since_last_report.filter(|quiet| *quiet >= MIN_PAUSE);
-        quiet.is_some_and(|quiet| {
-            quiet.saturating_mul(recent) > self.recent_period.saturating_mul(5)
+        let pause = self.since_last_report.filter(|pause| *pause >= MIN_PAUSE);
+        pause.is_some_and(|pause| {
+            pause.saturating_mul(recent) > self.recent_period.saturating_mul(5)
         })
     }
 }
@@ -85,7 +85,7 @@ impl<T: Tables> Headquarters<'_, T> {
             last_with_them_seconds: (free_people > 0)
                 .then(|| seconds_with_extra(free_people))
                 .flatten(),
-            quiet_seconds: pace.since_last_report.map(|quiet| quiet.as_secs()),
+            quiet_seconds: pace.since_last_report.map(|pause| pause.as_secs()),
         })
     }
 
@@ -93,17 +93,17 @@ impl<T: Tables> Headquarters<'_, T> {
     fn usable_idle_operators(&self) -> Result<u32, Fault> {
         let present = self.rows.present_people()?;
         let items = self.rows.open_items()?;
-        let waiting = items.iter().filter(|item| {
+        let waiting_items = items.iter().filter(|item| {
             let is_call = matches!(item.content, ItemContent::Call { .. });
             is_call && !item.is_being_worked_on(&present) && item.not_before <= self.rows.now
         });
         let people = self.rows.all(PEOPLE)?;
-        let idle = people.iter().filter(|person| {
+        let idle_people = people.iter().filter(|person| {
             person.role == Role::Operator
                 && present.contains(&person.number)
                 && !items.iter().any(|item| item.is_worked_on_by(person.number))
         });
-        let idle = to_u64(idle.count()).min(to_u64(waiting.count()));
-        Ok(u32::try_from(idle).unwrap_or(u32::MAX))
+        let idle_people = to_u64(idle_people.count()).min(to_u64(waiting_items.count()));
+        Ok(u32::try_from(idle_people).unwrap_or(u32::MAX))
     }
 }

@@ -32,8 +32,8 @@ impl<T: Tables> Headquarters<'_, T> {
     /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
     pub fn items_of_unit(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
         let open_items = self.rows.mentioning(OPEN_ITEMS, unit)?;
-        let ended = self.rows.mentioning(ENDED_ITEMS, unit)?;
-        let items = open_items.into_iter().chain(ended);
+        let ended_items = self.rows.mentioning(ENDED_ITEMS, unit)?;
+        let items = open_items.into_iter().chain(ended_items);
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit)
                 && !matches!(item.content, ItemContent::Listen { .. })
@@ -45,7 +45,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn history_entry(&self, item: Item) -> Result<ItemOfUnit, Fault> {
-        let by = match &item.end {
+        let person = match &item.end {
             Some(end) => end.by,
             None => item.holder.map(|holder| holder.person),
         };
@@ -56,7 +56,7 @@ impl<T: Tables> Headquarters<'_, T> {
             came: item.arrived_at,
             ended: item.end.as_ref().map(|end| end.at),
             how: item.end.map(|end| end.how),
-            by: self.rows.name_of(by)?,
+            by: self.rows.name_of(person)?,
             images: match item.content {
                 ItemContent::Photo { images, .. } => images,
                 ItemContent::Call { .. }

@@ -211,15 +211,16 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// The figures in which this person's reading differs from the other one.
     fn differences(&self, item: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
-        let Some((own, other)) = item.reading_of(person).zip(item.other_reading(person)) else {
+        let Some((own_reading, other)) = item.reading_of(person).zip(item.other_reading(person))
+        else {
             return Ok(Vec::new());
         };
-        let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
-        let names = own.differing_cells(other).into_iter();
+        let other_reader = self.rows.name_of(Some(other.by))?.unwrap_or_default();
+        let names = own_reading.differing_cells(other).into_iter();
         let differences = names.map(|name| Difference {
-            own: own.figures.get(&name).cloned(),
+            own: own_reading.figures.get(&name).cloned(),
             other: other.figures.get(&name).cloned(),
-            by: by.clone(),
+            by: other_reader.clone(),
             name,
         });
         Ok(differences.collect())
@@ -250,13 +251,18 @@ fn superseded_hash(note: &str) -> Option<String> {
 /// are filled in.
 fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
     let is_call = matches!(item.content, ItemContent::Call { .. });
-    let own = item.reading_of(person);
-    let typed = item.typed.clone().filter(|typed| {
-        typed.by == person || is_call && own.is_none() && item.reading_of(typed.by).is_none()
+    let own_reading = item.reading_of(person);
+    let typed_entry = item.typed.clone().filter(|typed_entry| {
+        typed_entry.by == person
+            || is_call && own_reading.is_none() && item.reading_of(typed_entry.by).is_none()
     });
-    let by = typed.as_ref().map_or(person, |typed| typed.by);
-    let read_figures = || own.map(|own| own.figures.clone());
-    let cells = typed.map(|typed| typed.cells).or_else(read_figures);
+    let typist = typed_entry
+        .as_ref()
+        .map_or(person, |typed_entry| typed_entry.by);
+    let read_figures = || own_reading.map(|own_reading| own_reading.figures.clone());
+    let cells = typed_entry
+        .map(|typed_entry| typed_entry.cells)
+        .or_else(read_figures);
     let mut cells = cells.unwrap_or_default();
     for (name, answer) in &item.answers {
         let cell = cells.entry(name.clone()).or_default();
@@ -264,5 +270,5 @@ fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
             cell.clone_from(answer);
         }
     }
-    (!cells.is_empty()).then_some(TypedCells { by, cells })
+    (!cells.is_empty()).then_some(TypedCells { by: typist, cells })
 }

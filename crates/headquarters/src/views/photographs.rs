@@ -27,9 +27,9 @@ pub struct Photograph {
 impl<T: Tables> Headquarters<'_, T> {
     /// The stored photographs. One that shows the sheets of several precincts is listed for each.
     pub fn photographs(&self) -> Result<Vec<Photograph>, Fault> {
-        let stored = self.images()?.into_iter().filter(|image| image.stored);
-        let stored: Vec<_> = stored.collect();
-        let hashes: BTreeSet<&String> = stored.iter().map(|image| &image.hash).collect();
+        let stored_images = self.images()?.into_iter().filter(|image| image.stored);
+        let stored_images: Vec<_> = stored_images.collect();
+        let hashes: BTreeSet<&String> = stored_images.iter().map(|image| &image.hash).collect();
         let mut photographs = Vec::new();
         let ended_items = self.rows.all(ENDED_ITEMS)?;
         for item in ended_items.into_iter().chain(self.rows.all(OPEN_ITEMS)?) {
@@ -47,7 +47,10 @@ impl<T: Tables> Headquarters<'_, T> {
             }));
         }
         let item_hashes: BTreeSet<String> = photographs.iter().map(|it| it.hash.clone()).collect();
-        for image in stored.iter().filter(|it| !item_hashes.contains(&it.hash)) {
+        for image in stored_images
+            .iter()
+            .filter(|it| !item_hashes.contains(&it.hash))
+        {
             let unit = image.from.as_ref().and_then(|it| it.strip_prefix("unit "));
             photographs.push(Photograph {
                 hash: image.hash.clone(),

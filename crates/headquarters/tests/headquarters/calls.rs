@@ -150,16 +150,19 @@ fn a_call_that_broke_off_begins_anew() {
         };
         assert!(matches!(room.act(person, read), DeskReply::Done { .. }));
     }
-    let later = DeskAction::Later {
+    let postpone = DeskAction::Later {
         item: call,
         minutes: 1,
     };
-    assert_eq!(room.act(1, later), DONE);
+    assert_eq!(room.act(1, postpone), DONE);
     assert_eq!(room.item_of(2), None);
     assert_eq!(room.take_next(2, Queue::Calls), None);
     room.advance_seconds(61);
-    let again = room.take_next(1, Queue::Calls).unwrap();
-    assert_eq!((again.id, again.read, again.to_sign), (call, false, None));
+    let next_item = room.take_next(1, Queue::Calls).unwrap();
+    assert_eq!(
+        (next_item.id, next_item.read, next_item.to_sign),
+        (call, false, None)
+    );
 }
 
 /// A single key marks a call as a prank, and it is next to other keys.
@@ -274,10 +277,10 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
-    let later = |item, minutes| DeskAction::Later { item, minutes };
+    let postpone = |item, minutes| DeskAction::Later { item, minutes };
     room.request_call(0);
     let older = room.take_next(1, Queue::Calls).unwrap().id;
-    room.act(1, later(older, 1));
+    room.act(1, postpone(older, 1));
     room.advance_seconds(1);
     room.request_call(1);
     for (person, attendees) in [(1, 41), (2, 14)] {
@@ -289,7 +292,7 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
         };
         assert_ne!(item, older);
         room.act(person, read);
-        room.act(person, later(item, 0));
+        room.act(person, postpone(item, 0));
     }
     room.advance_seconds(61);
     assert_eq!(
@@ -372,11 +375,11 @@ fn a_call_back_keeps_its_place_and_a_supervisor_gets_what_is_handed_over() {
     room.advance_seconds(1);
     room.request_call(1);
     let first = room.take_next(1, Queue::Calls).unwrap().id;
-    let later = DeskAction::Later {
+    let postpone = DeskAction::Later {
         item: first,
         minutes: 2,
     };
-    assert_eq!(room.act(1, later), DONE);
+    assert_eq!(room.act(1, postpone), DONE);
     let second = room.take_next(1, Queue::Calls).unwrap().id;
     assert_ne!(first, second);
     let hand_over = DeskAction::HandOver {

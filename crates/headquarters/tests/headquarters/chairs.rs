@@ -146,8 +146,11 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
     let question = ChairRequestKind::Question {
         question: "Where?".to_owned(),
     };
-    for wish in [progress, question] {
-        assert_eq!(refusal_of(room.send_wish(0, wish)).code(), "malformed");
+    for request_kind in [progress, question] {
+        assert_eq!(
+            refusal_of(room.send_wish(0, request_kind)).code(),
+            "malformed"
+        );
     }
     let units = vec![room.unit(0).to_string()];
     assert_eq!(
@@ -227,14 +230,14 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
     assert_eq!(room.act(3, call), call_reply, "the same call again");
     assert_eq!(chair_view(&room, 0).call.unwrap().by, None);
 
-    let taken = room.take_next(2, Queue::Calls).unwrap();
+    let next_item = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(
         DeskReply::Done {
-            item: Some(taken.id)
+            item: Some(next_item.id)
         },
         call_reply
     );
-    assert_eq!(taken.chair.unwrap().people, entry.people);
+    assert_eq!(next_item.chair.unwrap().people, entry.people);
     assert_eq!(room.take_next(3, Queue::Calls), None);
     assert_eq!(
         chair_view(&room, 0).call.unwrap().by.as_deref(),

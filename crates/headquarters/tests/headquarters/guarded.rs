@@ -165,9 +165,9 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
     assert_eq!(room.act(3, DeskAction::Stay), DONE, "a program");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
     room.sign_in(2);
-    let taken = room.take_next(2, Queue::Calls).unwrap();
-    assert_eq!(taken.id, item);
-    assert_eq!(taken.typed.unwrap().cells["attendees"], "41");
+    let next_item = room.take_next(2, Queue::Calls).unwrap();
+    assert_eq!(next_item.id, item);
+    assert_eq!(next_item.typed.unwrap().cells["attendees"], "41");
 }
 
 #[test]

@@ -70,7 +70,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
     let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    let knock = Command::AskAdmission {
+    let admission_request = Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
         name: "Zoë".to_owned(),
@@ -78,7 +78,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
         key: None,
         source: None,
     };
-    assert_eq!(room.apply(&knock), DONE);
+    assert_eq!(room.apply(&admission_request), DONE);
     assert_eq!(
         refusal_of(room.act(3, DeskAction::Stay)),
         Refusal::SignedOut

@@ -172,7 +172,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
     }
     send_photo(&mut room, 0, "sheet");
     let item = room.take_next(1, Queue::Photos).unwrap().id;
-    let shown = DisplaySettings {
+    let settings = DisplaySettings {
         turn: Turn::Left,
         zoom: Zoom::Double,
         contrast: 2,
@@ -181,7 +181,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
     let adjust = DeskAction::Adjust {
         item,
         image: 0,
-        shown,
+        shown: settings,
     };
     assert_eq!(room.act(1, adjust), DONE);
     let typed = figures(&[("attendees", 33)]);
@@ -205,7 +205,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
     let ItemContent::Photo { images, .. } = item_view.matter else {
         panic!("no photograph");
     };
-    assert_eq!(images[0].shown, shown);
+    assert_eq!(images[0].shown, settings);
     room.act(2, read(38, "by 2"));
     let item_view = room.item_of(2).unwrap();
     assert_eq!((item_view.differs_in.len(), item_view.to_sign), (1, None));
@@ -392,10 +392,10 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
     let mut room = room_with_operators(2);
     send_photo(&mut room, 0, "sheet");
     let item = room.take_next(1, Queue::Photos).unwrap().id;
-    let read = |count: u64, by: &str| DeskAction::Read {
+    let read = |count: u64, note_text: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", count)]),
-        note: Some(by.to_owned()),
+        note: Some(note_text.to_owned()),
     };
     let put_back = DeskAction::Later { item, minutes: 0 };
     room.act(1, read(33, "by 1"));

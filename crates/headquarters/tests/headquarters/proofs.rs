@@ -45,7 +45,7 @@ fn room(people: &[(u32, Role)]) -> Room {
     room
 }
 
-fn new_session(room: &Room, person: u32, with: SignInWith) -> NewSession {
+fn new_session(room: &Room, person: u32, method: SignInWith) -> NewSession {
     NewSession {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -53,16 +53,16 @@ fn new_session(room: &Room, person: u32, with: SignInWith) -> NewSession {
         session: session(person),
         key: session_key_of(person).verifier().to_string(),
         station: "desk".to_owned(),
-        with,
+        with: method,
     }
 }
 
 fn proven_sign_in(room: &Room, person: u32, pin: &str) -> Command {
-    let with = SignInWith::Card {
+    let method = SignInWith::Card {
         key: card_key_of(person).verifier().to_string(),
         pin: SecretHash::of_pin(&card_code(person).to_string(), pin),
     };
-    let new = new_session(room, person, with);
+    let new = new_session(room, person, method);
     let note = signed(&new, &card_key_of(person));
     Command::ProvenSignIn { note }
 }
@@ -144,11 +144,11 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
     };
     assert_eq!(refusal_of(room.apply(&by_vouching)), Refusal::BadSignature);
     // With another person's card.
-    let with = SignInWith::Card {
+    let method = SignInWith::Card {
         key: card_key_of(1).verifier().to_string(),
         pin: SecretHash::of_pin(&card_code(1).to_string(), "5831"),
     };
-    let note = signed(&new_session(&room, 1, with), &card_key_of(2));
+    let note = signed(&new_session(&room, 1, method), &card_key_of(2));
     let by_another = Command::ProvenSignIn { note };
     assert_eq!(refusal_of(room.apply(&by_another)), Refusal::BadSignature);
     assert_eq!(room.view().signed_in(&session(9)).unwrap(), None);
@@ -177,8 +177,11 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
     assert_eq!(room.apply(&sign_out), DONE);
     assert_eq!(refusal_of(room.apply(&command)), Refusal::SignedOut);
     room.advance_seconds(601);
-    let late = refusal_of(room.apply(&command));
-    assert!(matches!(late, Refusal::Malformed { .. }), "{late}");
+    let late_refusal = refusal_of(room.apply(&command));
+    assert!(
+        matches!(late_refusal, Refusal::Malformed { .. }),
+        "{late_refusal}"
+    );
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
 }
 
@@ -221,21 +224,21 @@ fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
     };
     room.request_call(0);
     let take = proven_act(&room, 1, 7, next());
-    let taken = room.apply(&take);
-    let DeskReply::Done { item: Some(item) } = taken else {
-        panic!("{taken:?}");
+    let take_reply = room.apply(&take);
+    let DeskReply::Done { item: Some(item) } = take_reply else {
+        panic!("{take_reply:?}");
     };
     let listen = proven_act(&room, 2, 1, DeskAction::Listen { item });
     let refusal = room.apply(&listen);
     assert!(matches!(refusal, DeskReply::Refused(Refusal::Taken { .. })));
-    let later = proven_act(&room, 1, 8, DeskAction::Later { item, minutes: 0 });
-    assert_eq!(room.apply(&later), DONE);
+    let postponement = proven_act(&room, 1, 8, DeskAction::Later { item, minutes: 0 });
+    assert_eq!(room.apply(&postponement), DONE);
 
     // A node that has stored both proposes them again.
-    assert_eq!(room.apply(&take), taken);
+    assert_eq!(room.apply(&take), take_reply);
     assert_eq!(room.item_of(1), None, "it was taken again");
     let second_take = proven_act(&room, 2, 2, next());
-    assert_eq!(room.apply(&second_take), taken);
+    assert_eq!(room.apply(&second_take), take_reply);
     assert_eq!(room.apply(&listen), refusal, "what was refused stays so");
 }
 
@@ -245,12 +248,12 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
     let command = proven_sign_in(&room, 1, "5831");
     room.apply(&command);
     for number in [9, 8, 10] {
-        let stay = proven_act(&room, 1, number, DeskAction::Stay);
-        assert_eq!(room.apply(&stay), DONE, "{number}");
+        let keepalive = proven_act(&room, 1, number, DeskAction::Stay);
+        assert_eq!(room.apply(&keepalive), DONE, "{number}");
     }
     for number in 100..132 {
-        let stay = proven_act(&room, 1, number, DeskAction::Stay);
-        assert_eq!(room.apply(&stay), DONE);
+        let keepalive = proven_act(&room, 1, number, DeskAction::Stay);
+        assert_eq!(room.apply(&keepalive), DONE);
     }
     let old = proven_act(&room, 1, 9, DeskAction::Stay);
     assert!(matches!(
@@ -272,10 +275,10 @@ fn a_security_key_signs_the_session_that_it_begins() {
     assert_eq!(room.apply(&add_key), DONE);
 
     let text_for = |room: &Room, person: u32, session_number: u32| {
-        let with = SignInWith::SecurityKey {
+        let method = SignInWith::SecurityKey {
             person: PersonNumber(person),
         };
-        headquarters::text_to_sign(&new_session(room, session_number, with))
+        headquarters::text_to_sign(&new_session(room, session_number, method))
     };
     let text = text_for(&room, 1, 5);
     let touch = security_key.sign_challenge(&text);
@@ -344,8 +347,8 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     assert_eq!(refusal_of(room.apply(&admit_wrong_key)), Refusal::NoDoor);
     let admit_right_key = admit(&room, 2, key);
     assert_eq!(room.apply(&admit_right_key), DONE);
-    let stays = proven_act(&room, 3, 1, DeskAction::Stay);
-    assert_eq!(room.apply(&stays), DONE);
+    let keepalive = proven_act(&room, 3, 1, DeskAction::Stay);
+    assert_eq!(room.apply(&keepalive), DONE);
     assert_eq!(
         refusal_of(room.act(3, DeskAction::Stay)),
         Refusal::BadSignature

@@ -88,8 +88,8 @@ fn only_publishers_propose_and_only_with_their_own_keys() {
     let foreign = signed_publish_note(&room, 2);
     let refusal = refusal_of(room.act(1, DeskAction::Propose { note: foreign }));
     assert_eq!(refusal, Refusal::BadSignature);
-    let own = signed_publish_note(&room, 3);
-    let refusal = refusal_of(room.act(3, DeskAction::Propose { note: own }));
+    let own_note = signed_publish_note(&room, 3);
+    let refusal = refusal_of(room.act(3, DeskAction::Propose { note: own_note }));
     assert_eq!(refusal, Refusal::NotYours);
     let report = room.fixture.submission(&room.fixture.night.reports[0]);
     let note = String::from_utf8(report.bytes().to_vec()).unwrap();

@@ -106,7 +106,7 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
 #[test]
 fn readiness_keeps_the_newest_evidence_for_a_day() {
     let mut shared = DoctorChecks::default();
-    for (time, sent, kept) in [
+    for (time, sent, expected) in [
         (NOW, Missing, Missing),
         (NOW - 1, Proven, Missing),
         (NOW + 1, NotChecked, NotChecked),
@@ -117,7 +117,7 @@ fn readiness_keeps_the_newest_evidence_for_a_day() {
         shared
             .store(findings(time, Topic::Alerts, sent), "ours", NOW)
             .unwrap();
-        assert_eq!(shared.current(NOW)[0].state, kept, "{time}");
+        assert_eq!(shared.current(NOW)[0].state, expected, "{time}");
     }
     assert_eq!(shared.current(NOW + 86_403).len(), 1);
     assert_eq!(shared.current(NOW + 86_404), []);
@@ -179,7 +179,7 @@ fn readiness_needs_practice_in_every_county() {
         (&first.county, first.opened, first.practised),
         (county, first.chairs, 0)
     );
-    for (done, unit_index) in (1..).zip(waiting) {
+    for (done_count, unit_index) in (1..).zip(waiting) {
         room.send_wish(
             unit_index,
             ChairRequestKind::Progress {
@@ -188,7 +188,11 @@ fn readiness_needs_practice_in_every_county() {
             },
         );
         let is_proven = topics(&list(&room), Proven).contains(&Topic::Chairs);
-        assert_eq!(is_proven, done * 5 >= first.chairs * 4, "{done}");
+        assert_eq!(
+            is_proven,
+            done_count * 5 >= first.chairs * 4,
+            "{done_count}"
+        );
     }
 }
 

@@ -186,12 +186,12 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
 fn version_follows_the_log_and_the_work_but_no_heartbeat() {
     let mut room = room();
     let version = |room: &Room| room.view().desk_version().unwrap().unwrap();
-    let idle = version(&room);
+    let idle_version = version(&room);
     room.advance_seconds(45);
     room.act(1, DeskAction::Stay);
-    assert_eq!(version(&room), idle);
+    assert_eq!(version(&room), idle_version);
     room.record_report(0);
     let reported = version(&room);
     room.request_call(1);
-    assert!(reported != idle && version(&room) != reported);
+    assert!(reported != idle_version && version(&room) != reported);
 }

@@ -230,19 +230,27 @@ impl Room {
         self.fixture.night.reports[index].unit.clone()
     }
 
-    pub(crate) fn request(&self, unit_index: usize, wish: ChairRequestKind) -> ChairRequest {
+    pub(crate) fn request(
+        &self,
+        unit_index: usize,
+        request_kind: ChairRequestKind,
+    ) -> ChairRequest {
         ChairRequest {
             election: self.fixture.election.to_string(),
             genesis: b64::encode_hash(&self.fixture.genesis()),
             unit: self.unit(unit_index).to_string(),
             time: self.now / 1_000,
-            wish,
+            wish: request_kind,
         }
     }
 
     /// Sends a request of a precinct's chair.
-    pub(crate) fn send_wish(&mut self, unit_index: usize, wish: ChairRequestKind) -> DeskReply {
-        let request = self.request(unit_index, wish);
+    pub(crate) fn send_wish(
+        &mut self,
+        unit_index: usize,
+        request_kind: ChairRequestKind,
+    ) -> DeskReply {
+        let request = self.request(unit_index, request_kind);
         let chair = self
             .fixture
             .key(&Person::Unit(self.unit(unit_index), Slot::A));
@@ -252,12 +260,12 @@ impl Room {
 
     /// A precinct's chair asks to be called.
     pub(crate) fn request_call(&mut self, unit_index: usize) {
-        let wish = ChairRequestKind::Call {
+        let request_kind = ChairRequestKind::Call {
             phone: format!("515 555 {unit_index:04}"),
             caller: "Ana Núñez".to_owned(),
         };
         assert!(matches!(
-            self.send_wish(unit_index, wish),
+            self.send_wish(unit_index, request_kind),
             DeskReply::Done { item: Some(_) }
         ));
     }

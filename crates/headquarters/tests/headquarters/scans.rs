@@ -123,30 +123,30 @@ fn one_person_takes_a_copy_back_and_nobody_brings_it_again_with_the_old_note() {
         "its answer was lost"
     );
     assert_eq!(released_hashes(&room), [""; 0]);
-    let again = sign_and_apply(&mut room, &released, &[PUBLISHER, REVIEWER]);
-    assert_eq!(refusal_of(again).code(), "malformed");
+    let second_reply = sign_and_apply(&mut room, &released, &[PUBLISHER, REVIEWER]);
+    assert_eq!(refusal_of(second_reply).code(), "malformed");
     assert_eq!(released_hashes(&room), [""; 0]);
 }
 
 #[test]
 fn only_covered_copies_of_sheets_in_the_log_are_released() {
     let mut room = room();
-    let both = [PUBLISHER, REVIEWER];
+    let both_signers = [PUBLISHER, REVIEWER];
     let mut other = scan_release(&room, Some(b"covered"));
     other.original = b64::encode_hash(&sha256(b"a holiday"));
     assert_eq!(
-        refusal_of(sign_and_apply(&mut room, &other, &both)),
+        refusal_of(sign_and_apply(&mut room, &other, &both_signers)),
         Refusal::NotRecorded
     );
     let uncovered_copy = scan_release(&room, Some(PHOTOGRAPH));
     assert_eq!(
-        refusal_of(sign_and_apply(&mut room, &uncovered_copy, &both)).code(),
+        refusal_of(sign_and_apply(&mut room, &uncovered_copy, &both_signers)).code(),
         "malformed"
     );
     let mut page = scan_release(&room, Some(b"<script>"));
     page.copy.as_mut().unwrap().media_type = "text/html".to_owned();
     assert_eq!(
-        refusal_of(sign_and_apply(&mut room, &page, &both)).code(),
+        refusal_of(sign_and_apply(&mut room, &page, &both_signers)).code(),
         "malformed"
     );
     let valid_release = scan_release(&room, Some(b"covered"));

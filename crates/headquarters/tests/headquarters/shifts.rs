@@ -47,7 +47,7 @@ fn fifty_people_without_a_phone_are_at_work_within_ten_minutes() {
 fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     let people: Vec<(u32, Role)> = (1..=12).map(|number| (number, Role::Operator)).collect();
     let mut room = Room::at_first_rule_level(&people);
-    let mut done: BTreeMap<PersonNumber, u32> = BTreeMap::new();
+    let mut done_counts: BTreeMap<PersonNumber, u32> = BTreeMap::new();
     let switch_ms = PREPARE_MS + 4 * DIGIT_MS;
     assert!(switch_ms < 5_000);
     for entry in 0..200_u32 {
@@ -76,7 +76,7 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
             room.act(person, DeskAction::SignOut),
             DeskReply::Done { item: None }
         );
-        *done.entry(PersonNumber(person)).or_default() += 1;
+        *done_counts.entry(PersonNumber(person)).or_default() += 1;
     }
     let staff = room.view().staff().unwrap();
     let counted = staff.iter().map(|one| (one.number, one.ended));
@@ -86,7 +86,7 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
         counted.values().sum::<u32>(),
         switch_ms / 1_000
     );
-    assert_eq!(counted, done);
+    assert_eq!(counted, done_counts);
 }
 
 #[test]

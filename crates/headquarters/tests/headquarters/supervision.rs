@@ -82,11 +82,14 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
 fn supervisor_cannot_take_an_item_from_its_holder() {
     let mut room = room(1);
     let item = room.take_next(2, Queue::Calls).unwrap().id;
-    let taken = Refusal::Taken {
+    let taken_refusal = Refusal::Taken {
         by: "Person 2".to_owned(),
     };
-    assert_eq!(refusal_of(room.act(1, DeskAction::Open { item })), taken);
-    assert_eq!(refusal_of(room.act(1, give(item, 3))), taken);
+    assert_eq!(
+        refusal_of(room.act(1, DeskAction::Open { item })),
+        taken_refusal
+    );
+    assert_eq!(refusal_of(room.act(1, give(item, 3))), taken_refusal);
     // A person who has left no longer works on anything.
     room.advance_seconds(4 * 60);
     room.sign_in(1);

@@ -175,10 +175,10 @@ fn postponed_call_keeps_its_typed_cells() {
     assert_eq!(room.take_next(2, Queue::Calls), None);
     room.advance_seconds(601);
     room.sign_in(2);
-    let again = room.take_next(2, Queue::Calls).unwrap();
-    assert_eq!(again.typed.unwrap().cells, cells);
-    assert_eq!(again.remarks[0].text, "the line dropped");
-    assert!(again.remarks[0].at.is_some());
+    let next_item = room.take_next(2, Queue::Calls).unwrap();
+    assert_eq!(next_item.typed.unwrap().cells, cells);
+    assert_eq!(next_item.remarks[0].text, "the line dropped");
+    assert!(next_item.remarks[0].at.is_some());
 }
 
 #[test]
@@ -257,13 +257,13 @@ fn a_caller_who_waits_already_keeps_what_was_taken_down() {
     );
     room.act(1, read(call, &figures(&[("attendees", 41)])));
     room.act(1, put_back(call));
-    let again = answer_call(&mut room, 2, 0);
-    assert_eq!((again.id, again.read_by_others), (call, 1));
+    let next_item = answer_call(&mut room, 2, 0);
+    assert_eq!((next_item.id, next_item.read_by_others), (call, 1));
     let ItemContent::Call {
         phone,
         caller,
         lane,
-    } = again.matter
+    } = next_item.matter
     else {
         panic!("no call");
     };
@@ -338,8 +338,8 @@ fn nothing_changes_before_every_node_follows_the_new_rules() {
     room.take_next(1, Queue::Calls);
     room.act(1, read(call, &figures(&[("attendees", 41)])));
     room.act(1, put_back(call));
-    let again = room.take_next(1, Queue::Calls).unwrap();
-    assert_eq!((again.id, again.read), (call, false));
+    let next_item = room.take_next(1, Queue::Calls).unwrap();
+    assert_eq!((next_item.id, next_item.read), (call, false));
 }
 
 #[test]

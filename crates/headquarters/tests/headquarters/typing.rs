@@ -34,8 +34,8 @@ fn figure_name(row: usize) -> String {
 /// The figures of a precinct's sheet. Most groups are small.
 fn random_sheet(random: &mut Xorshift) -> Vec<u64> {
     let figures = (0..FIGURES).map(|_| {
-        let most = [3, 12, 40, 180][usize::try_from(random.below(4)).unwrap()];
-        random.below(most)
+        let max_people = [3, 12, 40, 180][usize::try_from(random.below(4)).unwrap()];
+        random.below(max_people)
     });
     figures.collect()
 }

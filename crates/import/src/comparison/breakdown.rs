@@ -51,10 +51,10 @@ impl BreakdownColumns {
             let values: Vec<Vec<String>> = cells.take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
-            let most_values_have = |known: &str| {
-                let has_word = |value: &&Vec<String>| has_listed_word(value, known);
-                let matching = values.iter().filter(has_word).count();
-                matching > 0 && matching * 2 >= values.len()
+            let most_values_have = |word_list: &str| {
+                let has_word = |value: &&Vec<String>| has_listed_word(value, word_list);
+                let match_count = values.iter().filter(has_word).count();
+                match_count > 0 && match_count * 2 >= values.len()
             };
             let has_figures = !has_words && has_listed_word(&name, MODE_NAMES);
             if has_figures || has_listed_word(&name, COPY_WORDS) || most_values_have(VERSION_WORDS)

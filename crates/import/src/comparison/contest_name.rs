@@ -17,8 +17,8 @@ const NUMBER_WORDS: &str = "one two three four five six seven eight nine ten";
 
 /// The [`loose_key`] of a name, and that without its remarks in brackets. A number in brackets may be the district.
 pub(super) fn loose_keys(name: &str) -> [String; 2] {
-    let (bare_name, bracketed) = split_brackets(name);
-    let has_number = bracketed.contains(|character: char| character.is_ascii_digit());
+    let (bare_name, in_brackets) = split_brackets(name);
+    let has_number = in_brackets.contains(|character: char| character.is_ascii_digit());
     [name, if has_number { name } else { bare_name.as_str() }].map(loose_key)
 }
 

@@ -180,18 +180,18 @@ impl<'a> FiguresReader<'a> {
     fn shared_columns_by_mode(&self) -> BTreeSet<ColumnId> {
         let mut split_margins: BTreeMap<ColumnId, i64> = BTreeMap::new();
         for (cell, occurrences) in self.units.values().flatten() {
-            let Some((first, later)) = occurrences.split_first() else {
+            let Some((first, repeats)) = occurrences.split_first() else {
                 continue;
             };
             let has_splits = |mode: &usize| {
                 let label = |it: &Occurrence<'_>| breakdown_label(it.row.cell(*mode));
-                later.iter().any(|it| label(it) != label(first))
+                repeats.iter().any(|it| label(it) != label(first))
             };
             if self.is_shared_figure(cell)
                 && self.layout.breakdown.voting_modes.iter().any(has_splits)
             {
                 let margin = split_margins.entry(cell.column).or_default();
-                if later.iter().any(|it| it.figure != first.figure) {
+                if repeats.iter().any(|it| it.figure != first.figure) {
                     *margin += 1;
                 } else if first.figure > 0 {
                     *margin -= 1;

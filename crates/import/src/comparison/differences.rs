@@ -47,8 +47,8 @@ impl<'a> Comparison<'a> {
                 Some(sheet) => {
                     comparison.unit_count += 1;
                     comparison.cell_count += cells.len();
-                    let differing = DifferingUnit::new(published, unit, sheet, cells)?;
-                    comparison.differing.extend(differing);
+                    let differing_unit = DifferingUnit::new(published, unit, sheet, cells)?;
+                    comparison.differing.extend(differing_unit);
                 }
                 None if published.withheld.contains(&unit.id) => comparison.withheld.push(unit),
                 None => comparison.unreported.push(unit),
@@ -85,16 +85,16 @@ fn last_seat_pair(ranking: &Ranking) -> Option<&[Line]> {
 /// The ranking of the published sheets, and the one with the campaign's figures.
 fn rankings(
     published: &PublishedSheets,
-    differing: &[DifferingUnit<'_>],
+    differing_units: &[DifferingUnit<'_>],
 ) -> Result<[Option<Ranking>; 2], TotalsError> {
-    let claimed: BTreeMap<_, _> = differing
+    let claimed_sheets: BTreeMap<_, _> = differing_units
         .iter()
         .map(|it| (&it.unit.id, &it.effect.resulting_sheet))
         .collect();
     let mut sheets: Vec<_> = published.unit_sheets().collect();
     let published_ranking = ranking(published, &sheets)?;
     for (unit, sheet) in &mut sheets {
-        *sheet = claimed.get(&unit.id).unwrap_or(sheet);
+        *sheet = claimed_sheets.get(&unit.id).unwrap_or(sheet);
     }
     Ok([published_ranking, ranking(published, &sheets)?])
 }
@@ -121,8 +121,8 @@ impl<'a> DifferingUnit<'a> {
         let result_columns = published.rules.form().result_sum();
         let is_ranking_cell = |cell: &Cell| result_columns.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
-        let claimed = cells.iter().map(|it| (it.cell.clone(), it.other_figure));
-        let effect = UnitImpact::new(published, unit, sheet, sheet.clone().with(claimed))?;
+        let claimed_cells = cells.iter().map(|it| (it.cell.clone(), it.other_figure));
+        let effect = UnitImpact::new(published, unit, sheet, sheet.clone().with(claimed_cells))?;
         Ok(Some(Self {
             unit,
             cells,

@@ -43,14 +43,14 @@ impl UnitImpact {
         sizes.sum()
     }
 
-    /// The effect if `claimed` replaced the unit's published sheet `current`.
+    /// The effect if `claimed_sheet` replaced the unit's published sheet `current`.
     pub(super) fn new(
         published: &PublishedSheets,
         unit: &Unit,
         current: &Worksheet,
-        claimed: Worksheet,
+        claimed_sheet: Worksheet,
     ) -> Result<Self, TotalsError> {
-        let (sheet, undecided) = apply_award(&published.rules, unit, current, claimed);
+        let (sheet, undecided_count) = apply_award(&published.rules, unit, current, claimed_sheet);
         let before = affected_totals(published, unit, current)?;
         let after = affected_totals(published, unit, &sheet)?;
         let mut shifts = Vec::new();
@@ -67,13 +67,13 @@ impl UnitImpact {
             }
         }
         let result_columns = published.rules.form().result_sum();
-        let claimed_sum = sheet.total(result_columns).saturating_add(undecided);
+        let claimed_sum = sheet.total(result_columns).saturating_add(undecided_count);
         let sums = (current.total(result_columns), claimed_sum);
         Ok(Self {
             delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
             margin_change: gain.plus(&loss),
-            undecided_delegates: undecided,
+            undecided_delegates: undecided_count,
             resulting_sheet: sheet,
         })
     }
@@ -86,11 +86,11 @@ fn apply_award(
     rules: &SheetRules,
     unit: &Unit,
     current: &Worksheet,
-    claimed: Worksheet,
+    claimed_sheet: Worksheet,
 ) -> (Worksheet, u64) {
     let result_columns = rules.form().result_sum();
     let Some(column) = rules.award().and_then(|_| result_columns.columns().next()) else {
-        return (claimed, 0);
+        return (claimed_sheet, 0);
     };
     let award = |sheet: &Worksheet| {
         let award = caucus::recompute_award(rules, unit, sheet);
@@ -98,19 +98,19 @@ fn apply_award(
         let cells = groups.map(|it| (Cell::of(column, &it.id), award.by_group.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
-    let rule_award = award(&claimed);
-    let mut stated_cells = claimed.column(column).to_vec();
+    let rule_award = award(&claimed_sheet);
+    let mut stated_cells = claimed_sheet.column(column).to_vec();
     stated_cells.retain(|it| !current.column(column).contains(it));
     let uses_rule_award = if stated_cells.is_empty() {
         rule_award != award(current)
     } else {
         stated_cells.iter().all(|it| rule_award.0.contains(it))
-            && claimed.total(result_columns) != current.total(result_columns)
+            && claimed_sheet.total(result_columns) != current.total(result_columns)
     };
     if uses_rule_award {
-        (claimed.with(rule_award.0), rule_award.1)
+        (claimed_sheet.with(rule_award.0), rule_award.1)
     } else {
-        (claimed, 0)
+        (claimed_sheet, 0)
     }
 }
 
@@ -162,10 +162,18 @@ pub(super) fn ranking(
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
     });
     let sdes = |unit, sheet| unit_sdes(unit, sheet, &sums, roster, rules);
-    let doubted = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
-    let doubted: Vec<_> = doubted.collect();
-    let doubted = doubted.iter().map(|(unit, sdes, it)| (*unit, sdes, *it));
-    let rank =
-        |contest| Ranking::of_contest((contest, roster), &results, &published.withdrawn, doubted);
+    let doubtful_sheets = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
+    let doubtful_sheets: Vec<_> = doubtful_sheets.collect();
+    let doubtful_sheets = doubtful_sheets
+        .iter()
+        .map(|(unit, sdes, it)| (*unit, sdes, *it));
+    let rank = |contest| {
+        Ranking::of_contest(
+            (contest, roster),
+            &results,
+            &published.withdrawn,
+            doubtful_sheets,
+        )
+    };
     Ok(rules.only_contest().map(AsRef::as_ref).map(rank))
 }

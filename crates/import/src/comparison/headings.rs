@@ -194,8 +194,8 @@ impl Headings {
     fn add_meanings(&mut self, names: impl Iterator<Item = (String, Option<Heading>)>) {
         let mut new_names = BTreeMap::new();
         for (key, meaning) in names.filter(|(key, _)| !key.is_empty()) {
-            let known = new_names.entry(key).or_insert_with(|| meaning.clone());
-            known.take_if(|known| Some(&*known) != meaning.as_ref());
+            let known_meaning = new_names.entry(key).or_insert_with(|| meaning.clone());
+            known_meaning.take_if(|known_meaning| Some(&*known_meaning) != meaning.as_ref());
         }
         new_names.append(&mut self.names);
         self.names = new_names;
@@ -311,9 +311,9 @@ pub fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
 fn group_headings(rules: &SheetRules, group: &Group, name: &str) -> Vec<(String, Heading)> {
     let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
     for column in rules.form().group_columns() {
-        let combined =
+        let combined_keys =
             column_keys(column).flat_map(|key| [format!("{name}{key}"), format!("{key}{name}")]);
-        names.extend(combined.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));
+        names.extend(combined_keys.map(|key| (key, Heading::Cell(Cell::of(column.id, &group.id)))));
     }
     names
 }

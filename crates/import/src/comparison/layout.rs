@@ -66,9 +66,9 @@ impl<'a> Layout<'a> {
         let export = layouts.find(|(own_headings, _)| own_headings.iter().all(has_heading));
         let export_columns = export.iter().flat_map(|(_, it)| PLACE_KINDS.iter().zip(it));
         let export_choices = export_columns.map(|(kind, header)| ColumnChoice::new(*kind, header));
-        let mut chosen: Vec<ColumnChoice> = export_choices.collect();
-        chosen.extend_from_slice(&choices.precinct_choices);
-        let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
+        let mut column_choices: Vec<ColumnChoice> = export_choices.collect();
+        column_choices.extend_from_slice(&choices.precinct_choices);
+        let precinct_columns = guess_precinct_columns(table, headings, &column_choices)?;
         let key_column = precinct_columns.index_of(precinct_columns.key_kind());
         if key_column.is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
@@ -106,9 +106,9 @@ impl<'a> Layout<'a> {
     fn find_other_columns(&mut self) {
         let header = self.table.header();
         let other = self.other_columns();
-        let find_heading = |fits: fn(&str) -> bool| {
+        let find_heading = |is_match: fn(&str) -> bool| {
             let mut indexes = other.iter().copied();
-            indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
+            indexes.find(|index| header.get(*index).is_some_and(|name| is_match(name)))
         };
         let contest_column = self.contest_column;
         self.contest_heading_column = contest_column.or_else(|| find_heading(is_contest_heading));
@@ -224,8 +224,8 @@ fn known_columns<'a>(
     // If each row names its contest, a heading that several contests have is clear.
     let in_any_contest = |name: &str| headings.find_in_any_contest(name).filter(|_| has_contests);
     let find = |name: &str| headings.find(name).or_else(|| in_any_contest(name));
-    let known = column_headings.filter_map(|(index, name)| Some((index, find(name)?)));
-    known.collect()
+    let known_columns = column_headings.filter_map(|(index, name)| Some((index, find(name)?)));
+    known_columns.collect()
 }
 
 fn is_district_heading(name: &str) -> bool {
@@ -250,9 +250,9 @@ fn labels(table: &Table) -> Vec<String> {
 fn guess_precinct_columns(
     table: &Table,
     headings: &Headings,
-    chosen: &[ColumnChoice],
+    column_choices: &[ColumnChoice],
 ) -> Result<Columns, String> {
-    let guess = Columns::guess_among(PLACE_KINDS, table, chosen)?;
+    let guess = Columns::guess_among(PLACE_KINDS, table, column_choices)?;
     let has_figures = |index: &usize| {
         table.header().get(*index).is_some_and(|name| {
             headings.find(name).is_some() || headings.find_in_any_contest(name).is_some()
@@ -270,7 +270,7 @@ fn guess_precinct_columns(
     if opt_outs.is_empty() {
         return Ok(guess);
     }
-    Columns::guess_among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
+    Columns::guess_among(PLACE_KINDS, table, &[&opt_outs, column_choices].concat())
 }
 
 fn default_sheet_column(

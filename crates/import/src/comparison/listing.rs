@@ -157,12 +157,12 @@ impl<'a> Listing<'a> {
 
     fn added_lines(&self) -> Vec<String> {
         let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
-        for added in self.added {
-            let numbers = line_numbers(&added.lines);
-            let column = &added.column;
+        for added_rows in self.added {
+            let numbers = line_numbers(&added_rows.lines);
+            let column = &added_rows.column;
             lines.push(format!("  {numbers}: rows that differ in `{column}`"));
-            if !added.totals.is_empty() {
-                let totals = line_numbers(&added.totals);
+            if !added_rows.totals.is_empty() {
+                let totals = line_numbers(&added_rows.totals);
                 lines.push(format!("  {totals}: their totals, not counted again"));
             }
         }
@@ -230,7 +230,7 @@ impl<'a> ContestListing<'a> {
         });
         let differences = self.listed_units.iter().map(|it| self.unit_json(it));
         let withheld = comparison.withheld.iter().map(|it| it.id.as_str());
-        let unreported = comparison.unreported.iter().map(|it| it.id.as_str());
+        let unreported_ids = comparison.unreported.iter().map(|it| it.id.as_str());
         ContestJson {
             contest: contest.map(|it| it.id.as_str()),
             contest_name: contest.map(|it| it.name.as_str()),
@@ -243,14 +243,14 @@ impl<'a> ContestListing<'a> {
             delegate_moves: comparison.delegate_moves(),
             differences: differences.collect(),
             withheld: withheld.collect(),
-            unreported: unreported.collect(),
+            unreported: unreported_ids.collect(),
         }
     }
 
-    fn unit_json<'j>(&'j self, differing: &'j DifferingUnit<'_>) -> UnitJson<'j> {
-        let unit = differing.unit;
-        let effect = &differing.effect;
-        let cells = differing.cells.iter().map(|difference| CellJson {
+    fn unit_json<'j>(&'j self, differing_unit: &'j DifferingUnit<'_>) -> UnitJson<'j> {
+        let unit = differing_unit.unit;
+        let effect = &differing_unit.effect;
+        let cells = differing_unit.cells.iter().map(|difference| CellJson {
             claimed: difference.other_figure,
             column: difference.cell.column.as_str(),
             group: difference.cell.group.as_ref().map(GroupId::as_str),
@@ -270,15 +270,15 @@ impl<'a> ContestListing<'a> {
         }
     }
 
-    fn unit_lines(&self, differing: &DifferingUnit<'_>) -> Vec<String> {
-        let unit = differing.unit;
-        let effect = &differing.effect;
+    fn unit_lines(&self, differing_unit: &DifferingUnit<'_>) -> Vec<String> {
+        let unit = differing_unit.unit;
+        let effect = &differing_unit.effect;
         let area = area_name(&self.published.roster, self.rules(), unit);
         let area = (area != unit.name).then(|| format!(", {area}"));
         let contest = self.rules().contest().map(|it| format!(": {}", it.name));
         let title = format!("{}{} ({})", unit.name, area.unwrap_or_default(), unit.id);
         let mut lines = vec![title + &contest.unwrap_or_default()];
-        for difference in &differing.cells {
+        for difference in &differing_unit.cells {
             let name = cell_name(self.rules(), &difference.cell);
             let head = difference.head_figure;
             let other = difference.other_figure;
@@ -299,10 +299,10 @@ impl<'a> ContestListing<'a> {
             let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
             format!("{name} {}", self.shift_text(shift))
         });
-        let undecided = (effect.undecided_delegates > 0).then(|| {
+        let undecided_text = (effect.undecided_delegates > 0).then(|| {
             counted(effect.undecided_delegates, "delegate") + " left to chance or to the room"
         });
-        let phrases: Vec<String> = shifts.chain(undecided).collect();
+        let phrases: Vec<String> = shifts.chain(undecided_text).collect();
         if phrases.is_empty() {
             "none".to_owned()
         } else {
@@ -315,7 +315,7 @@ impl<'a> ContestListing<'a> {
         let contest = self.rules().contest();
         let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));
         let comparison = self.comparison;
-        let differing = &self.comparison.differing;
+        let differing_units = &self.comparison.differing;
         if comparison.unit_count == 0 {
             lines.push("Nothing was compared: none of your precincts is published.".to_owned());
             return lines;
@@ -323,15 +323,15 @@ impl<'a> ContestListing<'a> {
         let figures_text = |cells: usize, units: usize| {
             counted(cells, "figure") + " in " + &counted(units, "precinct")
         };
-        let compared = figures_text(comparison.cell_count, comparison.unit_count);
-        lines.push(format!("Compared: {compared}, found by `{key_columns}`."));
-        if differing.is_empty() {
+        let scope_text = figures_text(comparison.cell_count, comparison.unit_count);
+        lines.push(format!("Compared: {scope_text}, found by `{key_columns}`."));
+        if differing_units.is_empty() {
             lines.push("None of them differs.".to_owned());
             return lines;
         }
-        let differing_cells = differing.iter().map(|it| it.cells.len()).sum();
-        let different = figures_text(differing_cells, differing.len());
-        let top_remark = (self.listed_units.len() < differing.len())
+        let differing_cells = differing_units.iter().map(|it| it.cells.len()).sum();
+        let different = figures_text(differing_cells, differing_units.len());
+        let top_remark = (self.listed_units.len() < differing_units.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
         let [published, claimed] = comparison
             .rankings
@@ -376,8 +376,8 @@ fn line_numbers(lines: &BTreeSet<u64>) -> String {
 }
 
 fn truncate_list(all: impl ExactSizeIterator<Item = String>, max: usize) -> Vec<String> {
-    let more = all.len().saturating_sub(max);
+    let omitted_count = all.len().saturating_sub(max);
     all.take(max)
-        .chain((more > 0).then(|| format!("and {more} more (see --json)")))
+        .chain((omitted_count > 0).then(|| format!("and {omitted_count} more (see --json)")))
         .collect()
 }

@@ -19,8 +19,13 @@ struct Person {
 
 impl Name {
     pub(super) fn parse(name: &str) -> Self {
-        let plain = split_brackets(name).0.to_lowercase().replace(" and ", "/");
-        Self(plain.split(['/', '&']).filter_map(Person::parse).collect())
+        let plain_name = split_brackets(name).0.to_lowercase().replace(" and ", "/");
+        Self(
+            plain_name
+                .split(['/', '&'])
+                .filter_map(Person::parse)
+                .collect(),
+        )
     }
 
     /// Whether nothing in one name contradicts the other. A running mate may be missing.
@@ -95,19 +100,19 @@ fn is_alike(one: &str, other: &str) -> bool {
 
 /// A text without what it has in brackets or quotation marks, and that rest.
 pub(super) fn split_brackets(text: &str) -> (String, String) {
-    let mut plain = String::new();
-    let mut bracketed = String::new();
+    let mut outside_brackets = String::new();
+    let mut in_brackets = String::new();
     let mut is_bracketed = false;
     for character in text.chars() {
         match character {
             '(' | '[' | '“' => is_bracketed = true,
             ')' | ']' | '”' => is_bracketed = false,
             '"' => is_bracketed = !is_bracketed,
-            _ if is_bracketed => bracketed.push(character),
-            _ => plain.push(character),
+            _ if is_bracketed => in_brackets.push(character),
+            _ => outside_brackets.push(character),
         }
     }
-    (plain, bracketed)
+    (outside_brackets, in_brackets)
 }
 
 #[cfg(test)]
@@ -130,8 +135,8 @@ mod tests {
             ("1", "Option 1", false),
             ("", ticket, false),
         ] {
-            let fits = Name::parse(one).is_compatible(&Name::parse(other));
-            assert_eq!(fits, expected, "{one}, {other}");
+            let is_compatible = Name::parse(one).is_compatible(&Name::parse(other));
+            assert_eq!(is_compatible, expected, "{one}, {other}");
         }
     }
 }

@@ -82,11 +82,11 @@ impl FigureResolver<'_> {
             return None;
         }
         for (column, line, is_total) in addends {
-            let added = self.remarks.added_rows.entry(column).or_default();
+            let added_lines = self.remarks.added_rows.entry(column).or_default();
             if is_total {
-                added.totals.insert(line);
+                added_lines.totals.insert(line);
             } else {
-                added.lines.insert(line);
+                added_lines.lines.insert(line);
             }
         }
         Some(figure)
@@ -113,9 +113,9 @@ impl FigureResolver<'_> {
         }
         let mut sum = 0_u64;
         let mut total = None;
-        for (name, labelled) in &by_label {
-            let figure = self.sum(labelled, rest, addends)?;
-            addends.extend(line_numbers(labelled).map(|line| (column, line, name.is_none())));
+        for (name, label_rows) in &by_label {
+            let figure = self.sum(label_rows, rest, addends)?;
+            addends.extend(line_numbers(label_rows).map(|line| (column, line, name.is_none())));
             if name.is_some() {
                 sum = sum.saturating_add(figure);
             } else {
@@ -136,19 +136,19 @@ impl FigureResolver<'_> {
 
     /// The figure of occurrences that no known column tells apart.
     fn agreed_figure(&mut self, occurrences: &[Occurrence<'_>]) -> Option<u64> {
-        let (first, later) = occurrences.split_first()?;
-        let mut rows = later.iter().filter(|_| !self.may_repeat);
+        let (first, repeats) = occurrences.split_first()?;
+        let mut rows = repeats.iter().filter(|_| !self.may_repeat);
         if let Some(column) = rows.find_map(|it| self.possible_split_column(first.row, it.row)) {
             self.leave_out_unclear(occurrences, column);
             return None;
         }
-        let all_agree = later.iter().all(|it| it.figure == first.figure);
+        let all_agree = repeats.iter().all(|it| it.figure == first.figure);
         let outcome = match (all_agree, self.may_repeat) {
             (true, true) => return Some(first.figure),
             (true, false) => "equal figures are compared once",
             (false, _) => "figures that contradict each other are not compared, so keep one",
         };
-        for other in later {
+        for other in repeats {
             let why = if first.row.line() == other.row.line() {
                 let [one, other] = [first, other].map(|it| self.layout.label(it.column_index));
                 format!("`{other}` repeats `{one}`; {outcome}")
@@ -164,21 +164,21 @@ impl FigureResolver<'_> {
     /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
     fn possible_split_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
-        let bracketed = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
-        let mut unclassified = self.layout.breakdown.unclassified.iter().copied();
+        let bracket_words = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
+        let mut unclassified_columns = self.layout.breakdown.unclassified.iter().copied();
         let name_column = self.layout.group_column;
-        unclassified.find(differs).or_else(|| {
-            name_column.filter(|index| bracketed(one, *index) != bracketed(other, *index))
+        unclassified_columns.find(differs).or_else(|| {
+            name_column.filter(|index| bracket_words(one, *index) != bracket_words(other, *index))
         })
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
     fn conflicting_name_column(&self, occurrences: &[Occurrence<'_>]) -> Option<usize> {
         let layout = self.layout;
-        let (first, later) = occurrences.split_first()?;
+        let (first, repeats) = occurrences.split_first()?;
         let differs = |index: usize, is_equal: fn(&str, &str) -> bool| {
             let first_value = first.row.cell(index);
-            let mut values = later.iter().map(|it| it.row.cell(index));
+            let mut values = repeats.iter().map(|it| it.row.cell(index));
             values.any(|value| value != first_value && !is_equal(first_value, value))
         };
         let contest_heading_column = layout.contest_heading_column.filter(|index| {

@@ -96,9 +96,9 @@ impl PublishedSheets {
         let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
         let withdrawn = self.withdrawn.iter();
-        let only = contest.contest().and_then(|it| self.rules.with_only(it.id));
+        let contest_rules = contest.contest().and_then(|it| self.rules.with_only(it.id));
         Self {
-            rules: only.unwrap_or_else(|| self.rules.clone()),
+            rules: contest_rules.unwrap_or_else(|| self.rules.clone()),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),

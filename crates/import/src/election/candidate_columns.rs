@@ -27,17 +27,17 @@ impl CandidateColumns {
             || NAME_PARTS.iter().any(|part| is_name_part(cell, part))
     }
 
-    /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
-    pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
-        let find_column = |fits: &dyn Fn(&str) -> bool| {
+    /// The columns of a table. `exact_column` is a column such as `Candidate`, and `vague` one such as `Name`.
+    pub fn find(table: &Table, exact_column: Option<usize>, vague: Option<usize>) -> Option<Self> {
+        let find_column = |is_match: &dyn Fn(&str) -> bool| {
             let mut headings = table.header().iter().enumerate();
-            headings.position(|(index, cell)| fits(cell) && table.has_values(index))
+            headings.position(|(index, cell)| is_match(cell) && table.has_values(index))
         };
-        let whole_name = exact
+        let whole_name = exact_column
             .or_else(|| find_column(&is_ballot_name))
             .or_else(|| find_column(&is_whole_name));
-        let parts = |fits: fn(&str, &str) -> bool| {
-            let parts = NAME_PARTS.map(|part| find_column(&|cell| fits(cell, part)));
+        let parts = |is_match: fn(&str, &str) -> bool| {
+            let parts = NAME_PARTS.map(|part| find_column(&|cell| is_match(cell, part)));
             matches!(parts, [Some(_), _, Some(_), _]).then(|| parts.into_iter().flatten().collect())
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.

@@ -118,10 +118,12 @@ pub fn guess_line_kind(name: &str) -> LineKind {
     let fillers = "all any the and or candidate candidates candidatos candidatas name names people person persons someone somebody \
                    anyone vote votes minor party parties write in ins writein combined total not listed";
     let is_others = |word: &String| is_listed_word(word, others) || is_listed_word(word, fillers);
-    let none = "none nota nobody neither ninguno ninguna nadie";
+    let none_words = "none nota nobody neither ninguno ninguna nadie";
     if is_write_ins(name) || has_listed_word(&words, others) && words.iter().all(is_others) {
         LineKind::SeveralPeople
-    } else if words.first().is_some_and(|it| is_listed_word(it, none))
+    } else if words
+        .first()
+        .is_some_and(|it| is_listed_word(it, none_words))
         || is_listed_word(&words.concat(), "noone nocandidate")
     {
         LineKind::NeverWins

@@ -157,10 +157,10 @@ impl EndTimeReader {
             moment.ok_or_else(|| format!("`{text}` {what}"))?
         };
         if self.refuses_late_times && moment > self.closes {
-            let late = self.format_time(moment);
+            let time_text = self.format_time(moment);
             let closes = self.format_time(self.closes);
             return Err(format!(
-                "`{text}` is {late}, after the election closes at {closes}; correct it, or give --time-zone"
+                "`{text}` is {time_text}, after the election closes at {closes}; correct it, or give --time-zone"
             ));
         }
         u64::try_from(moment.as_millisecond()).map_err(|_| format_error())
@@ -184,13 +184,13 @@ impl EndTimeReader {
 
     /// A moment for people, with its zone.
     pub fn format_time(&self, moment: Timestamp) -> String {
-        let zoned = moment.to_zoned_datetime(self.zone.clone());
-        zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
+        let local_time = moment.to_zoned_datetime(self.zone.clone());
+        local_time.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
 
     fn timestamp(&self, time: DateTime) -> Option<Timestamp> {
-        let zoned = time.to_zoned_datetime(self.zone.clone()).ok()?;
-        Some(zoned.timestamp())
+        let local_time = time.to_zoned_datetime(self.zone.clone()).ok()?;
+        Some(local_time.timestamp())
     }
 }
 

@@ -33,7 +33,7 @@ impl Columns {
         kind: ColumnKind,
     ) -> Option<ColumnDoubt> {
         let profiles = ColumnProfile::all(table);
-        let guessed = profiles.get(self.index_of(kind)?)?;
+        let guessed_column = profiles.get(self.index_of(kind)?)?;
         let mut numeric_columns: Vec<_> = profiles.iter().collect();
         numeric_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let is_rival = |it: &&ColumnProfile<'_>| {
@@ -44,22 +44,22 @@ impl Columns {
                 || kind == ColumnKind::Voters && it.may_count_voters()
         };
         let mut rivals: Vec<_> = numeric_columns.iter().copied().filter(is_rival).collect();
-        let may_be_votes = guessed.header_has_only("total") && numeric_columns.len() > 1;
+        let may_be_votes = guessed_column.header_has_only("total") && numeric_columns.len() > 1;
         if rivals.is_empty() && !may_be_votes {
             return None;
         }
-        rivals.insert(0, guessed);
+        rivals.insert(0, guessed_column);
         let columns = rivals.into_iter().map(|it| PossibleColumn {
             index: Some(it.index),
             label: Some(Self::label(table, it.index)),
             contents: self.describe_contents(table, night_kind, kind, it.index),
         });
-        let none = (kind == ColumnKind::Voters).then(|| PossibleColumn {
+        let no_column = (kind == ColumnKind::Voters).then(|| PossibleColumn {
             index: None,
             label: None,
             contents: "no column: no lead is decided while a precinct is missing".to_owned(),
         });
-        let columns = columns.chain(none).collect();
+        let columns = columns.chain(no_column).collect();
         Some(ColumnDoubt { kind, columns })
     }
 

@@ -179,12 +179,12 @@ impl ColumnKind {
 
 /// The words of a column's name. A capital after a small letter begins a word, as in `PrecinctName`.
 pub(super) fn header_words(name: &str) -> Vec<String> {
-    let mut spaced = String::new();
+    let mut spaced_text = String::new();
     for character in name.chars() {
-        if character.is_uppercase() && spaced.ends_with(char::is_lowercase) {
-            spaced.push(' ');
+        if character.is_uppercase() && spaced_text.ends_with(char::is_lowercase) {
+            spaced_text.push(' ');
         }
-        spaced.push(character);
+        spaced_text.push(character);
     }
-    text::words(&spaced)
+    text::words(&spaced_text)
 }

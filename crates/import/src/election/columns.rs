@@ -117,7 +117,11 @@ impl Columns {
         overrides: &[ColumnChoice],
     ) -> Option<HeaderMatch> {
         let header = header_words(cell);
-        let has_likeness = |wanted| kinds.iter().any(|it| it.likeness(&header) == Some(wanted));
+        let has_likeness = |likeness| {
+            kinds
+                .iter()
+                .any(|it| it.likeness(&header) == Some(likeness))
+        };
         if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(HeaderMatch::Exact) {
             return Some(HeaderMatch::Exact);
         }

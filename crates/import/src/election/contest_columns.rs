@@ -144,23 +144,25 @@ impl ContestColumns {
         table: &Table,
     ) -> Result<(WinningRule, DelegateSettings, TableDoubts), String> {
         let rows = self.raw_rows(table);
-        let mut winning = WinningRule::default();
+        let mut winning_rule = WinningRule::default();
         let mut delegates = DelegateSettings::default();
         for row in &rows {
-            winning = winning.merge(row.parse_winning()?)?;
-            winning = winning.merge(WinningRule::of_name(&row.name))?;
+            winning_rule = winning_rule.merge(row.parse_winning()?)?;
+            winning_rule = winning_rule.merge(WinningRule::of_name(&row.name))?;
             delegates = delegates.merge(row.parse_delegates()?)?;
         }
         if self.has_unqualified_threshold {
-            delegates.move_threshold_from(&mut winning.threshold);
+            delegates.move_threshold_from(&mut winning_rule.threshold);
         }
         let mut names = rows.iter().map(|row| row.name.as_str());
         let office = names.find(|it| !it.is_empty());
         let mut warnings = Vec::from_iter(office.and_then(unsupported_method_warning));
-        warnings.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
+        warnings.extend(seats_warning(
+            office.map(|it| (it, winning_rule)).into_iter(),
+        ));
         let contest = office.unwrap_or("the contest");
-        let doubts = self.with_column_doubts(warnings, table, &rows, |_| (contest, winning));
-        Ok((winning, delegates, doubts))
+        let doubts = self.with_column_doubts(warnings, table, &rows, |_| (contest, winning_rule));
+        Ok((winning_rule, delegates, doubts))
     }
 
     /// Warnings about contests that the table may mean otherwise.
@@ -178,11 +180,11 @@ impl ContestColumns {
         self.with_column_doubts(warnings, table, &rows, |row| {
             let name = row.display_name();
             let contest = contests.iter().find(|it| it.name == name);
-            let mut winning = contest.map_or_default(|it| it.winning_rule);
+            let mut winning_rule = contest.map_or_default(|it| it.winning_rule);
             if contest.is_some_and(Contest::is_question) {
-                winning.seats = Some(1);
+                winning_rule.seats = Some(1);
             }
-            (name, winning)
+            (name, winning_rule)
         })
     }
 
@@ -194,20 +196,20 @@ impl ContestColumns {
         contest_of: impl Fn(&'r ContestRow) -> (&'r str, WinningRule),
     ) -> TableDoubts {
         let rows = rows.iter().map(|row| {
-            let (contest, winning) = contest_of(row);
+            let (contest, winning_rule) = contest_of(row);
             ParsedRow {
                 contest,
-                winning,
+                winning: winning_rule,
                 candidate: &row.candidate,
             }
         });
         let rows: Vec<_> = rows.collect();
-        let unused = self.unused_indexes(table);
-        for index in &unused {
+        let unused_columns = self.unused_indexes(table);
+        for index in &unused_columns {
             warnings.extend(column_warnings(table, *index, &rows));
         }
         TableDoubts {
-            seats: seats_doubt(table, &unused, &rows),
+            seats: seats_doubt(table, &unused_columns, &rows),
             warnings,
         }
     }
@@ -221,10 +223,13 @@ impl ContestColumns {
     fn unused_indexes(&self, table: &Table) -> Vec<usize> {
         let labels = [self.code, self.name, self.district, self.county];
         let optional = [&labels[..], &self.winning, &self.delegates].concat();
-        let mut used: Vec<usize> = optional.into_iter().flatten().collect();
-        used.extend(self.candidate.0.iter().chain(&self.blank_ballots));
-        let unused = (0..table.header().len()).filter(|index| !used.contains(index));
-        unused.filter(|index| table.has_values(*index)).collect()
+        let mut used_columns: Vec<usize> = optional.into_iter().flatten().collect();
+        used_columns.extend(self.candidate.0.iter().chain(&self.blank_ballots));
+        let unused_columns =
+            (0..table.header().len()).filter(|index| !used_columns.contains(index));
+        unused_columns
+            .filter(|index| table.has_values(*index))
+            .collect()
     }
 
     /// The rows, in which each county's contest has a name of its own.
@@ -305,15 +310,16 @@ fn is_contest_heading(cell: &str) -> bool {
 /// `Office Sought` or `RaceTitle`, but not `Office Phone`.
 fn may_be_contest(heading: &str) -> bool {
     let words = header_words(heading);
-    let known = "office contest race position sought seeking running for title name desc description long full ballot";
+    let known_words = "office contest race position sought seeking running for title name desc description long full ballot";
     has_listed_word(&words, "office contest race")
-        && words.iter().all(|word| is_listed_word(word, known))
+        && words.iter().all(|word| is_listed_word(word, known_words))
 }
 
 fn find_column(table: &Table, headings: &str) -> Option<usize> {
     let header = table.header().iter().enumerate();
-    let ranked = header.filter_map(|(index, cell)| Some((heading_rank(headings, cell)?, index)));
-    ranked.min().map(|(_, index)| index)
+    let ranked_columns =
+        header.filter_map(|(index, cell)| Some((heading_rank(headings, cell)?, index)));
+    ranked_columns.min().map(|(_, index)| index)
 }
 
 fn heading_rank(names: &str, cell: &str) -> Option<usize> {

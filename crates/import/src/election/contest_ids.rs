@@ -10,13 +10,13 @@ const FILLER_WORDS: &str = "the of for district de del la distrito shall should"
 
 /// The words that all spellings of a contest share: `U.S. House, 1` and `US house 1`.
 pub(super) fn name_key(text: &str) -> Vec<String> {
-    let mut plain = String::new();
+    let mut plain_name = String::new();
     for character in text.chars() {
-        if character != '.' || !plain.ends_with(char::is_alphabetic) {
-            plain.push(character);
+        if character != '.' || !plain_name.ends_with(char::is_alphabetic) {
+            plain_name.push(character);
         }
     }
-    words(&plain)
+    words(&plain_name)
 }
 
 /// A different id for each code and name. A code that is an id stays as it is.

@@ -26,12 +26,12 @@ const MAX_LISTED: usize = 12;
 
 /// A warning if names have a number of seats or marks that their contests do not have.
 pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, WinningRule)>) -> Option<String> {
-    let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
+    let names = contests.filter(|(name, winning_rule)| has_unused_number(name, *winning_rule));
     let names = quote_names(names.map(|(name, _)| name))?;
     Some(format!("the number in {names} is not read as seats"))
 }
 
-fn has_unused_number(name: &str, winning: WinningRule) -> bool {
+fn has_unused_number(name: &str, winning_rule: WinningRule) -> bool {
     let mut spaced_name = String::new();
     for character in name.chars() {
         if character.is_alphabetic() && spaced_name.ends_with(|it: char| it.is_ascii_digit()) {
@@ -40,14 +40,15 @@ fn has_unused_number(name: &str, winning: WinningRule) -> bool {
         spaced_name.push(character);
     }
     let name_words = words(&spaced_name);
-    let is_used = |count: u8| count == 1 || [winning.seats, winning.marks].contains(&Some(count));
+    let is_used =
+        |count: u8| count == 1 || [winning_rule.seats, winning_rule.marks].contains(&Some(count));
     let is_near_seat_word = |index: usize| {
         // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
         let prior_word = name_words.get(index.saturating_sub(1)..index);
         let prior_word = prior_word.unwrap_or_default();
         let is_label =
             has_listed_word(prior_word, "district dist ward precinct zone area division")
-                || winning.seats.is_some() && has_listed_word(prior_word, "seat position");
+                || winning_rule.seats.is_some() && has_listed_word(prior_word, "seat position");
         let up_to_near = name_words.iter().take(index + 4);
         let mut near_words = up_to_near.skip(index.saturating_sub(6));
         !is_label && near_words.any(|it| is_seat_word(it))
@@ -72,15 +73,16 @@ pub(super) struct ParsedRow<'r> {
 /// A cell with more words is prose, such as a candidate's answer to a survey.
 const MAX_VALUE_WORDS: usize = 8;
 
-/// Why contests without a stated number of seats may have several. `unused` has the indexes of the unused columns.
+/// Why contests without a stated number of seats may have several.
+/// `unused_columns` has the indexes of the unused columns.
 pub(super) fn seats_doubt(
     table: &Table,
-    unused: &[usize],
+    unused_columns: &[usize],
     rows: &[ParsedRow<'_>],
 ) -> Option<String> {
     let names = rows.iter().filter(|row| !row.winning.has_seats_or_marks());
     seats_warning(names.map(|row| (row.contest, row.winning))).or_else(|| {
-        let index = unused.iter().find(|index| {
+        let index = unused_columns.iter().find(|index| {
             let (heading, mut cells) = column_values(table, **index, rows);
             cells.retain(|(_, row)| !row.winning.has_seats_or_marks());
             may_have_seats(&heading, &cells)
@@ -210,8 +212,8 @@ fn outside_brackets(name: &str) -> Vec<String> {
 /// Each name once. `None` without any.
 fn quote_names<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
     let names: BTreeSet<&str> = names.collect();
-    let listed = names.iter().take(MAX_LISTED);
-    let mut labels: Vec<String> = listed.map(|it| format!("`{it}`")).collect();
+    let listed_names = names.iter().take(MAX_LISTED);
+    let mut labels: Vec<String> = listed_names.map(|it| format!("`{it}`")).collect();
     labels.extend((names.len() > MAX_LISTED).then(|| format!("{} more", names.len() - MAX_LISTED)));
     (!labels.is_empty()).then(|| caucus::listed(&labels, "and"))
 }

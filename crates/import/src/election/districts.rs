@@ -92,13 +92,13 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     for precinct in precincts.iter().filter(|it| !it.district.is_empty()) {
         *counts.entry(precinct.district.clone()).or_default() += 1;
     }
-    let most_cells_are = |fits: &dyn Fn(&str) -> bool| {
-        let fitting = counts.iter().filter(|(cell, _)| fits(cell));
-        fitting.map(|(_, count)| count).sum::<usize>() > counts.values().sum::<usize>() / 2
+    let most_cells_are = |is_match: &dyn Fn(&str) -> bool| {
+        let matching_cells = counts.iter().filter(|(cell, _)| is_match(cell));
+        matching_cells.map(|(_, count)| count).sum::<usize>() > counts.values().sum::<usize>() / 2
     };
     let is_numbered = most_cells_are(&|cell| numbered_district(cell).is_some());
     // `North 1` and `South 1` are two districts, but `IA-01` and `1` are one.
-    let prefixed: BTreeSet<_> = counts
+    let prefixes: BTreeSet<_> = counts
         .keys()
         .filter_map(|it| numbered_district(it))
         .filter(|it| !it.1.is_empty() && !CHAMBERS.contains(&it.1.as_str()))
@@ -110,7 +110,7 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     };
     let key = |cell: &str| match numbered_district(cell) {
         Some((_, prefix)) if is_other_kind(&prefix) => None,
-        Some(district) if prefixed.iter().filter(|it| it.0 == district.0).count() > 1 => {
+        Some(district) if prefixes.iter().filter(|it| it.0 == district.0).count() > 1 => {
             Some(district)
         }
         Some((number, _)) => Some((number, String::new())),

@@ -215,10 +215,11 @@ impl<'a> ColumnGuesser<'a> {
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
             revisions.extend(self.with_other_columns());
         }
-        let scored = revisions
+        let scored_revisions = revisions
             .into_iter()
             .map(|it| (it.repeat_count(self.table), it));
-        if let Some((repeats_left, columns)) = scored.min_by_key(|(repeats_left, _)| *repeats_left)
+        if let Some((repeats_left, columns)) =
+            scored_revisions.min_by_key(|(repeats_left, _)| *repeats_left)
             && (repeats_left.saturating_mul(2) < repeats
                 || !has_one_row_each && repeats_left < repeats)
         {
@@ -300,8 +301,8 @@ impl<'a> ColumnGuesser<'a> {
         self.may_guess(kind).then_some(columns)
     }
 
-    fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&ColumnProfile<'a>) -> bool) {
-        let column = self.unused_columns().find(|column| fits(column));
+    fn assign_first(&mut self, kind: ColumnKind, is_match: impl Fn(&ColumnProfile<'a>) -> bool) {
+        let column = self.unused_columns().find(|column| is_match(column));
         if let Some(columns) = column.and_then(|it| self.try_columns(kind, vec![it.index])) {
             self.columns = columns;
         }

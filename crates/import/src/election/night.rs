@@ -168,14 +168,14 @@ impl NightTemplate {
         self,
         candidates: &[String],
         ballot: &BallotOptions,
-        winning: WinningRule,
+        winning_rule: WinningRule,
     ) -> Result<ElectionRules, String> {
         let takes_write_ins =
             !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
         let write_ins = ballot.write_ins && takes_write_ins;
         let groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
         let form = self.form_text(&ballot.with_blank_from(candidates.iter()));
-        let method = winning.method(&form)?;
+        let method = winning_rule.method(&form)?;
         if self.elects_delegates() && !method.is_plurality() {
             let what = "a caucus that elects delegates has no seats and no threshold of this kind";
             return Err(what.to_owned());

@@ -57,10 +57,10 @@ impl<'a> PrecinctReader<'a> {
     }
 
     /// The same, with the county of the heading above the row if it has none of its own.
-    pub(super) fn read_classified(&self, classified: &ClassifiedRow<'_>) -> Precinct {
-        let mut precinct = self.read(classified.row);
+    pub(super) fn read_classified(&self, classified_row: &ClassifiedRow<'_>) -> Precinct {
+        let mut precinct = self.read(classified_row.row);
         if precinct.county.is_empty() {
-            precinct.county = classified.row.on_one_line(classified.county);
+            precinct.county = classified_row.row.on_one_line(classified_row.county);
         }
         precinct
     }

@@ -108,7 +108,7 @@ impl<'a> ListedCounty<'a> {
         if !night_kind.elects_delegates() {
             return Ok(CountyWorth::Votes);
         }
-        let mut elected: u64 = 0;
+        let mut elected_total: u64 = 0;
         for precinct in &self.precincts {
             let size = precinct
                 .delegates_or_voters
@@ -117,21 +117,21 @@ impl<'a> ListedCounty<'a> {
                 let what = "has no number of delegates from 1 to 10000; write how many it elects";
                 Problem::new(precinct.line, format!("`{}` {what}", precinct.name))
             })?;
-            elected = elected.saturating_add(size);
+            elected_total = elected_total.saturating_add(size);
         }
         let convention = self.stated_number("convention", |it| it.convention_delegates)?;
-        if let Some((number, line)) = convention.filter(|(number, _)| *number != elected) {
+        if let Some((number, line)) = convention.filter(|(number, _)| *number != elected_total) {
             let what = format!(
-                "{} has {number} delegates at its convention, and its precincts elect {elected}; add the precincts that are missing, \
+                "{} has {number} delegates at its convention, and its precincts elect {elected_total}; add the precincts that are missing, \
                  or correct the number",
                 self.name()
             );
             return Err(Problem::new(line, what));
         }
-        let stated = self.stated_number("state-delegates", |it| it.state_delegates)?;
+        let stated_total = self.stated_number("state-delegates", |it| it.state_delegates)?;
         // Nevada's result was the delegates to the county conventions, each worth the same.
-        let implied = (night_kind == NightTemplate::Nevada2020).then_some(elected);
-        let Some(state_delegates) = stated.map(|(number, _)| number).or(implied) else {
+        let implied_total = (night_kind == NightTemplate::Nevada2020).then_some(elected_total);
+        let Some(state_delegates) = stated_total.map(|(number, _)| number).or(implied_total) else {
             let what = "has no number of delegates to the state convention; write it into its rows";
             let what = format!("{} {what}", self.name());
             return Err(Problem::new(self.first_line(), what));
@@ -141,7 +141,7 @@ impl<'a> ListedCounty<'a> {
             Delegates::new(number).ok_or_else(|| Problem::new(self.first_line(), what))
         };
         Ok(CountyWorth::Delegates {
-            convention: delegates(elected)?,
+            convention: delegates(elected_total)?,
             state: delegates(state_delegates)?,
         })
     }
@@ -154,11 +154,11 @@ impl<'a> ListedCounty<'a> {
         number: impl Fn(&Precinct) -> Option<u64>,
     ) -> Result<Option<(u64, u64)>, Problem> {
         let rows = self.precincts.iter();
-        let mut stated = rows.filter_map(|it| Some((number(it)?, it.line)));
-        let Some((first, first_line)) = stated.next() else {
+        let mut stated_numbers = rows.filter_map(|it| Some((number(it)?, it.line)));
+        let Some((first, first_line)) = stated_numbers.next() else {
             return Ok(None);
         };
-        let Some((other, line)) = stated.find(|(other, _)| *other != first) else {
+        let Some((other, line)) = stated_numbers.find(|(other, _)| *other != first) else {
             return Ok(Some((first, first_line)));
         };
         let what = format!(
@@ -299,12 +299,12 @@ county adair 9 3 1 Adair
 unit adair-greenfield-1 precinct adair 4 Greenfield 1
 unit adair-greenfield-2 precinct adair 5 Greenfield 2";
         assert_eq!(roster_of(list, NightTemplate::Iowa2020).unwrap(), roster);
-        let without = list.replace(",3,1", ",,1");
-        let why = roster_of(&without, NightTemplate::Iowa2020).unwrap_err();
+        let list_without_numbers = list.replace(",3,1", ",,1");
+        let why = roster_of(&list_without_numbers, NightTemplate::Iowa2020).unwrap_err();
         assert!(why.starts_with("line 2: Adair has no number"), "{why}");
         let nevada = roster.replace("9 3 1", "9 9 1");
         assert_eq!(
-            roster_of(&without, NightTemplate::Nevada2020).unwrap(),
+            roster_of(&list_without_numbers, NightTemplate::Nevada2020).unwrap(),
             nevada
         );
         for (from, to, expected) in [

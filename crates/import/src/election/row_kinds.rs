@@ -40,8 +40,8 @@ pub(super) struct ClassifiedRow<'a> {
 /// Every row of the table, in its order.
 pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<ClassifiedRow<'a>> {
     let tab_column = tab_name_column(table);
-    let classified = |row| ClassifiedRow::new(row, table, tab_column);
-    let mut rows: Vec<ClassifiedRow<'a>> = table.rows().map(classified).collect();
+    let classify = |row| ClassifiedRow::new(row, table, tab_column);
+    let mut rows: Vec<ClassifiedRow<'a>> = table.rows().map(classify).collect();
     let pattern = RowPattern::new(&rows, columns);
     let is_same_tab = |one: &ClassifiedRow<'a>, next: &ClassifiedRow<'a>| {
         tab_column.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
@@ -149,7 +149,7 @@ impl<'c> RowPattern<'c> {
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
         let lone_rows =
             pairs.filter(|(_, (row, _))| self.has_lone_value(row) && !has_sum_word(row.text));
-        let found = lone_rows.filter_map(|(index, (row, next))| {
+        let group_headings = lone_rows.filter_map(|(index, (row, next))| {
             let style = HeadingStyle::new(row.text);
             let row_before = index.checked_sub(1).and_then(|index| rows.get(index));
             let has_gap = row_before.is_none_or(|row_before| row_before.has_gap_until(row))
@@ -159,7 +159,7 @@ impl<'c> RowPattern<'c> {
             (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= min_score)
                 .then_some(style)
         });
-        found.collect()
+        group_headings.collect()
     }
 
     /// Where the notes at the end begin: below the last full row, if that is a sum or a blank line follows it.
@@ -253,9 +253,9 @@ struct HeadingStyle {
 impl HeadingStyle {
     fn new(text: &str) -> Self {
         let words = words(text);
-        let find_word = |known: &'static str, word: Option<&String>| {
+        let find_word = |word_list: &'static str, word: Option<&String>| {
             let word = word?;
-            known.split(' ').find(|known| known == word)
+            word_list.split(' ').find(|it| it == word)
         };
         let has_of = words.get(1).is_some_and(|word| word == "of");
         let before_of = words.first().filter(|_| has_of);

@@ -47,8 +47,8 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         return Vec::new();
     }
     let profiles = ColumnProfile::all(table);
-    let mut unused: Vec<&ColumnProfile<'_>> = profiles.iter().collect();
-    unused.retain(|it| {
+    let mut unused_columns: Vec<&ColumnProfile<'_>> = profiles.iter().collect();
+    unused_columns.retain(|it| {
         let is_unused = !columns.uses(it.index) || columns.indexes_of(District).contains(&it.index);
         is_unused
             && it.distinct_count > 1
@@ -57,18 +57,18 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
             && !it.has_phones()
     });
     // An area has fewer values than an address or a figure.
-    unused.sort_by_key(|it| (!is_local_area(it), it.distinct_count));
-    unused.truncate(MAX_SINGLE_COLUMNS);
-    let sure_choices = precinct_name_choices(&profiles, &unused, columns).into_iter();
+    unused_columns.sort_by_key(|it| (!is_local_area(it), it.distinct_count));
+    unused_columns.truncate(MAX_SINGLE_COLUMNS);
+    let sure_choices = precinct_name_choices(&profiles, &unused_columns, columns).into_iter();
     let sure_choices = sure_choices.map(|indexes| (Name, indexes, true));
-    let more_choices = other_choices(&unused, columns).into_iter();
+    let more_choices = other_choices(&unused_columns, columns).into_iter();
     let choices = sure_choices.chain(more_choices.map(|(kind, indexes)| (kind, indexes, false)));
     let separations = choices.filter_map(|(kind, indexes, is_certain)| {
         let names = indexes.iter().map(|index| Columns::label(table, *index));
         let header = names.collect::<Vec<_>>().join("+");
-        let mut revised = columns.clone();
-        revised.set(kind, indexes);
-        separates(&revised).then_some(Separation {
+        let mut revised_columns = columns.clone();
+        revised_columns.set(kind, indexes);
+        separates(&revised_columns).then_some(Separation {
             kind,
             column_names: header,
             is_certain,
@@ -81,7 +81,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
 /// as `Ward 1` clear.
 fn precinct_name_choices(
     profiles: &[ColumnProfile<'_>],
-    unused: &[&ColumnProfile<'_>],
+    unused_columns: &[&ColumnProfile<'_>],
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
     let name = columns.index_of(Name).and_then(|index| profiles.get(index));
@@ -91,8 +91,11 @@ fn precinct_name_choices(
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for column in unused.iter().filter(|it| it.has_fallback_heading(Name)) {
-        let areas = unused
+    for column in unused_columns
+        .iter()
+        .filter(|it| it.has_fallback_heading(Name))
+    {
+        let areas = unused_columns
             .iter()
             .filter(|it| is_local_area(it) && it.index < column.index);
         choices.extend(areas.map(|area| vec![area.index, column.index]));
@@ -103,7 +106,7 @@ fn precinct_name_choices(
 
 /// A column as the county, no ids, and one or two columns beside the name or code.
 fn other_choices(
-    unused: &[&ColumnProfile<'_>],
+    unused_columns: &[&ColumnProfile<'_>],
     columns: &Columns,
 ) -> Vec<(ColumnKind, Vec<usize>)> {
     let kind = columns.key_kind();
@@ -112,16 +115,16 @@ fn other_choices(
         indexes.sort_unstable();
         (kind, indexes)
     };
-    let counties = unused.iter().filter(|it| {
+    let counties = unused_columns.iter().filter(|it| {
         columns.index_of(County).is_none() && it.has_value_blocks() && !is_local_area(it)
     });
     let mut choices: Vec<_> = counties.map(|it| (County, vec![it.index])).collect();
     if kind == Id && columns.index_of(Name).is_some() {
         choices.push((Id, Vec::new()));
     }
-    choices.extend(unused.iter().map(|it| key_with(&[it.index])));
-    for (index, inner) in unused.iter().take(MAX_PAIRED_COLUMNS).enumerate() {
-        let outer = unused.iter().take(index);
+    choices.extend(unused_columns.iter().map(|it| key_with(&[it.index])));
+    for (index, inner) in unused_columns.iter().take(MAX_PAIRED_COLUMNS).enumerate() {
+        let outer = unused_columns.iter().take(index);
         choices.extend(outer.map(|outer| key_with(&[outer.index, inner.index])));
     }
     choices

@@ -38,7 +38,7 @@ pub fn assign_sheets(
     mark_splits(&mut contest_lists, contests);
     let distinct_lists: BTreeSet<&Vec<SheetContest>> = contest_lists.iter().collect();
     let is_used = |id| distinct_lists.iter().any(|list| has_contest(list, id));
-    let unused = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
+    let unused_contests = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
         let Contest { line, name, id, .. } = contest;
         let remedy =
             match District::from_name(name).filter(|_| *marks != ContestAssignment::default()) {
@@ -51,9 +51,9 @@ pub fn assign_sheets(
         let what = format!("no precinct has `{name}`; {remedy}, or delete its rows");
         Problem::new(*line, what)
     });
-    let unused: Vec<Problem> = unused.collect();
-    if !unused.is_empty() {
-        return Err(SheetProblems::OfContests(unused));
+    let unused_contests: Vec<Problem> = unused_contests.collect();
+    if !unused_contests.is_empty() {
+        return Err(SheetProblems::OfContests(unused_contests));
     }
     if distinct_lists.len() == 1 && !contest_lists.iter().flatten().any(|it| it.is_split) {
         return Ok(ContestsBySheet::new());
@@ -116,8 +116,11 @@ pub fn unassigned_districts<'c>(
         it.split_sheets.is_empty() && sheets.values().all(|sheet| sheet.contains(&it.id))
     };
     offices(contests).into_iter().find_map(|office| {
-        let mut shared = office.into_iter().filter(is_everywhere);
-        Some([shared.next()?.name.as_str(), shared.next()?.name.as_str()])
+        let mut shared_offices = office.into_iter().filter(is_everywhere);
+        Some([
+            shared_offices.next()?.name.as_str(),
+            shared_offices.next()?.name.as_str(),
+        ])
     })
 }
 
@@ -154,12 +157,12 @@ fn contests_of(
                 continue;
             }
             Err(unknown) => {
-                let known = contests.iter().take(MAX_LISTED).map(|it| it.id.as_str());
+                let known_ids = contests.iter().take(MAX_LISTED).map(|it| it.id.as_str());
                 let has_more = contests.len() > MAX_LISTED;
                 let ellipsis = if has_more { ", …" } else { "" };
                 format!(
                     "`{unknown}` is not a contest; write a contest's name, or one of {}{ellipsis}",
-                    joined(known, ", ")
+                    joined(known_ids, ", ")
                 )
             }
         };

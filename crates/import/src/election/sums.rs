@@ -119,10 +119,10 @@ fn sums_of_runs<'p>(
     let mut long_runs = 0_usize;
     for row in rows {
         let has_word = words(&row.name).iter().any(is_sum_word);
-        let summed = if run.precincts == 0 { all } else { run };
-        let is_sum = row.delegates_or_voters == Some(summed.size)
-            && summed.size >= MIN_SUSPECT_SIZE
-            && (summed.precincts > 1 || long_runs > 0);
+        let summed_rows = if run.precincts == 0 { all } else { run };
+        let is_sum = row.delegates_or_voters == Some(summed_rows.size)
+            && summed_rows.size >= MIN_SUSPECT_SIZE
+            && (summed_rows.precincts > 1 || long_runs > 0);
         if is_sum {
             matching_lines.insert(row.line);
             lines_with_word.extend(has_word.then_some(row.line));

@@ -63,8 +63,8 @@ impl WinningRule {
             return Err(refusal);
         }
         let parse_count = |cell: &str| {
-            let plain = text::without_exponent(cell);
-            let number = plain.as_deref().unwrap_or(cell);
+            let plain_number = text::without_exponent(cell);
+            let number = plain_number.as_deref().unwrap_or(cell);
             let integer = number.trim_end_matches(".0").trim_end_matches(",0");
             let parts = words(integer);
             let counts: Vec<u8> = parts.iter().filter_map(|it| small_number(it)).collect();
@@ -86,7 +86,7 @@ impl WinningRule {
 
     /// What a name says: `Board (vote for two)`, `Trustees, 3 seats`, `Bylaws (two thirds needed)`.
     pub fn of_name(name: &str) -> Self {
-        let mut winning = Self {
+        let mut rule = Self {
             marks: marks_after(&words(name), &["vote", "for"]),
             ..Self::default()
         };
@@ -96,7 +96,7 @@ impl WinningRule {
             let remark_words = words(remark);
             let verb = remark_words.first().map(String::as_str);
             let verb = verb.filter(|it| is_listed_word(it, "choose select pick mark elect"));
-            winning.marks = winning
+            rule.marks = rule
                 .marks
                 .or_else(|| marks_after(&remark_words, &[verb?]))
                 .or_else(|| marks_after(&remark_words, &["vote", "por"]));
@@ -104,16 +104,16 @@ impl WinningRule {
             if let Some((count, rest)) = remark_words.split_first()
                 && is_listed_word(&rest.concat(), seat_words)
             {
-                winning.seats = small_number(count);
+                rule.seats = small_number(count);
             }
             let requirement_stems = ["need", "requir", "majority"];
             let has_stem =
                 |word: &String| requirement_stems.iter().any(|stem| word.starts_with(stem));
             let is_requirement = remark_words.iter().any(has_stem);
             let share = RequiredShare::read(remark).filter(|_| is_requirement);
-            winning.threshold = winning.threshold.or_else(|| share.map(Threshold::Share));
+            rule.threshold = rule.threshold.or_else(|| share.map(Threshold::Share));
         }
-        winning
+        rule
     }
 
     pub const fn has_seats_or_marks(self) -> bool {

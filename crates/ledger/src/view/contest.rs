@@ -66,11 +66,11 @@ impl<T: Tables> View<'_, T> {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
-        let held = self.held_unit_counts()?.counties.into_values();
+        let under_review_counts = self.held_unit_counts()?.counties.into_values();
         Ok(UnitCounts {
             reported: unit_count(Basis::Reported)?,
             verified: unit_count(Basis::Verified)?,
-            held: held.fold(0, u64::saturating_add),
+            held: under_review_counts.fold(0, u64::saturating_add),
             disputed,
         })
     }

@@ -131,8 +131,8 @@ impl<T: Tables> View<'_, T> {
         let roster = self.shared_roster()?;
         let precincts = roster.iter().flat_map(|it| it.real_units());
         let mut units: Vec<Unit> = precincts.cloned().collect();
-        for (_, removed) in rows::REMOVED_UNITS.all(self.tables)? {
-            units.push(removed.unit()?);
+        for (_, removal) in rows::REMOVED_UNITS.all(self.tables)? {
+            units.push(removal.unit()?);
         }
         units.sort_by(|one, other| one.id.cmp(&other.id));
         let mut records = Vec::new();
@@ -156,8 +156,8 @@ impl<T: Tables> View<'_, T> {
         for ((unit, _), _) in recounts {
             units_to_check.entry(unit).or_default();
         }
-        let removed = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
-        units_to_check.extend(removed.map(|(unit, _)| (unit, false)));
+        let removals = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
+        units_to_check.extend(removals.map(|(unit, _)| (unit, false)));
         let mut unsettled_units = Vec::new();
         for (id, is_disputed) in units_to_check {
             let Some(unit) = rows::known_unit(self.tables, &id)? else {
@@ -228,8 +228,8 @@ impl<T: Tables> View<'_, T> {
         let mut steps = Vec::new();
         for leaf in trail.iter().copied() {
             let content = rows::parsed_leaf(self.tables, leaf)?;
-            let stated = stated_cells(&content).filter(|_| content.unit() == Some(&unit.id));
-            let Some((kind, claims)) = stated else {
+            let claimed_cells = stated_cells(&content).filter(|_| content.unit() == Some(&unit.id));
+            let Some((kind, claims)) = claimed_cells else {
                 continue;
             };
             let sheet = current_sheet.as_ref();
@@ -385,8 +385,8 @@ impl<T: Tables> View<'_, T> {
         let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
         let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
         if rivals.chain(newest_entries).any(|it| it == leaf) {
-            let accepted = self.acceptance_after(&status, code, leaf)?;
-            return Ok(accepted
+            let acceptance = self.acceptance_after(&status, code, leaf)?;
+            return Ok(acceptance
                 .or(correction)
                 .or_else(|| head.filter(|_| !status.review_codes.contains(&code))));
         }

@@ -40,7 +40,7 @@ impl WorthInputs {
     pub fn recomputed_sheet(
         &self,
         sheet: &Worksheet,
-        recomputed: &caucus::AwardByRules,
+        recomputed_award: &caucus::AwardByRules,
     ) -> Worksheet {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
@@ -48,7 +48,12 @@ impl WorthInputs {
         let delegates_column = rules.award().and(result);
         let cells = delegates_column.into_iter().flat_map(|column| {
             let groups = rules.groups().iter().map(|group| &group.id);
-            groups.map(move |id| (Cell::of(column, id), recomputed.by_group.get(id).get()))
+            groups.map(move |id| {
+                (
+                    Cell::of(column, id),
+                    recomputed_award.by_group.get(id).get(),
+                )
+            })
         });
         sheet.clone().with(cells)
     }

@@ -46,8 +46,8 @@ impl<T: Tables> View<'_, T> {
             it.code.is_impossible() && (is_in_contest || self.contest.is_none())
         });
         if !findings.is_empty() {
-            let accepted = self.accepted_codes(unit, head, end)?;
-            findings.retain(|it| !accepted.contains(&it.code));
+            let accepted_findings = self.accepted_codes(unit, head, end)?;
+            findings.retain(|it| !accepted_findings.contains(&it.code));
         }
         Ok(!findings.is_empty() && self.includes_unit(unit)?
             || self.has_too_many_ballots(unit, head, end)?)
@@ -80,7 +80,7 @@ impl<T: Tables> View<'_, T> {
         let mut codes = Vec::new();
         let mut report_hash = head.hash;
         // The codes that have outlasted each correction since `report_hash`.
-        let mut lasting: Vec<Vec<FindingCode>> = Vec::new();
+        let mut lasting_findings: Vec<Vec<FindingCode>> = Vec::new();
         for index in rows::unit_trail(self.tables, &unit.id)?.into_iter().rev() {
             let leaf = rows::parsed_leaf(self.tables, index)?;
             if let Leaf::Review(review) = &*leaf
@@ -91,14 +91,17 @@ impl<T: Tables> View<'_, T> {
                     .is_none_or(|it| it >= end)
             {
                 let names = review.findings.iter();
-                let accepted = names.filter_map(|it| FindingCode::parse(it.as_str()));
-                codes.extend(accepted.filter(|code| lasting.iter().all(|it| it.contains(code))));
+                let accepted_findings = names.filter_map(|it| FindingCode::parse(it.as_str()));
+                codes.extend(
+                    accepted_findings
+                        .filter(|code| lasting_findings.iter().all(|it| it.contains(code))),
+                );
             }
             if let Leaf::CellCorrection(correction) = &*leaf
                 && rows::LEAF_HASHES.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {
-                lasting.push(lasting_errors(unit, rules.of_unit(unit), correction));
+                lasting_findings.push(lasting_errors(unit, rules.of_unit(unit), correction));
                 report_hash = correction.of;
             }
         }

@@ -141,14 +141,19 @@ impl<T: Tables> View<'_, T> {
         };
         let key = ((None, Basis::Reported), county.clone());
         let total = rows::COUNTY_TOTALS.get(self.tables, &key)?;
-        let reported = total.map_or(0, |total| total.unit_count);
+        let reported_count = total.map_or(0, |total| total.unit_count);
         let units = rows::AREA_UNIT_COUNTS.get(self.tables, &Area::from_kind(&unit.kind))?;
         let units = units.unwrap_or(0);
-        Ok(if caucus::silent_while_neighbours_report(reported, units) {
-            alloc::vec![Finding::silent_while_neighbours_report(reported, units)]
-        } else {
-            Vec::new()
-        })
+        Ok(
+            if caucus::silent_while_neighbours_report(reported_count, units) {
+                alloc::vec![Finding::silent_while_neighbours_report(
+                    reported_count,
+                    units
+                )]
+            } else {
+                Vec::new()
+            },
+        )
     }
 
     fn findings_of_head(
@@ -233,7 +238,7 @@ impl<T: Tables> View<'_, T> {
         (figures_leaf, current_sheet): (LeafIndex, &Worksheet),
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
-        let corrected = self.corrected_cells(&unit.id)?;
+        let corrections = self.corrected_cells(&unit.id)?;
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
@@ -250,7 +255,7 @@ impl<T: Tables> View<'_, T> {
                 }
                 RecordStanding::Differs => {
                     let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
-                    let figures = corrected.applied_to(index, figures, current_sheet);
+                    let figures = corrections.applied_to(index, figures, current_sheet);
                     let differences = caucus::differences(rules, current_sheet, &figures);
                     let finding = Finding::rival_differs(differences.clone());
                     findings.push(ComparedFinding::with_differences(finding, differences));
@@ -266,9 +271,9 @@ impl<T: Tables> View<'_, T> {
                 second_entry::compared_entries(self.tables, rules, &unit.id, (&signer, index))?;
             let mut newest_first = entries.into_iter().rev();
             if let Some((leaf, entry)) =
-                newest_first.find(|(leaf, it)| corrected.entry_differs(*leaf, it, current_sheet))
+                newest_first.find(|(leaf, it)| corrections.entry_differs(*leaf, it, current_sheet))
             {
-                let entry = corrected.applied_to(leaf, entry.worksheet, current_sheet);
+                let entry = corrections.applied_to(leaf, entry.worksheet, current_sheet);
                 let differences = caucus::differences(rules, current_sheet, &entry);
                 let finding = Finding::attest_differs(differences.clone());
                 findings.push(ComparedFinding::with_differences(finding, differences));
@@ -296,13 +301,13 @@ impl<T: Tables> View<'_, T> {
         for (_, review) in &status.settlements {
             keys.extend(second_entry::signers_of_leaf(self.tables, *review)?);
         }
-        let mut stolen = BTreeSet::new();
+        let mut stolen_keys = BTreeSet::new();
         for key in keys {
             if second_entry::last_theft_revocation(self.tables, [&key])?.is_some() {
-                stolen.insert(key);
+                stolen_keys.insert(key);
             }
         }
-        Ok(stolen)
+        Ok(stolen_keys)
     }
 
     /// The close, if the head's figures came after it. An adopted recanvass or recount is not a report, and never late.

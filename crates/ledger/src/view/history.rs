@@ -72,13 +72,13 @@ impl<T: Tables> View<'_, T> {
             let sheet = leaf.worksheet();
             return sheet.map(|it| self.complete_sheet(unit, it)).transpose();
         };
-        let Decision::Take(taken) = review.decision else {
+        let Decision::Take(taken_record) = review.decision else {
             return Ok(None);
         };
-        let taken = rows::LEAF_HASHES.get(self.tables, &taken)?;
-        let taken =
-            taken.map(|index| self.complete_sheet(unit, rows::leaf_figures(self.tables, index)?));
-        taken.transpose()
+        let taken_record = rows::LEAF_HASHES.get(self.tables, &taken_record)?;
+        let taken_record = taken_record
+            .map(|index| self.complete_sheet(unit, rows::leaf_figures(self.tables, index)?));
+        taken_record.transpose()
     }
 
     /// The reason that a leaf states, if its type has one. `None` if the leaf does not exist yet, as in the preview of
@@ -162,8 +162,8 @@ impl<T: Tables> View<'_, T> {
     pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
         let mut leaves = BTreeSet::new();
         for (signer, _) in keys_in(self.tables, &KeyGroup::Role(Role::Registrar))? {
-            let signed = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;
-            leaves.extend(signed.into_iter().map(|(_, index)| index));
+            let note_ids = rows::USED_NOTE_IDS.with_prefix(self.tables, &signer)?;
+            leaves.extend(note_ids.into_iter().map(|(_, index)| index));
         }
         for index in leaves {
             let leaf = rows::parsed_leaf(self.tables, index)?;

@@ -134,15 +134,15 @@ impl<T: Tables> View<'_, T> {
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             keys_by_leaf.insert(index, keys(&rival.signers));
         }
-        let mut trusted = Vec::new();
+        let mut trusted_records = Vec::new();
         for (index, keys) in keys_by_leaf {
             if is_from_sheet(&*rows::parsed_leaf(self.tables, index)?)
                 && second_entry::last_theft_revocation(self.tables, &keys)?.is_none()
             {
-                trusted.push(index);
+                trusted_records.push(index);
             }
         }
-        Ok(trusted)
+        Ok(trusted_records)
     }
 
     /// Each signer's newest second entry from paper and from a photograph. They come from the trail, because the rows

@@ -235,8 +235,8 @@ impl<T: Tables> View<'_, T> {
             Release::Withheld => Sign::Remove,
         };
         let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
-        let changed = sums.change(unit, &sheet, context, sign);
-        changed.map_err(|_| TOO_LARGE)
+        let result = sums.change(unit, &sheet, context, sign);
+        result.map_err(|_| TOO_LARGE)
     }
 }
 

@@ -78,8 +78,8 @@ impl Scenario {
         };
         for (sheet, sign) in [(old, Sign::Remove), (new, Sign::Add)] {
             if let Some(sheet) = basis_sheet(sheet) {
-                let changed = self.totals.change(unit, &sheet, context, sign);
-                changed.map_err(|_| MISSING_SHEET)?;
+                let result = self.totals.change(unit, &sheet, context, sign);
+                result.map_err(|_| MISSING_SHEET)?;
             }
         }
         self.doubtful_sheets.remove(&unit.id);
@@ -92,16 +92,16 @@ impl Scenario {
         &self,
         records: impl IntoIterator<Item = &'r ContraryRecord>,
     ) -> Result<Option<Ranking>, Fault> {
-        let mut merged: BTreeMap<&UnitId, ContraryRecord> = BTreeMap::new();
+        let mut records_by_unit: BTreeMap<&UnitId, ContraryRecord> = BTreeMap::new();
         for record in records {
-            let entry = merged
+            let entry = records_by_unit
                 .entry(&record.unit.id)
                 .or_insert_with(|| record.clone());
             entry.cells.extend(record.cells.iter().cloned());
         }
         let mut scenario = self.clone();
         let mut has_changed = false;
-        for record in merged.values() {
+        for record in records_by_unit.values() {
             let sheet = record.sheet_if_correct(&self.whole_rules);
             has_changed |= scenario.replace_sheet(
                 &record.unit,
@@ -115,9 +115,9 @@ impl Scenario {
     /// Gives back the names that a leaf has replaced. No candidate can be added after the close.
     fn undo_amendment(&mut self, leaf: LeafIndex) {
         let amendment = self.amendments.pop_if(|it| it.leaf.index == leaf);
-        for applied in amendment.iter().flat_map(|it| it.edits.iter().rev()) {
-            let subject = applied.edit.subject().clone();
-            let before = applied.before.as_deref();
+        for applied_edit in amendment.iter().flat_map(|it| it.edits.iter().rev()) {
+            let subject = applied_edit.edit.subject().clone();
+            let before = applied_edit.before.as_deref();
             if let Some(edit) = before.and_then(|it| Edit::new(subject, it)) {
                 // It fails only for the name of a precinct that has left the roster.
                 let _ = edit.apply(
@@ -182,7 +182,7 @@ impl<T: Tables> View<'_, T> {
     pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
         scenario.withdrawn.retain(|(_, index)| *index != leaf);
         scenario.undo_amendment(leaf);
-        let mut changed = Vec::new();
+        let mut changed_units = Vec::new();
         let changes = self.unit_changes(leaf)?.into_iter();
         for change in changes.filter(doubtful_sheets::may_change_doubt) {
             let unit = self.unit_before(&change.unit, leaf)?;
@@ -196,10 +196,10 @@ impl<T: Tables> View<'_, T> {
             let in_doubt = old_head.map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = in_doubt.transpose()? == Some(true);
             if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_changed {
-                changed.push(unit);
+                changed_units.push(unit);
             }
         }
-        Ok(changed)
+        Ok(changed_units)
     }
 
     /// A unit with the size that it had before the leaf `end`. Only a merge changes that.
@@ -244,8 +244,9 @@ impl<T: Tables> View<'_, T> {
         let Some(mut scenario) = self.scenario()? else {
             return Ok(None);
         };
-        let changed = self.rewind_to(&mut scenario, certification.totals, certification.leaf)?;
-        Ok(Some((scenario, changed)))
+        let changed_units =
+            self.rewind_to(&mut scenario, certification.totals, certification.leaf)?;
+        Ok(Some((scenario, changed_units)))
     }
 
     /// A `certification` covers the figures of its `totals`, and the reviews up to itself.
@@ -255,15 +256,15 @@ impl<T: Tables> View<'_, T> {
         totals: LeafIndex,
         certification: LeafIndex,
     ) -> Result<Vec<Unit>, Fault> {
-        let mut changed = BTreeMap::new();
+        let mut changed_units = BTreeMap::new();
         let end = self.tree_size()?.get();
         for leaf in (totals.get()..end).rev().map(LeafIndex::new) {
             if leaf > certification || self.changes_figures(leaf)? {
                 let units = self.undo(scenario, leaf)?.into_iter();
-                changed.extend(units.map(|unit| (unit.id.clone(), unit)));
+                changed_units.extend(units.map(|unit| (unit.id.clone(), unit)));
             }
         }
-        Ok(changed.into_values().collect())
+        Ok(changed_units.into_values().collect())
     }
 
     fn changes_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {

@@ -62,14 +62,14 @@ impl<T: Tables> View<'_, T> {
     /// The acts in force that a new act for `scope` would overrule. A hold overrules only the publish of the same scope;
     /// a publish also overrules the holds of wider scopes.
     pub fn overruled_acts(&self, scope: &Scope, release: Release) -> Result<Vec<LeafIndex>, Fault> {
-        let mut overruled = Vec::new();
+        let mut overruled_leaves = Vec::new();
         for (other, row) in rows::GATES.all(self.tables)? {
             let is_wider = release == Release::Released && self.is_within(scope, &other)?;
             if row.release != release && (other == *scope || is_wider) {
-                overruled.push(row.leaf);
+                overruled_leaves.push(row.leaf);
             }
         }
-        Ok(overruled)
+        Ok(overruled_leaves)
     }
 
     /// The other sections of a county, if an act must be signed for each.
@@ -77,11 +77,11 @@ impl<T: Tables> View<'_, T> {
         let (Scope::County(id), Some(roster)) = (scope, self.shared_roster()?) else {
             return Ok(Vec::new());
         };
-        let covered = publish_gates::gates_of(self.tables, scope)?;
+        let covered_gates = publish_gates::gates_of(self.tables, scope)?;
         let sections = roster
             .sections_of(id)
             .map(|it| Scope::County(it.id.clone()));
-        Ok(sections.filter(|it| !covered.contains(it)).collect())
+        Ok(sections.filter(|it| !covered_gates.contains(it)).collect())
     }
 
     /// Units that have left the roster are within no scope, because their figures are never shown.

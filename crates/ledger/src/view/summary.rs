@@ -44,9 +44,9 @@ impl<T: Tables> View<'_, T> {
             let county = unit.section().and_then(|county| county_gates.get(county));
             let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
             let status = self.shared_status(&unit.id)?;
-            let settled = status.settlements.iter().map(|(code, _)| code);
-            let settled = settled.filter(|code| !unit.is_excused_once_accepted(**code));
-            let mut errors = status.review_codes.iter().chain(settled);
+            let settled_codes = status.settlements.iter().map(|(code, _)| code);
+            let settled_codes = settled_codes.filter(|code| !unit.is_excused_once_accepted(**code));
+            let mut errors = status.review_codes.iter().chain(settled_codes);
             let is_impossible = errors.any(|code| code.is_impossible());
             Ok(UnitSummary {
                 unit,

@@ -153,11 +153,11 @@ pub struct RecountView {
 
 impl UnitView {
     pub fn disputes_answered_by(&self, act: LeafIndex) -> impl Iterator<Item = LeafIndex> {
-        let answered = self
+        let answered_disputes = self
             .disputes
             .iter()
-            .filter(move |it| it.answer.is_some_and(|(by, _)| by == act));
-        answered.map(|it| it.leaf.index)
+            .filter(move |it| it.answer.is_some_and(|(answer_leaf, _)| answer_leaf == act));
+        answered_disputes.map(|it| it.leaf.index)
     }
 }
 
@@ -185,15 +185,18 @@ impl<T: Tables> View<'_, T> {
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
             return self.unit_view(unit, RosterStatus::InForce).map(Some);
         }
-        let Some(removed) = rows::REMOVED_UNITS.get(self.tables, id)? else {
+        let Some(removal) = rows::REMOVED_UNITS.get(self.tables, id)? else {
             return Ok(None);
         };
-        let unit = removed.unit()?;
-        let by = removed.leaf;
-        let into = removed.merged_into;
-        let membership = match into {
-            None => RosterStatus::Closed { by },
-            Some(into) => RosterStatus::Merged { by, into },
+        let unit = removal.unit()?;
+        let removal_leaf = removal.leaf;
+        let merged_into = removal.merged_into;
+        let membership = match merged_into {
+            None => RosterStatus::Closed { by: removal_leaf },
+            Some(merged_into) => RosterStatus::Merged {
+                by: removal_leaf,
+                into: merged_into,
+            },
         };
         self.unit_view(unit, membership).map(Some)
     }
@@ -354,23 +357,23 @@ impl<T: Tables> View<'_, T> {
     }
 
     pub(super) fn open_dispute_counts(&self) -> Result<BTreeMap<UnitId, u64>, Fault> {
-        let mut disputed: BTreeMap<UnitId, u64> = BTreeMap::new();
+        let mut dispute_counts: BTreeMap<UnitId, u64> = BTreeMap::new();
         for ((unit, _), dispute) in rows::DISPUTES.all(self.tables)? {
             if dispute.answer.is_none() {
-                let count = disputed.entry(unit).or_default();
+                let count = dispute_counts.entry(unit).or_default();
                 *count = count.saturating_add(1);
             }
         }
-        Ok(disputed)
+        Ok(dispute_counts)
     }
 
     /// The units that are under review, disputed or without a report, ascending by id: the open work of headquarters.
     pub fn open_units(&self) -> Result<Vec<OpenUnit>, Fault> {
-        let disputed = self.open_dispute_counts()?;
+        let dispute_counts = self.open_dispute_counts()?;
         let mut open_units = Vec::new();
         for unit in self.units()? {
             let status = rows::status(self.tables, &unit.id)?;
-            let disputes = disputed.get(&unit.id).copied().unwrap_or(0);
+            let disputes = dispute_counts.get(&unit.id).copied().unwrap_or(0);
             let standing = status.standing();
             let is_open = match standing {
                 Standing::NotReported | Standing::UnderReview => true,

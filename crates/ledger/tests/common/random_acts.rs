@@ -133,7 +133,7 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
         3 => (unit.clone(), 0_u64..4, 1_usize..4).prop_map(|(unit, sheet, operator)| {
             Action::Attest { unit, sheet, operator }
         }),
-        2 => (0_usize..64).prop_map(|which| Action::Resend { command_index: which }),
+        2 => (0_usize..64).prop_map(|index| Action::Resend { command_index: index }),
         1 => (unit.clone(), 0_usize..900).prop_map(|(unit, position)| Action::Corrupted { unit, byte_index: position }),
         1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Action::Revoke { unit, doubt }),
         1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Action::Enrol { unit, generation }),
@@ -147,7 +147,7 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
             |(unit, sheet, recounts, adopt)| Action::CountAgain { unit, sheet, is_recount: recounts, adopt }
         ),
         2 => (0_usize..5, any::<bool>()).prop_map(|(scope, publishes)| Action::Gate { scope, publish: publishes }),
-        2 => (0_usize..6).prop_map(|which| Action::EditRoster { edit_index: which }),
+        2 => (0_usize..6).prop_map(|index| Action::EditRoster { edit_index: index }),
     ];
     prop::collection::vec(action, 1..24)
 }
@@ -195,10 +195,10 @@ impl CommandBuilder {
             let at = UnixMillis::new(u64::try_from(number).unwrap() * 7 % 40);
             let bytes = match action {
                 Action::Resend {
-                    command_index: which,
+                    command_index: index,
                 } => {
-                    let again = self.commands[which % self.commands.len()].clone();
-                    self.push(again);
+                    let repeated_command = self.commands[index % self.commands.len()].clone();
+                    self.push(repeated_command);
                     continue;
                 }
                 Action::Corrupted {
@@ -347,8 +347,8 @@ impl CommandBuilder {
                 scope,
                 publish: publishes,
             } => (self.gate(id, scope, publishes), two_signers("publisher")),
-            Action::EditRoster { edit_index: which } => {
-                (self.edit_roster(id, which), two_signers("registrar"))
+            Action::EditRoster { edit_index: index } => {
+                (self.edit_roster(id, index), two_signers("registrar"))
             }
             Action::Report { .. }
             | Action::DeskReport { .. }

@@ -93,8 +93,8 @@ impl TimedNight {
 
     pub(crate) fn act(&mut self, kind: &str, lines: &str, signers: &[&str]) -> &'static str {
         let leaf = self.offline_act(kind, lines);
-        let named = self.view().leaf_to_name(&leaf, &[]).unwrap();
-        let note = self.election.sign(&leaf.naming(&named.hash), signers);
+        let named_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
+        let note = self.election.sign(&leaf.naming(&named_leaf.hash), signers);
         self.send(&note)
     }
 

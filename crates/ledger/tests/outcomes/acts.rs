@@ -327,12 +327,12 @@ impl NightAct {
                 cells.retain(|it| {
                     view.worksheet.as_ref().unwrap().get(&it.cell) != Some(&it.claimed)
                 });
-                let of = view.head.filter(|_| !cells.is_empty())?.hash;
+                let report_hash = view.head.filter(|_| !cells.is_empty())?.hash;
                 (
                     Leaf::Dispute(Dispute {
                         header,
                         unit,
-                        of,
+                        of: report_hash,
                         cells,
                         reason,
                     }),
@@ -340,14 +340,14 @@ impl NightAct {
                 )
             }
             Self::CorrectCells | Self::UpholdAndCorrect => {
-                let mut was = view.worksheet.as_ref()?.cells().to_vec();
-                was.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
-                let of = view.head.filter(|_| !was.is_empty())?.hash;
+                let mut old_cells = view.worksheet.as_ref()?.cells().to_vec();
+                old_cells.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
+                let report_hash = view.head.filter(|_| !old_cells.is_empty())?.hash;
                 let correction = CellCorrection {
                     header,
                     unit,
-                    of,
-                    was,
+                    of: report_hash,
+                    was: old_cells,
                     figures,
                     reason,
                 };
@@ -412,11 +412,12 @@ impl NightAct {
                 )
             }
             Self::Take => {
-                let taken = night.choose(&other_records(view))?;
-                let taken = base64_of(tlog::leaf_hash(&night.view().leaf(taken).unwrap()?));
+                let taken_record = night.choose(&other_records(view))?;
+                let taken_record =
+                    base64_of(tlog::leaf_hash(&night.view().leaf(taken_record).unwrap()?));
                 (
                     "review",
-                    format!("{}decision take\ntakes {taken}\n", head_lines()?),
+                    format!("{}decision take\ntakes {taken_record}\n", head_lines()?),
                     REVIEWERS,
                 )
             }
@@ -499,9 +500,13 @@ impl NightAct {
             }
             Self::CloseUnit => ("roster", format!("close unit {id}\n"), REGISTRARS),
             Self::Merge => {
-                let into = ["B", "A", "D", "C", "A"]["ABCDE".find(id.as_str())?];
+                let target = ["B", "A", "D", "C", "A"]["ABCDE".find(id.as_str())?];
                 let size = rules.award().map_or(80, |_| 7);
-                ("roster", format!("merge {id} {into} {size}\n"), REGISTRARS)
+                (
+                    "roster",
+                    format!("merge {id} {target} {size}\n"),
+                    REGISTRARS,
+                )
             }
             Self::Withdraw => ("roster", format!("withdraw {}\n", group.id), REGISTRARS),
             Self::Vouchers => (

@@ -52,16 +52,16 @@ impl Entry {
 pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Option<bool> {
     let record = &log[index];
     let unit = record.leaf.unit()?;
-    let later = &log[index + 1..];
-    if has_stolen_key(log, record) || later.iter().any(|it| removes(&it.leaf, unit)) {
+    let later_entries = &log[index + 1..];
+    if has_stolen_key(log, record) || later_entries.iter().any(|it| removes(&it.leaf, unit)) {
         return Some(true);
     }
-    let unit_entries: Vec<&Entry> = later
+    let unit_entries: Vec<&Entry> = later_entries
         .iter()
         .filter(|it| it.leaf.unit() == Some(unit))
         .collect();
     unit_entries.last().unwrap_or(&record).counted_sheets[1].as_ref()?;
-    let answer = later.iter().find_map(|it| match &it.leaf {
+    let answer = later_entries.iter().find_map(|it| match &it.leaf {
         Leaf::Answer(answer) if answer.to == record.hash => Some(answer.upheld),
         _ => None,
     });
@@ -111,9 +111,10 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     (is_undecided && is_compared).then(is_corrected)
 }
 
-/// Whether corrections since the last whole sheet have changed all these cells. `later` are the precinct's later leaves.
-fn are_corrected(log: &[Entry], later: &[&Entry], cells: &[Cell]) -> bool {
-    let since_last_sheet = later
+/// Whether corrections since the last whole sheet have changed all these cells.
+/// `later_entries` are the precinct's later leaves.
+fn are_corrected(log: &[Entry], later_entries: &[&Entry], cells: &[Cell]) -> bool {
+    let since_last_sheet = later_entries
         .iter()
         .rev()
         .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::CellCorrection(_)));

@@ -249,8 +249,11 @@ impl SearchAct {
             Self::Recanvass => (new_count(800 + step_number, "no"), REVIEWERS),
             Self::AdoptRecount => (new_count(900 + step_number, "yes"), REVIEWERS),
             Self::CorrectCells => {
-                let was = format!("was votes ash {}\n", ash_votes(state, "A")?);
-                (about_head(&(was + &cells(1_000 + step_number)))?, REVIEWERS)
+                let was_line = format!("was votes ash {}\n", ash_votes(state, "A")?);
+                (
+                    about_head(&(was_line + &cells(1_000 + step_number)))?,
+                    REVIEWERS,
+                )
             }
             Self::PublishAll => ("scope all\n".into(), PUBLISHERS),
             Self::PublishAllWithKeyAndCard | Self::HoldAllWithKeyAndCard => {

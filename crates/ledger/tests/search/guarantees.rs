@@ -287,8 +287,8 @@ fn is_confirmed(state: &UncheckedState) -> bool {
 fn sums_are_of_precincts(state: &UncheckedState) -> bool {
     let is_shown =
         |unit: &&str| state.view().release_of(&unit_id(unit)) == Ok(Some(Release::Released));
-    let shown = ["A", "B"].into_iter().filter(is_shown);
-    let expected: u64 = shown.filter_map(|unit| ash_votes(state, unit)).sum();
+    let shown_units = ["A", "B"].into_iter().filter(is_shown);
+    let expected: u64 = shown_units.filter_map(|unit| ash_votes(state, unit)).sum();
     let published = state.view().released_results(Basis::Reported).unwrap();
     published.unwrap().results.statewide[0].numbers[0] == expected
 }

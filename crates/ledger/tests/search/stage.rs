@@ -98,7 +98,7 @@ pub(super) struct SearchStage {
 
 impl SearchStage {
     pub(super) fn new(rule_choice: RuleChoice, has_embargo: bool, ids: IdScheme) -> Self {
-        let text_if = |has, text| if has { text } else { "" };
+        let text_if = |condition, text| if condition { text } else { "" };
         let embargo = text_if(
             has_embargo,
             "first-results 2028-01-31T21:00-06:00\nembargo\n",

@@ -118,8 +118,8 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
     let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(3)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
     for expected in [3, 0] {
-        let taken = take_all(&server, TakenMarks::default(), &token).await;
-        assert_eq!(taken.unwrap(), expected);
+        let taken_mails = take_all(&server, TakenMarks::default(), &token).await;
+        assert_eq!(taken_mails.unwrap(), expected);
     }
     server.receive(b"Subject: sheet 4\r\n\r\nhello".to_vec());
     assert_eq!(

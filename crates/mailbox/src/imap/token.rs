@@ -109,8 +109,8 @@ impl TokenFile {
             ("refresh_token", self.refresh_token.as_deref()),
             ("scope", self.scope.as_deref()),
         ];
-        let stated = fields.iter().filter_map(|&(name, it)| Some((name, it?)));
-        form.query_pairs_mut().extend_pairs(stated);
+        let present_fields = fields.iter().filter_map(|&(name, it)| Some((name, it?)));
+        form.query_pairs_mut().extend_pairs(present_fields);
         form.query().unwrap_or_default().to_owned()
     }
 }

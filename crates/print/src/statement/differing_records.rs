@@ -29,20 +29,23 @@ pub(crate) struct DifferingRecords {
 impl DifferingRecords {
     pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
         let contrary_records = source.view.contrary_records()?;
-        let unsettled = contrary_records.iter().filter(|it| it.settled_by.is_none());
-        let mut changed_by_unsettled = changed_contests(source, unsettled)?;
+        let unsettled_records = contrary_records.iter().filter(|it| it.settled_by.is_none());
+        let mut changed_by_unsettled = changed_contests(source, unsettled_records)?;
         let joint_changes = changed_contests(source, contrary_records.iter())?.into_keys();
         let mut changed_by_any: BTreeSet<_> = joint_changes.collect();
         let mut records = Vec::new();
         for record in contrary_records {
-            let changed = changed_contests(source, std::iter::once(&record))?;
-            changed_by_any.extend(changed.keys());
-            for (contest, moves) in changed.iter().filter(|_| record.settled_by.is_none()) {
+            let contest_changes = changed_contests(source, std::iter::once(&record))?;
+            changed_by_any.extend(contest_changes.keys());
+            for (contest, moves) in contest_changes
+                .iter()
+                .filter(|_| record.settled_by.is_none())
+            {
                 changed_by_unsettled
                     .entry(*contest)
                     .or_insert_with(|| moves.clone());
             }
-            records.push((record, changed));
+            records.push((record, contest_changes));
         }
         Ok(Self {
             records,
@@ -90,13 +93,13 @@ impl DifferingRecords {
 
     pub(crate) fn table(&self, source: &StatementFacts<'_>) -> Result<Vec<Block>, Fault> {
         let mut rows = Vec::new();
-        for (record, changed) in &self.records {
+        for (record, contest_changes) in &self.records {
             let mut settlement = match record.settled_by {
                 Some(leaf) => describe_settlement(source, record, leaf)?,
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
-            if !changed.is_empty() {
-                let outcome = source.change_phrase(changed, "");
+            if !contest_changes.is_empty() {
+                let outcome = source.change_phrase(contest_changes, "");
                 settlement = format!("{settlement}\nThe record's figures would change {outcome}.");
             }
             let mut kind = capitalise(&record.kind.to_string());
@@ -145,17 +148,18 @@ fn changed_contests<'r>(
 
 /// The differing cells, in the order of the paper.
 fn describe_cells(rules: &ElectionRules, record: &ContraryRecord) -> String {
-    let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
+    let stated_cells: BTreeMap<&Cell, u64> =
+        record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
-        let claimed = with_commas(stated.get(&cell)?);
+        let claimed_text = with_commas(stated_cells.get(&cell)?);
         let counted_number = record.current_sheet.as_ref().and_then(|it| it.get(&cell));
         let counted_number = counted_number.map_or_else(|| "none".to_owned(), with_commas);
         let name = cell_name(rules, &cell);
-        Some(format!("{name}: {claimed} ({counted_number})"))
+        Some(format!("{name}: {claimed_text} ({counted_number})"))
     });
     let mut lines: Vec<String> = lines.take(MAX_CELLS).collect();
-    let more = record.cells.len().saturating_sub(MAX_CELLS);
-    lines.extend((more > 0).then(|| format!("and {more} more")));
+    let omitted_count = record.cells.len().saturating_sub(MAX_CELLS);
+    lines.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
     lines.join("\n")
 }
 

@@ -37,10 +37,10 @@ pub struct Document<'v> {
 }
 
 impl<'v> Document<'v> {
-    /// `view` shows the state after the `covered` part. `None` before the first manifest.
+    /// `view` shows the state after the `covered_log` part. `None` before the first manifest.
     pub fn read(
         view: &'v View<'v, Memory>,
-        covered: &'v CoveredLog,
+        covered_log: &'v CoveredLog,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
         let (Some(manifest), Some(genesis), Some(source), Some(canvass)) = (
@@ -53,7 +53,7 @@ impl<'v> Document<'v> {
         };
         let certification = source.night.certification;
         let was_certified = certification.is_some_and(|it| !it.has_changed_since);
-        let is_outdated = was_certified && covered.official_status == OfficialStatus::Corrected;
+        let is_outdated = was_certified && covered_log.official_status == OfficialStatus::Corrected;
         Ok(Some(Self {
             source,
             manifest,
@@ -61,8 +61,8 @@ impl<'v> Document<'v> {
             canvass,
             lists_precincts: false,
             site_url: None,
-            covered,
-            new_outcomes: is_outdated.then_some(&covered.outcomes),
+            covered: covered_log,
+            new_outcomes: is_outdated.then_some(&covered_log.outcomes),
         }))
     }
 
@@ -100,8 +100,8 @@ impl<'v> Document<'v> {
         const MAX_NAMED: usize = 4;
         let later_records = &self.covered.later_records;
         let mut names: Vec<String> = later_records.iter().take(MAX_NAMED).cloned().collect();
-        let more = later_records.len() - names.len();
-        names.extend((more > 0).then(|| format!("{more} more")));
+        let omitted_count = later_records.len() - names.len();
+        names.extend((omitted_count > 0).then(|| format!("{omitted_count} more")));
         let contests = self.source.contests.iter().zip(&self.covered.outcomes);
         let open_contests: Vec<_> = contests
             .filter(|(_, it)| it.can_change)
@@ -120,7 +120,7 @@ impl<'v> Document<'v> {
     pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let source = &self.source;
         let night = &self.source.night;
-        let differing = DifferingRecords::read(source)?;
+        let differing_records = DifferingRecords::read(source)?;
         let history = History::read(source)?;
         let opening_day = source.day(self.manifest.opens);
         let status = self.status();
@@ -134,7 +134,8 @@ impl<'v> Document<'v> {
         let tables = contests
             .clone()
             .flat_map(|it| totals::contest_tables(source, it));
-        let evidence = first_page::evidence_section(source, &self.canvass, &differing, &history)?;
+        let evidence =
+            first_page::evidence_section(source, &self.canvass, &differing_records, &history)?;
         let (code, signatures) = self.certification()?.unzip();
         let signed_part = evidence.into_iter().chain(signatures.into_iter().flatten());
         let signed_part = signed_part.chain([Block::PageBreak]);
@@ -145,9 +146,10 @@ impl<'v> Document<'v> {
             blocks.extend(signed_part.chain(tables));
         }
         blocks.extend(contests.flat_map(|it| totals::delegate_section(source, it)));
-        let area_tables = totals::area_tables(source, self.lists_precincts, &differing.units());
+        let area_tables =
+            totals::area_tables(source, self.lists_precincts, &differing_records.units());
         blocks.extend(area_tables);
-        blocks.extend(differing.table(source)?);
+        blocks.extend(differing_records.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);
         blocks.extend(history.tables());
         blocks.extend(self.how_to_check(paper));

@@ -60,14 +60,14 @@ pub(crate) fn outcome_section(
 pub(crate) fn evidence_section(
     source: &StatementFacts<'_>,
     canvass: &Canvass,
-    differing: &DifferingRecords,
+    differing_records: &DifferingRecords,
     history: &History,
 ) -> Result<[Block; 2], Fault> {
     let rows = [
         ("Precincts", precincts_text(source)?),
         ("Without a code", calls_text(source)?),
         ("Signed paper", paper_text(source, canvass)),
-        ("Other figures", differing.summary(source)),
+        ("Other figures", differing_records.summary(source)),
         ("Earlier statements", history.predecessor_text.clone()),
         ("Stolen keys", history.stolen_keys_text()),
     ];
@@ -144,8 +144,8 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
         return "No signed paper sheet was typed, so no report was checked against paper."
             .to_owned();
     }
-    let agreeing = counted_as(with_commas(&counts.agrees), "sheet agrees", "sheets agree");
-    let mut sentences = vec![format!("{agreeing} with the figures")];
+    let agreement_text = counted_as(with_commas(&counts.agrees), "sheet agrees", "sheets agree");
+    let mut sentences = vec![format!("{agreement_text} with the figures")];
     if counts.overruled > 0 {
         let sheets = counted(with_commas(&counts.overruled), "sheet");
         sentences.push(format!("Reviewers overruled {sheets}"));
@@ -196,13 +196,13 @@ pub(crate) fn unchecked_precincts(
         names.entry(label).or_default().extend(name);
     }
     for unit in source.view.closed_units()? {
-        let closed = names.entry("Did not meet").or_default();
-        closed.push(source.unit_name(&unit));
+        let closed_names = names.entry("Did not meet").or_default();
+        closed_names.push(source.unit_name(&unit));
     }
     for (unit, reason) in source.view.unsettled_units()? {
         if reason == OpenReason::Disputed {
-            let disputed = names.entry("With an open dispute").or_default();
-            disputed.push(source.unit_name(&unit));
+            let disputed_names = names.entry("With an open dispute").or_default();
+            disputed_names.push(source.unit_name(&unit));
         }
     }
     if names.is_empty() {

@@ -135,8 +135,8 @@ impl History {
         };
         if !view.is_certification(index)? {
             let is_first = view.first_close()? == Some(index);
-            let again = if is_first { "" } else { " again" };
-            return Ok(Some(format!("The night was closed{again}.")));
+            let again_suffix = if is_first { "" } else { " again" };
+            return Ok(Some(format!("The night was closed{again_suffix}.")));
         }
         let code = ShortCode::of_leaf(&tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
         if self.predecessor_text.is_empty() {
@@ -173,13 +173,13 @@ fn undo_and_describe(
     rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
     let mut units = BTreeSet::new();
-    let mut changed = OutcomeChanges::new();
+    let mut changes = OutcomeChanges::new();
     for (position, rewind) in rewinds.iter_mut().enumerate() {
         let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
         if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
             && let Some(before) = rewind.scenario.ranking()
         {
-            changed.extend(outcome_change(position, &before, &rewind.ranking));
+            changes.extend(outcome_change(position, &before, &rewind.ranking));
             rewind.ranking = before;
         }
         units.extend(undone.into_iter().map(|it| it.id));
@@ -204,8 +204,8 @@ fn undo_and_describe(
             sentences.push(format!("The dispute about {} was {verb}.", name()?));
         }
     }
-    if !changed.is_empty() {
-        let outcome = source.change_phrase(&changed, "");
+    if !changes.is_empty() {
+        let outcome = source.change_phrase(&changes, "");
         sentences.push(format!("This changed {outcome}."));
     } else if !units.is_empty() {
         sentences.push("No outcome changed.".to_owned());

@@ -348,11 +348,13 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
     let Some(results) = summary.results() else {
         return Vec::new();
     };
-    let used: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
-    let counties = roster.counties().filter(|it| used.contains(it.id.as_str()));
+    let used_areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
+    let counties = roster
+        .counties()
+        .filter(|it| used_areas.contains(it.id.as_str()));
     let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
     let pools = summary.rules().pools().iter();
-    let pools = pools.filter(|it| used.contains(it.id.as_str()));
+    let pools = pools.filter(|it| used_areas.contains(it.id.as_str()));
     let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
     let areas = counties.chain(pools);
     areas

@@ -53,26 +53,28 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLi
 }
 
 impl ChainLink {
-    fn read(bundled: &BundledManifest) -> Result<Self, BundleError> {
-        let note = bundled.note.clone();
+    fn read(bundled_manifest: &BundledManifest) -> Result<Self, BundleError> {
+        let note = bundled_manifest.note.clone();
         let Leaf::Manifest(manifest) = Leaf::parse(&note).map_err(BundleError::Malformed)? else {
             return Err(BundleError::Malformed(LineError::new(1, "not a manifest")));
         };
         let implied_leaf = match (&manifest.recovered_prefix, manifest.version) {
             // Leaf 0 is version 1. No leaf is accepted before it.
             (None, 1) => Some(LeafIndex::new(0)),
-            (Some(recovered), _) => Some(LeafIndex::new(recovered.size.get())),
+            (Some(prefix), _) => Some(LeafIndex::new(prefix.size.get())),
             (None, _) => None,
         };
         // If there is a receipt, `in_force` takes the leaf from it once the chain is verified.
-        let stated_leaf = bundled.leaf.filter(|_| bundled.receipt.is_none());
+        let stated_leaf = bundled_manifest
+            .leaf
+            .filter(|_| bundled_manifest.receipt.is_none());
         let link = Self {
             hash: note.text_hash(),
             leaf: implied_leaf.or(stated_leaf),
             manifest: *manifest,
             note,
         };
-        match (implied_leaf, bundled.leaf) {
+        match (implied_leaf, bundled_manifest.leaf) {
             (Some(implied_leaf), Some(leaf)) if leaf != implied_leaf => {
                 Err(link.does_not_follow(format!("its leaf must be {implied_leaf}, not {leaf}")))
             }
@@ -88,9 +90,10 @@ impl ChainLink {
     }
 }
 
-fn check_endorsed(by: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
+fn check_endorsed(endorser: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
     let version = link.manifest.version;
-    by.check_endorsement(&link.note)
+    endorser
+        .check_endorsement(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }
 
@@ -120,7 +123,7 @@ fn check_follows(
     }
     match &new.recovered_prefix {
         None if new.origin != old.origin => Err("only a recovery changes the origin"),
-        Some(recovered) if recovered.origin != old.origin => {
+        Some(prefix) if prefix.origin != old.origin => {
             Err("it recovers another log than the one before it")
         }
         Some(_) | None => Ok(()),

@@ -79,15 +79,15 @@ impl<'b> FileCache<'b> {
         let file = self.open(manifest, "receipt policy", manifest.receipt_policy_hash)?;
         let parsed = Policy::parse(file.text()?);
         let parsed = parsed.map_err(|error| file.invalid(error.to_string()))?;
-        let derived = Policy::of_receipt_level(manifest);
-        if parsed.to_string() != derived.to_string() {
+        let derived_policy = Policy::of_receipt_level(manifest);
+        if parsed.to_string() != derived_policy.to_string() {
             return Err(file.invalid("it must require a majority of the node lines"));
         }
         let file = self.open(manifest, "final policy", manifest.final_policy_hash)?;
         if !Policy::is_final_file(manifest, file.text()?) {
             return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
-        Ok((derived, Policy::of_final_level(manifest)))
+        Ok((derived_policy, Policy::of_final_level(manifest)))
     }
 
     fn roster(
@@ -175,12 +175,17 @@ impl FileOfVersion<'_> {
         }
     }
 
-    fn check_count(&self, declared: u64, actual: usize, noun: &str) -> Result<(), BundleError> {
-        if u64::try_from(actual) == Ok(declared) {
+    fn check_count(
+        &self,
+        declared_count: u64,
+        actual: usize,
+        noun: &str,
+    ) -> Result<(), BundleError> {
+        if u64::try_from(actual) == Ok(declared_count) {
             return Ok(());
         }
         Err(self.invalid(format!(
-            "it has {actual} {noun}, the manifest says {declared}"
+            "it has {actual} {noun}, the manifest says {declared_count}"
         )))
     }
 }

@@ -57,9 +57,10 @@ fn check_matches(
     note: &SignedNote,
     stated_leaf: Option<LeafIndex>,
 ) -> Result<(), BundleError> {
-    let recorded = SignedNote::parse_within(receipt.entry(), tlog::Limits::MANIFEST);
+    let recorded_note = SignedNote::parse_within(receipt.entry(), tlog::Limits::MANIFEST);
     // Only the text must match. Other keys of the authority may have signed the recorded note.
-    let is_same = recorded.is_ok_and(|recorded| recorded.text_hash() == note.text_hash());
+    let is_same =
+        recorded_note.is_ok_and(|recorded_note| recorded_note.text_hash() == note.text_hash());
     if is_same && stated_leaf.is_none_or(|stated_leaf| stated_leaf == receipt.index()) {
         return Ok(());
     }
@@ -143,8 +144,9 @@ fn check_consistent(election: &Election) -> Result<(), BundleError> {
             }
             Some(_) | None => {}
         }
-        let later = in_force().skip(position.saturating_add(1));
-        for other in later.filter(|other| other.manifest.origin == version.manifest.origin) {
+        let later_versions = in_force().skip(position.saturating_add(1));
+        for other in later_versions.filter(|other| other.manifest.origin == version.manifest.origin)
+        {
             if other.leaf == version.leaf {
                 let what = "another version has the same leaf";
                 return Err(does_not_follow(other, what));

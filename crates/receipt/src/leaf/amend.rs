@@ -89,9 +89,9 @@ fn unescape(text: &str) -> Option<String> {
     let mut parts = text.split('%');
     let mut bytes = Vec::from(parts.next()?);
     for part in parts {
-        let (digits, plain) = part.split_at_checked(2)?;
+        let (digits, plain_text) = part.split_at_checked(2)?;
         bytes.push(u8::from_str_radix(digits, 16).ok()?);
-        bytes.extend(plain.bytes());
+        bytes.extend(plain_text.bytes());
     }
     String::from_utf8(bytes).ok()
 }

@@ -278,10 +278,13 @@ impl Manifest {
             }
             signers.insert(key);
         }
-        let got = u64::try_from(signers.len()).unwrap_or(u64::MAX);
-        let need = self.authority.threshold;
-        if got < need {
-            return Err(NotEndorsed::TooFew { need, got });
+        let signer_count = u64::try_from(signers.len()).unwrap_or(u64::MAX);
+        let required_count = self.authority.threshold;
+        if signer_count < required_count {
+            return Err(NotEndorsed::TooFew {
+                need: required_count,
+                got: signer_count,
+            });
         }
         Ok(())
     }

@@ -48,8 +48,8 @@ impl Field for BTreeSet<Hash> {
     }
 
     fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ascending: BTreeSet<String> = self.iter().map(b64::encode_hash).collect();
-        ascending
+        let sorted_hashes: BTreeSet<String> = self.iter().map(b64::encode_hash).collect();
+        sorted_hashes
             .iter()
             .try_for_each(|hash| writeln!(f, "voucher {hash}"))
     }

@@ -42,7 +42,7 @@ impl Policy {
             return None;
         }
         let witnesses = manifest.witnesses.iter().map(|it| it.id.to_string());
-        let outside = SignerGroup {
+        let outside_witnesses = SignerGroup {
             name: OUTSIDE.to_string(),
             needed: Threshold::Any,
             members: witnesses.collect(),
@@ -53,7 +53,11 @@ impl Policy {
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
         let nodes = node_group(manifest, manifest.final_quorum());
-        Some(Self::new(manifest, [nodes, outside, root].into(), FINAL))
+        Some(Self::new(
+            manifest,
+            [nodes, outside_witnesses, root].into(),
+            FINAL,
+        ))
     }
 
     /// The policy file whose hash the manifest names as `policy final`.
@@ -81,12 +85,12 @@ impl Policy {
 
     fn new(manifest: &Manifest, groups: Vec<SignerGroup>, quorum: &str) -> Self {
         let nodes = manifest.nodes.iter().map(|node| (&node.id, &node.cosigner));
-        let outside = manifest.witnesses.iter().map(|it| (&it.id, &it.key));
+        let outside_witnesses = manifest.witnesses.iter().map(|it| (&it.id, &it.key));
         let logs = manifest.log_keys().cloned();
         Self {
             logs: logs.map(|key| PolicyLog { key, url: None }).collect(),
             witnesses: nodes
-                .chain(outside)
+                .chain(outside_witnesses)
                 .map(|(id, key)| PolicyWitness {
                     name: id.to_string(),
                     key: key.clone(),

@@ -170,8 +170,8 @@ impl PolicyReader {
         Ok(name.to_string())
     }
 
-    fn check_limit(&self, listed: usize) -> Result<(), LineError> {
-        if listed < MAX_LISTED {
+    fn check_limit(&self, listed_count: usize) -> Result<(), LineError> {
+        if listed_count < MAX_LISTED {
             Ok(())
         } else {
             Err(self.error("too many lines of one kind"))

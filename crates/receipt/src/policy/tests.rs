@@ -44,7 +44,7 @@ fn has_quorum(policy: &str, signed_by: &[&str]) -> bool {
 #[test]
 fn groups_of_groups_are_counted() {
     let policy = nested_policy();
-    for (signed_by, enough) in [
+    for (signed_by, is_enough) in [
         (&["W1", "W2", "W4"][..], true),
         (&["W2", "W3", "W5"], true),
         (&["W1", "W2", "W3"], false),
@@ -53,7 +53,7 @@ fn groups_of_groups_are_counted() {
         (&[], false),
         (&["both"], false),
     ] {
-        assert_eq!(has_quorum(&policy, signed_by), enough, "{signed_by:?}");
+        assert_eq!(has_quorum(&policy, signed_by), is_enough, "{signed_by:?}");
     }
 }
 

@@ -92,9 +92,9 @@ fn identify_author(
     version: &Version,
 ) -> Result<Author, Reason> {
     let rule = leaf.signers();
-    let got = note.signatures().len();
-    if !(rule.min_keys()..=rule.max_keys()).contains(&got) {
-        return Err(Reason::WrongSignerCount { got });
+    let signer_count = note.signatures().len();
+    if !(rule.min_keys()..=rule.max_keys()).contains(&signer_count) {
+        return Err(Reason::WrongSignerCount { got: signer_count });
     }
     // A manifest is signed by the authority of the version before it, even if that version is not in force.
     let version = match leaf.manifest().map(|manifest| manifest.previous_hash) {
@@ -127,7 +127,7 @@ fn identify_author(
     let threshold = version.manifest().authority.threshold;
     let has_quorum = u64::try_from(people.len()).unwrap_or(u64::MAX) >= threshold;
     if rule == Signers::Authority && !has_quorum {
-        return Err(Reason::WrongSignerCount { got });
+        return Err(Reason::WrongSignerCount { got: signer_count });
     }
     Ok(Author::Known(people))
 }

@@ -47,8 +47,8 @@ pub(super) fn check_lines(
     for line in signed.lines() {
         checker.check_line(line, signed, election, version);
     }
-    let uncounted = signed.uncounted_lines().map(|_| UNUSABLE_LINE.to_string());
-    checker.ignored.extend(uncounted);
+    let uncounted_lines = signed.uncounted_lines().map(|_| UNUSABLE_LINE.to_string());
+    checker.ignored.extend(uncounted_lines);
     checker
         .signers
         .sort_by(|a, b| (a.kind, &a.id).cmp(&(b.kind, &b.id)));
@@ -185,31 +185,38 @@ impl LineChecker {
             let sentence = format!("The cosignature of `{key}` is not valid.");
             return Check::failed(name, Reason::BadLine { name: key.clone() }, sentence);
         }
-        let names_where = |wanted: fn(CosignerKind) -> bool| -> Vec<&str> {
-            let signers = self.signers.iter().filter(|signer| wanted(signer.kind));
+        let names_where = |is_wanted: fn(CosignerKind) -> bool| -> Vec<&str> {
+            let signers = self.signers.iter().filter(|signer| is_wanted(signer.kind));
             signers.map(|signer| signer.id.as_str()).collect()
         };
         let nodes = names_where(|kind| kind != CosignerKind::Witness);
         let witnesses = names_where(|kind| kind == CosignerKind::Witness);
-        let got = nodes.len();
+        let node_count = nodes.len();
         let total = version.manifest().nodes.len();
-        let need = version.manifest().receipt_quorum();
-        let who = if nodes.is_empty() {
+        let quorum = version.manifest().receipt_quorum();
+        let node_names = if nodes.is_empty() {
             String::new()
         } else {
             format!(" ({})", nodes.join(", "))
         };
-        let outside = match witnesses.as_slice() {
+        let witness_text = match witnesses.as_slice() {
             [] => "No outside witness has signed yet.".to_string(),
             ids => format!("Outside witnesses that signed: {}.", ids.join(", ")),
         };
         let sentence = format!(
-            "{got} of {total} nodes{who} confirm that they have every leaf up to there; {need} are needed. {outside}"
+            "{node_count} of {total} nodes{node_names} confirm that they have every leaf up to there; {quorum} are needed. {witness_text}"
         );
         if has_quorum {
             Check::passed(name, sentence)
         } else {
-            Check::failed(name, Reason::TooFewNodes { need, got }, sentence)
+            Check::failed(
+                name,
+                Reason::TooFewNodes {
+                    need: quorum,
+                    got: node_count,
+                },
+                sentence,
+            )
         }
     }
 }

@@ -21,14 +21,14 @@ pub(super) struct ParsedEntry {
 
 pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
     let name = CheckName::Entry;
-    let unparsed = |check| ParsedEntry {
+    let unparsed_entry = |check| ParsedEntry {
         check,
         leaf: None,
         note: None,
     };
     let Some(entry) = entry else {
         let sentence = "Not checked: the receipt names the report by its hash alone.";
-        return unparsed(Check::not_checked(name, sentence));
+        return unparsed_entry(Check::not_checked(name, sentence));
     };
     let (leaf, note) = match Leaf::parse_entry(entry) {
         Ok(parsed) => parsed,
@@ -37,11 +37,11 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
                 let sentence = format!(
                     "Not checked: the entry is of the kind `{kind}`, which this program does not know."
                 );
-                return unparsed(Check::not_checked(name, sentence));
+                return unparsed_entry(Check::not_checked(name, sentence));
             }
             let sentence = format!("The report is not one that the log accepts: {malformed}.");
             let reason = Reason::MalformedEntry(malformed);
-            return unparsed(Check::failed(name, reason, sentence));
+            return unparsed_entry(Check::failed(name, reason, sentence));
         }
     };
     if !leaf.is_of_election(election.id(), election.genesis()) {
@@ -49,7 +49,7 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
             "The report is of another election, or of a rehearsal: it does not carry the fingerprint of {}.",
             election.id()
         );
-        return unparsed(Check::failed(name, Reason::WrongElection, sentence));
+        return unparsed_entry(Check::failed(name, Reason::WrongElection, sentence));
     }
     ParsedEntry {
         check: Check::passed(name, describe(&leaf, election)),

@@ -180,11 +180,11 @@ fn node_count_text(signers: &[Cosigner]) -> String {
     caucus::counted(nodes.count(), "node")
 }
 
-fn lost_notice(lost: Option<&RecoveredPrefix>) -> String {
-    lost.map_or_default(|recovered| {
+fn lost_notice(lost_in_recovery: Option<&RecoveredPrefix>) -> String {
+    lost_in_recovery.map_or_default(|prefix| {
         format!(
             " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",
-            recovered.origin, recovered.size
+            prefix.origin, prefix.size
         )
     })
 }

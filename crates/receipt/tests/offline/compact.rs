@@ -76,10 +76,12 @@ fn the_final_level_survives_the_short_form() {
     let election = election();
     let level = |receipt: &UnverifiedReceipt| receipt.verify(&election).receipt().unwrap().level();
     assert_eq!(level(&receipt), ReceiptLevel::Final);
-    let short = CompactReceipt::of(&receipt, &election).unwrap();
-    let again = short.expand(&election, receipt.entry().to_vec()).unwrap();
-    assert_eq!(level(&again), ReceiptLevel::Final);
-    assert_eq!(again, receipt);
+    let compact_receipt = CompactReceipt::of(&receipt, &election).unwrap();
+    let expanded = compact_receipt
+        .expand(&election, receipt.entry().to_vec())
+        .unwrap();
+    assert_eq!(level(&expanded), ReceiptLevel::Final);
+    assert_eq!(expanded, receipt);
 }
 
 #[test]
@@ -143,8 +145,8 @@ fn a_receipt_of_a_million_leaves_fits_version_25() {
     assert!(majority_receipt.to_bytes().len() - report().bytes().len() * 4 / 3 <= 1_843);
     let [low, medium, ..] = VERSION_25;
     let characters = |receipt| {
-        let short = CompactReceipt::of(&receipt, &election).unwrap();
-        short.to_text().len()
+        let compact_receipt = CompactReceipt::of(&receipt, &election).unwrap();
+        compact_receipt.to_text().len()
     };
     assert!(characters(majority_receipt) <= medium);
     assert!(characters(final_receipt(1_000_000)) <= low);

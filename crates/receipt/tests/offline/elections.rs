@@ -88,10 +88,10 @@ fn the_order_of_files_and_versions_does_not_matter() {
 fn every_file_must_be_there_and_be_what_it_should() {
     let whole = bundle(&[(&manifest(), None)]);
     for hash in whole.files.keys() {
-        let mut without = whole.clone();
-        without.files.remove(hash);
+        let mut partial_bundle = whole.clone();
+        partial_bundle.files.remove(hash);
         assert!(matches!(
-            open(&without),
+            open(&partial_bundle),
             Err(BundleError::MissingFile { .. })
         ));
         let mut changed = whole.clone();
@@ -343,9 +343,12 @@ fn of_two_successors_one_is_in_force() {
     other.takes_effect = VersionStart::OnceActivated;
     let one = with_n2_replaced();
     let other = with_policies(other);
-    let both = |leaf| bundle(&[(&manifest(), None), (&one, Some(7)), (&other, leaf)]);
-    assert!(open(&both(None)).is_ok(), "one waits for its activation");
-    assert_does_not_follow(&both(Some(9)), "follows the same one");
+    let bundle_of_both = |leaf| bundle(&[(&manifest(), None), (&one, Some(7)), (&other, leaf)]);
+    assert!(
+        open(&bundle_of_both(None)).is_ok(),
+        "one waits for its activation"
+    );
+    assert_does_not_follow(&bundle_of_both(Some(9)), "follows the same one");
 }
 
 #[test]

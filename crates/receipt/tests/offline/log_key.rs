@@ -83,8 +83,11 @@ fn one_pinned_key_is_enough_before_and_after_a_replacement() {
         );
     }
     // A signature of the log's key is not enough for a receipt.
-    let lonely = receipt(20, &["n4"]).verify(&election).verdict;
-    assert_eq!(lonely, Verdict::TooFewCosigners { need: 2, got: 1 });
+    let one_signer_verdict = receipt(20, &["n4"]).verify(&election).verdict;
+    assert_eq!(
+        one_signer_verdict,
+        Verdict::TooFewCosigners { need: 2, got: 1 }
+    );
 }
 
 #[test]

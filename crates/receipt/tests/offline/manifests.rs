@@ -37,8 +37,8 @@ fn nothing_stands_twice() {
         manifest.witnesses[0].id = manifest.nodes[0].id.clone();
     });
     assert_refused("must ascend", |manifest| {
-        let twice = manifest.keys[0].clone();
-        manifest.keys.insert(0, twice);
+        let duplicate_key = manifest.keys[0].clone();
+        manifest.keys.insert(0, duplicate_key);
     });
     assert_refused("is listed twice", |manifest| {
         let key = manifest.keys_of(Role::Admin).next().unwrap().clone();
@@ -110,11 +110,11 @@ fn every_role_has_as_many_keys_as_its_acts_need() {
                 .iter()
                 .position(|person| person.role == role)
                 .unwrap();
-            let gone = manifest.keys.remove(position);
+            let removed_key = manifest.keys.remove(position);
             manifest
                 .authority
                 .names
-                .retain(|name| name != gone.key.name());
+                .retain(|name| name != removed_key.key.name());
         });
         // The manifest has three keys of the authority, of which one may go. Observers and readers are optional.
         let may_go = matches!(role, Role::Authority | Role::Observer | Role::Reader);
@@ -203,9 +203,9 @@ fn a_manifest_is_endorsed_by_enough_of_the_authority_and_nobody_else() {
     assert_eq!(manifest.check_endorsement(&endorse(&manifest)), Ok(()));
     let text = manifest.text();
     let [one, two] = [1, 2].map(|number| person(Role::Authority, number));
-    let alone = sign(&text, &[one]);
+    let signed_by_one = sign(&text, &[one]);
     assert_eq!(
-        manifest.check_endorsement(&alone),
+        manifest.check_endorsement(&signed_by_one),
         Err(NotEndorsed::TooFew { need: 2, got: 1 })
     );
     let one = person(Role::Authority, 1);

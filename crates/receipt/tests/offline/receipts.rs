@@ -42,8 +42,8 @@ impl Parts {
         let signed = lines.fold(first, SignedCheckpoint::with_line);
         let index = LeafIndex::new(self.index);
         let receipt = UnverifiedReceipt::build(self.entry, index, self.proof, signed);
-        let again = UnverifiedReceipt::parse(&receipt.to_bytes()).unwrap();
-        assert_eq!(again, receipt);
+        let reparsed = UnverifiedReceipt::parse(&receipt.to_bytes()).unwrap();
+        assert_eq!(reparsed, receipt);
         receipt.verify(&election()).verdict
     }
 
@@ -222,8 +222,8 @@ fn a_line_given_twice_refuses_a_receipt_only_where_its_key_is_known() {
         let bytes = [original.to_bytes(), more.into_bytes()].concat();
         UnverifiedReceipt::parse(&bytes).unwrap().verify(&election)
     };
-    for known in signed.lines() {
-        let verdict = verify_with(known, 1).verdict;
+    for known_line in signed.lines() {
+        let verdict = verify_with(known_line, 1).verdict;
         assert!(
             matches!(verdict, Verdict::Invalid(Reason::BadLine { .. })),
             "{verdict:?}"

@@ -192,7 +192,7 @@ fn reviews_and_disputes() -> Vec<Leaf> {
             claimed: 0,
         },
     ];
-    let of = some_leaf();
+    let target_hash = some_leaf();
     vec![
         review(Decision::Accept, &["E_final_gt_first", "W_rounding"]),
         review(Decision::Ask, &[]),
@@ -201,19 +201,19 @@ fn reviews_and_disputes() -> Vec<Leaf> {
         Leaf::Void(Void {
             header: sample_header(),
             unit: unit("P-1"),
-            of,
+            of: target_hash,
             reason: reason(),
         }),
         Leaf::Dispute(Dispute {
             header: sample_header(),
             unit: unit("P-1"),
-            of,
+            of: target_hash,
             cells,
             reason: reason(),
         }),
         Leaf::Answer(Answer {
             header: sample_header(),
-            to: of,
+            to: target_hash,
             upheld: YesNo::Yes,
             reason: reason(),
         }),

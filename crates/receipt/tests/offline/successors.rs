@@ -124,8 +124,8 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
     let late = log(&[&one, &report(), &two, &three]);
     let second_receipt = early.receipt(2, signed(&early, ORIGIN, &["n1", "n3", "n4"]));
     let third_receipt = late.receipt(3, signed(&late, ORIGIN, &["n3", "n4"]));
-    let both = [second_receipt, third_receipt.clone()];
-    let election = open(&versions, &both);
+    let both_receipts = [second_receipt, third_receipt.clone()];
+    let election = open(&versions, &both_receipts);
     assert_eq!(version_leaves(&election), [Some(0), Some(2), Some(3)]);
     let newest = late.receipt(1, signed(&late, ORIGIN, &["n4", "n5"]));
     let verification = newest.verify(&election);
@@ -187,8 +187,8 @@ fn a_version_that_takes_effect_with_its_leaf_is_shown_by_its_own_nodes() {
     assert_eq!(version_leaves(&election), [Some(0), Some(1)]);
     // A quorum of the new nodes is needed; one of them is not enough.
     let pin = Fingerprint::of(first_manifest().genesis());
-    let alone = bundle_of(&[&first_manifest(), &second], &[receipt_by(&["n6"])]);
-    assert!(Election::open(&alone, pin).is_err());
+    let one_signer_bundle = bundle_of(&[&first_manifest(), &second], &[receipt_by(&["n6"])]);
+    assert!(Election::open(&one_signer_bundle, pin).is_err());
 }
 
 /// n4 had replaced n2 when the log was lost. The authority states where the new log continues. Its nodes have

@@ -119,14 +119,14 @@ impl Proxy {
             is_frozen: watch::Sender::new(false),
         });
         let nodes: Vec<Backend> = nodes.collect();
-        let accepted = self.listeners.into_iter().map(|(listener, page_node)| {
+        let connections = self.listeners.into_iter().map(|(listener, page_node)| {
             Box::pin(unfold(listener, move |listener| async move {
                 Some(((accept(&listener).await, page_node), listener))
             }))
         });
         let forward =
             async |(caller, page_node)| drop(forward_one(caller, page_node, &nodes).await);
-        let forwarding = select_all(accepted).for_each_concurrent(MAX_CONNECTIONS, forward);
+        let forwarding = select_all(connections).for_each_concurrent(MAX_CONNECTIONS, forward);
         tokio::join!(forwarding, join_all(nodes.iter().map(Backend::watch)));
     }
 }

@@ -65,7 +65,7 @@ impl Rehearsal {
         folder.mark_undone(START_STEP)?;
         for file in folder.list("outbox") {
             let name = file.strip_suffix(".note");
-            let is_kept = |kept: &String| Some(kept.as_str()) == name;
+            let is_kept = |name_to_keep: &String| Some(name_to_keep.as_str()) == name;
             if !self.settings.kept_acts.iter().any(is_kept) {
                 folder.remove(&format!("outbox/{file}"))?;
             }

@@ -34,7 +34,7 @@ pub(super) struct SavedCard {
 /// Tally has written the list, so nothing in it needs a warning.
 pub(super) fn new_cards(list: &Path) -> CliResult<Vec<SavedCard>> {
     let people = (1..).zip(read_people(list, |_| {})?);
-    let saved = people
+    let saved_cards = people
         .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom))
         .map(|card| SavedCard {
             number: card.number,
@@ -42,17 +42,17 @@ pub(super) fn new_cards(list: &Path) -> CliResult<Vec<SavedCard>> {
             role: card.role,
             code: card.code.to_string(),
         });
-    Ok(saved.collect())
+    Ok(saved_cards.collect())
 }
 
 impl Rehearsal {
     pub fn cards(&self) -> CliResult<Vec<Card>> {
-        let card = |saved: &SavedCard| {
+        let card = |saved_card: &SavedCard| {
             Ok(Card {
-                number: saved.number,
-                name: saved.name.clone(),
-                role: saved.role,
-                code: VoucherCode::parse(&saved.code)
+                number: saved_card.number,
+                name: saved_card.name.clone(),
+                role: saved_card.role,
+                code: VoucherCode::parse(&saved_card.code)
                     .or_fail(Exit::Usage, "a code in `rehearsal.toml` is damaged")?,
             })
         };

@@ -117,11 +117,11 @@ async fn fetch_removes_entries_that_contradict_the_snapshot() {
 
 #[tokio::test(start_paused = true)]
 async fn a_member_that_is_away_or_behind_is_passed_over() {
-    for behind in [vec![], vec![(2, log_id_at(1, PURGED - 1))]] {
-        let snapshots = [behind.clone(), vec![(3, log_id_at(1, 15))]].concat();
+    for older_snapshots in [vec![], vec![(2, log_id_at(1, PURGED - 1))]] {
+        let snapshots = [older_snapshots.clone(), vec![(3, log_id_at(1, 15))]].concat();
         let outcome = run_fetch(&snapshots).await;
-        assert_eq!(outcome.sender, Ok(Some(3)), "{behind:?}");
-        let outcome = run_fetch(&behind).await;
+        assert_eq!(outcome.sender, Ok(Some(3)), "{older_snapshots:?}");
+        let outcome = run_fetch(&older_snapshots).await;
         assert!(matches!(outcome.sender, Err(Error::Unavailable { .. })));
         assert_eq!((outcome.applied, outcome.last), (None, Some(LAST)));
     }

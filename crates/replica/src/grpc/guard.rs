@@ -73,10 +73,11 @@ impl PeerGuard {
         let is_own = self.incarnations.check_is_own(to_incarnation);
         (self.check_certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
-            let own = self.incarnations.own();
-            let message = incarnations::mismatch_message(self.ordinal, to_incarnation, own);
+            let own_incarnation = self.incarnations.own();
+            let message =
+                incarnations::mismatch_message(self.ordinal, to_incarnation, own_incarnation);
             let mut status = Status::permission_denied(message);
-            let incarnation = incarnations::to_metadata(own);
+            let incarnation = incarnations::to_metadata(own_incarnation);
             status.metadata_mut().insert(INCARNATION, incarnation);
             return Err(status);
         }
@@ -122,17 +123,17 @@ fn read_ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Statu
 pub fn certificate_check(election: &str) -> CertificateCheck {
     let prefix = format!("tally://{election}/node/");
     // The last accepted certificate of each node, so that it is not parsed for every call.
-    let accepted = Mutex::new(BTreeMap::new());
+    let accepted_peers = Mutex::new(BTreeMap::new());
     Arc::new(move |extensions, from| {
         let connection = extensions.get::<TlsConnectInfo<TcpConnectInfo>>();
         let chain = connection.and_then(TlsConnectInfo::peer_certs);
         let certificate = chain.as_ref().and_then(|chain| chain.first());
         let certificate = certificate.ok_or("the caller has shown no certificate")?;
-        let mut accepted = accepted.lock();
-        if accepted.get(&from) == Some(certificate) {
+        let mut accepted_peers = accepted_peers.lock();
+        if accepted_peers.get(&from) == Some(certificate) {
             Ok(())
         } else if has_uri(certificate, &format!("{prefix}{from}")) {
-            accepted.insert(from, certificate.clone());
+            accepted_peers.insert(from, certificate.clone());
             Ok(())
         } else {
             Err(format!(

@@ -99,9 +99,9 @@ pub(super) struct MismatchLog(Mutex<BTreeMap<u64, String>>);
 
 impl MismatchLog {
     pub(super) fn log_once(&self, node: u64, expected: &str, found: &str) {
-        let mut logged = self.0.lock();
-        if logged.get(&node).is_none_or(|last| last != found) {
-            logged.insert(node, found.to_owned());
+        let mut logged_nodes = self.0.lock();
+        if logged_nodes.get(&node).is_none_or(|last| last != found) {
+            logged_nodes.insert(node, found.to_owned());
             tracing::error!(
                 peer = node,
                 expected,

@@ -39,25 +39,25 @@ impl<S: State> RaftService<S> {
     }
 
     fn reply<T>(&self, from: u64, answer: Result<T, RefusedMessage>) -> Reply<T> {
-        let answer = answer.map_err(|refused| to_status(from, &refused))?;
+        let answer = answer.map_err(|refusal| to_status(from, &refusal))?;
         Ok(self.guard.with_incarnation(answer))
     }
 }
 
-fn to_status(from: u64, refused: &RefusedMessage) -> Status {
-    match refused {
+fn to_status(from: u64, refusal: &RefusedMessage) -> Status {
+    match refusal {
         RefusedMessage::Invalid(_) => {
-            tracing::warn!(peer = from, error = %refused, "message from a peer refused");
-            Status::invalid_argument(refused.to_string())
+            tracing::warn!(peer = from, error = %refusal, "message from a peer refused");
+            Status::invalid_argument(refusal.to_string())
         }
         RefusedMessage::Storage(_) => {
-            tracing::warn!(peer = from, error = %refused, "snapshot from a peer not stored");
-            Status::internal(refused.to_string())
+            tracing::warn!(peer = from, error = %refusal, "snapshot from a peer not stored");
+            Status::internal(refusal.to_string())
         }
         RefusedMessage::TornLog | RefusedMessage::CutOff | RefusedMessage::Behind => {
-            Status::failed_precondition(refused.to_string())
+            Status::failed_precondition(refusal.to_string())
         }
-        RefusedMessage::Stopped => Status::unavailable(refused.to_string()),
+        RefusedMessage::Stopped => Status::unavailable(refusal.to_string()),
     }
 }
 
@@ -82,7 +82,7 @@ impl<S: State> Raft for RaftService<S> {
         let from = self.guard.check(&request)?;
         let answers = self.inbound.append(from, request.into_inner());
         let answers =
-            answers.map(move |answer| answer.map_err(|refused| to_status(from, &refused)));
+            answers.map(move |answer| answer.map_err(|refusal| to_status(from, &refusal)));
         Ok(self.guard.with_incarnation(answers.boxed()))
     }
 
@@ -122,8 +122,8 @@ impl<S: State> Raft for RaftService<S> {
     ) -> Reply<Self::FetchSnapshotStream> {
         let from = self.guard.check(&request)?;
         let frames = self.inbound.fetch_snapshot(from, request.into_inner());
-        let frames = frames.await.map_err(|refused| to_status(from, &refused))?;
-        let frames = frames.map(move |frame| frame.map_err(|refused| to_status(from, &refused)));
+        let frames = frames.await.map_err(|refusal| to_status(from, &refusal))?;
+        let frames = frames.map(move |frame| frame.map_err(|refusal| to_status(from, &refusal)));
         Ok(self.guard.with_incarnation(frames.boxed()))
     }
 }

@@ -28,17 +28,17 @@ impl<S: State> Inbound<S> {
         if from == self.ordinal {
             return Err(Invalid("this node called itself"));
         }
-        let Some(superseded) = self.incoming.begin(from) else {
+        let Some(superseded_signal) = self.incoming.begin(from) else {
             return Err(Invalid("another snapshot is being received"));
         };
         // The stream ends only between frames, so that a write in progress is finished first.
-        let frames = frames.take_until(superseded.notified());
+        let frames = frames.take_until(superseded_signal.notified());
         let install = async {
             let guard = Arc::clone(&self.incoming.slot).lock_owned().await;
             let state = Arc::clone(&self.state);
             // The cluster may have committed more than this, which is all that this node knows of.
-            let committed = self.raft.metrics().borrow_watched().local_committed;
-            let check = |header| snapshot::check_sent(header, from, committed);
+            let last_committed = self.raft.metrics().borrow_watched().local_committed;
+            let check = |header| snapshot::check_sent(header, from, last_committed);
             let received = snapshot::receive(state, self.blocking, frames, check).await?;
             self.install(received, guard).await
         };
@@ -171,12 +171,12 @@ impl IncomingSnapshots {
                 return None;
             }
         }
-        let superseded = Arc::new(Notify::new());
+        let superseded_signal = Arc::new(Notify::new());
         *sender = Some(Sender {
             from,
-            superseded: Arc::clone(&superseded),
+            superseded: Arc::clone(&superseded_signal),
         });
-        Some(superseded)
+        Some(superseded_signal)
     }
 }
 

@@ -42,14 +42,14 @@ impl Complaint {
         step: Duration,
         max_wait: Duration,
         (leader, term): (Option<u64>, u64),
-        deposed: Option<u64>,
+        deposed_node: Option<u64>,
     ) {
-        self.last_deposed = deposed.or(self.last_deposed);
+        self.last_deposed = deposed_node.or(self.last_deposed);
         if self.waiting_since.is_none() {
             return;
         }
-        if std::mem::replace(&mut self.deposed_at_previous_step, deposed) != deposed
-            && deposed.is_some()
+        if std::mem::replace(&mut self.deposed_at_previous_step, deposed_node) != deposed_node
+            && deposed_node.is_some()
         {
             self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
             self.restart();
@@ -60,7 +60,7 @@ impl Complaint {
         self.waited = self.waited.saturating_add(step);
         if self.waited >= max_wait.saturating_mul(1 << self.doublings) {
             // If no other node has won since the majority agreed, the deposed one may lead again.
-            self.accused = leader.filter(|_| leader != deposed);
+            self.accused = leader.filter(|_| leader != deposed_node);
             self.restart();
         }
     }

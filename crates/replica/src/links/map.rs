@@ -28,18 +28,22 @@ impl LinkMap {
             ..Self::default()
         };
         map.linked_voters = map.linked_among(|_| true);
-        let deposed = map.voters().find(|node| {
+        let deposed_node = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.watchdog(voter).accused_leader == Some(*node);
             let opponents = map.linked_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
-        Self { deposed, ..map }
+        Self {
+            deposed: deposed_node,
+            ..map
+        }
     }
 
     fn linked_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
-        let counted = self.voters().filter(|it| is_counted(*it));
-        let mut linked_voters: BTreeSet<u64> = counted.filter(|it| self.can_vote(*it)).collect();
+        let counted_voters = self.voters().filter(|it| is_counted(*it));
+        let mut linked_voters: BTreeSet<u64> =
+            counted_voters.filter(|it| self.can_vote(*it)).collect();
         while let Some(weak_node) = linked_voters.iter().copied().find(|node| {
             !self
                 .is_majority(|voter| linked_voters.contains(&voter) && self.is_linked(*node, voter))
@@ -189,8 +193,8 @@ mod tests {
         assert!(barred_leaders(&map(3, &[1, 2, 3], &[(2, 1), (3, 1)], &[3])).is_empty());
         // Only node 5 has a majority, and its log may be too short to win.
         let pairs = (1..5).flat_map(|from| (from + 1..5).map(move |to| (from, to)));
-        let star: Vec<_> = pairs.collect();
-        assert!(barred_leaders(&map(5, &[1, 2, 3, 4, 5], &star, &[])).is_empty());
+        let star_links: Vec<_> = pairs.collect();
+        assert!(barred_leaders(&map(5, &[1, 2, 3, 4, 5], &star_links, &[])).is_empty());
     }
 
     #[test]

@@ -48,8 +48,9 @@ pub(crate) async fn run<S: State, T: Transport>(
         let probes =
             peers.map(|(to, node)| probe_repeatedly(&links, &raft, &*transport, *to, node));
         let probing = join(join_all(probes), pending::<()>());
-        let changed = metrics.wait_until(|metrics| metrics.membership_config != members);
-        if let Either::Left((Err(_ended), _)) = select(pin!(changed), pin!(probing)).await {
+        let membership_change = metrics.wait_until(|metrics| metrics.membership_config != members);
+        if let Either::Left((Err(_ended), _)) = select(pin!(membership_change), pin!(probing)).await
+        {
             return;
         }
     }

@@ -49,21 +49,22 @@ impl Acknowledgements {
             log_id,
             is_regression_logged: false,
         };
-        let acked = nodes.entry(node).or_insert(first_ack);
-        if acked.leader != leader {
-            *acked = first_ack;
+        let acknowledgement = nodes.entry(node).or_insert(first_ack);
+        if acknowledgement.leader != leader {
+            *acknowledgement = first_ack;
         }
-        acked.log_id = acked.log_id.max(log_id);
+        acknowledgement.log_id = acknowledgement.log_id.max(log_id);
     }
 
     fn is_regression(&self, node: u64, leader: LeaderId, at: LogId) -> bool {
         let mut nodes = self.0.lock();
-        let Some(acked) = nodes.get_mut(&node) else {
+        let Some(acknowledgement) = nodes.get_mut(&node) else {
             return false;
         };
-        let is_regression = acked.leader == leader && at.index <= acked.log_id.index;
-        if is_regression && !acked.is_regression_logged {
-            acked.is_regression_logged = true;
+        let is_regression =
+            acknowledgement.leader == leader && at.index <= acknowledgement.log_id.index;
+        if is_regression && !acknowledgement.is_regression_logged {
+            acknowledgement.is_regression_logged = true;
             tracing::error!(
                 peer = node,
                 log_index = at.index,

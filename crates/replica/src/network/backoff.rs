@@ -44,13 +44,15 @@ impl SnapshotBackoff {
         self.0.lock().next = RECONNECT_PAUSE;
     }
 
-    /// A snapshot was sent, which took `spent`, and was not accepted. The pause is never shorter
-    /// than `spent`, so that both sides have their network and disks free at least half of the time.
-    pub(super) fn after_refusal(&self, spent: Duration) -> Duration {
+    /// A snapshot was sent, which took `time_spent`, and was not accepted. The pause is never shorter
+    /// than `time_spent`, so that both sides have their network and disks free at least half of the time.
+    pub(super) fn after_refusal(&self, time_spent: Duration) -> Duration {
         let mut pauses = self.0.lock();
-        let cap = spent.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
+        let cap = time_spent
+            .saturating_mul(PAUSE_FACTOR)
+            .clamp(MIN_CAP, MAX_CAP);
         pauses.backoff = pauses.backoff.saturating_mul(2).clamp(FIRST_PAUSE, cap);
-        pauses.next = pauses.backoff.max(spent);
+        pauses.next = pauses.backoff.max(time_spent);
         pauses.next
     }
 

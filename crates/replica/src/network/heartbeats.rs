@@ -31,23 +31,23 @@ impl Heartbeats {
         peer: &impl Peer,
         heartbeat: AppendEntries,
     ) -> Result<AppendResult, RpcError> {
-        let ended = || {
+        let ended_error = || {
             let what = "the heartbeat stream has ended";
             rpc_error(PeerFailure::Broken(what.to_owned()))
         };
         let enqueue =
             |requests: &UnboundedSender<AppendEntries>| requests.unbounded_send(heartbeat).ok();
-        let cached = self.0.lock().take();
-        let mut open = if let Some(open) = cached.filter(|open| !open.requests.is_closed()) {
-            enqueue(&open.requests).ok_or_else(ended)?;
+        let cached_stream = self.0.lock().take();
+        let mut open = if let Some(open) = cached_stream.filter(|open| !open.requests.is_closed()) {
+            enqueue(&open.requests).ok_or_else(ended_error)?;
             open
         } else {
             let (requests, input) = mpsc::unbounded();
-            enqueue(&requests).ok_or_else(ended)?;
+            enqueue(&requests).ok_or_else(ended_error)?;
             let answers = follower.append(peer, input).await?;
             OpenStream { requests, answers }
         };
-        let answer = open.answers.next().await.ok_or_else(ended)??;
+        let answer = open.answers.next().await.ok_or_else(ended_error)??;
         // A follower ends the stream after a request that it does not accept.
         if answer.is_ok() {
             *self.0.lock() = Some(open);

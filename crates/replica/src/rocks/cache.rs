@@ -98,8 +98,13 @@ impl TableCache {
         key: &[u8],
     ) -> Result<Option<Value>, NotCached> {
         let tables = self.tables.read();
-        let cached = unchanged_since(&tables, as_of, table)?;
-        Ok(cached.by_key.as_ref().ok_or(NotCached)?.get(key).cloned())
+        let cached_table = unchanged_since(&tables, as_of, table)?;
+        Ok(cached_table
+            .by_key
+            .as_ref()
+            .ok_or(NotCached)?
+            .get(key)
+            .cloned())
     }
 
     /// Visits the rows whose keys begin with `prefix`, ascending, after `as_of` commits, if they are few.
@@ -111,9 +116,9 @@ impl TableCache {
         visit: Visit<'_>,
     ) -> Result<(), NotCached> {
         let tables = self.tables.read();
-        let cached = unchanged_since(&tables, as_of, table)?;
+        let cached_table = unchanged_since(&tables, as_of, table)?;
         let mut matches = Vec::new();
-        let sorted = cached.sorted.as_ref().ok_or(NotCached)?;
+        let sorted = cached_table.sorted.as_ref().ok_or(NotCached)?;
         let rows = sorted.range(SortedKey::new(prefix.into())..);
         for (SortedKey { key, .. }, value) in rows.take_while(|(it, _)| it.key.starts_with(prefix))
         {
@@ -140,10 +145,11 @@ impl TableCache {
         as_of: CommitCount,
         tables: [Table; N],
     ) -> Result<CommitCount, NotCached> {
-        let cached = self.tables.read();
-        let changed = tables.map(|table| Ok(unchanged_since(&cached, as_of, table)?.last_commit));
-        let changed: Result<Vec<u64>, NotCached> = changed.into_iter().collect();
-        changed.map(|commits| CommitCount(commits.into_iter().max().unwrap_or_default()))
+        let cached_tables = self.tables.read();
+        let last_commits =
+            tables.map(|table| Ok(unchanged_since(&cached_tables, as_of, table)?.last_commit));
+        let last_commits: Result<Vec<u64>, NotCached> = last_commits.into_iter().collect();
+        last_commits.map(|commits| CommitCount(commits.into_iter().max().unwrap_or_default()))
     }
 
     /// Commits changes. `add` makes them visible to readers that do not use the cache.
@@ -171,18 +177,18 @@ impl TableCache {
         let commit = self.next_commit();
         let mut tables = CachedTables::new();
         for table in Table::ALL.iter().filter(|table| is_cached(**table)) {
-            let mut cached = CachedTable::new(*table);
+            let mut cached_table = CachedTable::new(*table);
             database.scan(table.name(), &[], &mut |key, value| {
-                cached.put(key, Some(&value.to_vec().into()));
-                if cached.bytes > MAX_BYTES {
+                cached_table.put(key, Some(&value.to_vec().into()));
+                if cached_table.bytes > MAX_BYTES {
                     ControlFlow::Break(())
                 } else {
                     ControlFlow::Continue(())
                 }
             })?;
-            cached.last_commit = commit;
+            cached_table.last_commit = commit;
             // A table that was not read to its end is too large alone, and is removed at once.
-            tables.insert(*table, cached);
+            tables.insert(*table, cached_table);
             evict_to(&mut tables, MAX_BYTES);
         }
         let mut key_index = KeyIndex::default();
@@ -251,16 +257,16 @@ fn unchanged_since(
     as_of: CommitCount,
     table: Table,
 ) -> Result<&CachedTable, NotCached> {
-    let cached = tables.get(&table).ok_or(NotCached)?;
-    let is_unchanged = cached.last_commit <= as_of.0;
-    is_unchanged.then_some(cached).ok_or(NotCached)
+    let cached_table = tables.get(&table).ok_or(NotCached)?;
+    let is_unchanged = cached_table.last_commit <= as_of.0;
+    is_unchanged.then_some(cached_table).ok_or(NotCached)
 }
 
 fn apply_changes(tables: &mut CachedTables, changes: &Changes, commit: u64) {
     for row in &changes.rows {
-        if let Some(cached) = tables.get_mut(&row.table) {
-            cached.put(&row.key, row.value.as_ref());
-            cached.last_commit = commit;
+        if let Some(cached_table) = tables.get_mut(&row.table) {
+            cached_table.put(&row.key, row.value.as_ref());
+            cached_table.last_commit = commit;
         }
     }
     evict_to(tables, MAX_BYTES);
@@ -269,10 +275,14 @@ fn apply_changes(tables: &mut CachedTables, changes: &Changes, commit: u64) {
 /// Removes the largest tables until the others fit. The units' statuses go late, because every results page reads all.
 /// The roster's tables go last, because the kept roster is valid only while they are cached.
 fn evict_to(tables: &mut CachedTables, max_bytes: usize) {
-    while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
-        && let Some((&largest, _)) = tables.iter().max_by_key(|(table, cached)| {
+    while tables
+        .values()
+        .map(|cached_table| cached_table.bytes)
+        .sum::<usize>()
+        > max_bytes
+        && let Some((&largest, _)) = tables.iter().max_by_key(|(table, cached_table)| {
             let is_roster = Table::OF_ROSTER.contains(table);
-            (!is_roster, **table != Table::UnitStatus, cached.bytes)
+            (!is_roster, **table != Table::UnitStatus, cached_table.bytes)
         })
     {
         tables.remove(&largest);

@@ -26,11 +26,11 @@ impl RocksLog {
     /// Queues an operation and waits until the writer thread reports its result.
     async fn submit(&self, queue: impl FnOnce(&LogDb, store::Callback) + Send) -> io::Result<()> {
         let (sender, receiver) = oneshot::channel();
-        let done: store::Callback = Box::new(move |result| {
+        let on_done: store::Callback = Box::new(move |result| {
             // If the replica is shutting down, the receiver may have been dropped.
             let _ = sender.send(result);
         });
-        queue(&self.database, done);
+        queue(&self.database, on_done);
         let result = receiver
             .await
             .map_err(|_| io::Error::other("the log writer ended without an answer"))?;
@@ -63,7 +63,7 @@ impl Log for RocksLog {
         })
     }
 
-    fn append(&self, records: Vec<Record>, done: FlushCallback) {
+    fn append(&self, records: Vec<Record>, on_done: FlushCallback) {
         let entries = records
             .into_iter()
             .map(|record| store::Entry {
@@ -72,19 +72,19 @@ impl Log for RocksLog {
                 payload: record.bytes,
             })
             .collect();
-        let done = Box::new(move |result: Result<(), store::Error>| {
-            done(result.map_err(io::Error::from));
+        let on_done = Box::new(move |result: Result<(), store::Error>| {
+            on_done(result.map_err(io::Error::from));
         });
-        self.database.append(entries, done);
+        self.database.append(entries, on_done);
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {
-        self.submit(|log, done| log.truncate_after(after, done))
+        self.submit(|log, on_done| log.truncate_after(after, on_done))
             .await
     }
 
     async fn purge_to(&self, to: Position, encoded_log_id: Bytes) -> io::Result<()> {
-        self.submit(|log, done| log.purge_to(to, encoded_log_id, done))
+        self.submit(|log, on_done| log.purge_to(to, encoded_log_id, on_done))
             .await
     }
 
@@ -101,7 +101,7 @@ impl Log for RocksLog {
     }
 
     async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {
-        self.submit(|log, done| log.save_meta(key_name(key), value, done))
+        self.submit(|log, on_done| log.save_meta(key_name(key), value, on_done))
             .await
     }
 

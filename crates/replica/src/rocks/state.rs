@@ -93,10 +93,10 @@ impl RocksState {
 
     /// Writes all commits so far to the database, in one batch. They then survive the end of the process.
     pub fn write_pending(&self) -> Result<(), store::Error> {
-        self.write_buffer.write(|rows, applied| {
+        self.write_buffer.write(|rows, applied_label| {
             let rows = rows.into_iter();
             let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
-            let position = (REPLICA_TABLE, APPLIED_KEY, Some(applied));
+            let position = (REPLICA_TABLE, APPLIED_KEY, Some(applied_label));
             self.store.current().write(rows.chain([position]))
         })
     }
@@ -104,8 +104,8 @@ impl RocksState {
     /// Whether commands of headquarters are missing, because a release that skips them ran on this
     /// state after headquarters had begun.
     pub fn has_skipped_headquarters_commands(&self) -> Result<bool, Fault> {
-        let applied = State::applied(self).map_err(to_fault(Table::Side))?;
-        let applies_headquarters = applied.is_some_and(wire::applies_headquarters);
+        let applied_label = State::applied(self).map_err(to_fault(Table::Side))?;
+        let applies_headquarters = applied_label.is_some_and(wire::applies_headquarters);
         Ok(!applies_headquarters && Headquarters::new(self, 0).was_used()?)
     }
 
@@ -234,8 +234,8 @@ impl TablesSnapshot<'_> {
 
     /// The label of the last commit.
     fn applied(&self) -> Result<Option<Bytes>, store::Error> {
-        if let Some(applied) = self.pending.applied_label() {
-            return Ok(Some(applied.clone()));
+        if let Some(applied_label) = self.pending.applied_label() {
+            return Ok(Some(applied_label.clone()));
         }
         let row = self.stored.0.get(REPLICA_TABLE, APPLIED_KEY)?;
         Ok(row.map(Bytes::from))
@@ -301,8 +301,8 @@ impl State for RocksState {
         self.read_snapshot(|tables| Ok(tables.applied()?))
     }
 
-    fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
-        let add = |changes| self.write_buffer.add(changes, applied);
+    fn commit(&self, changes: Changes, applied_label: Bytes) -> io::Result<()> {
+        let add = |changes| self.write_buffer.add(changes, applied_label);
         if self.cache.commit(changes, add) >= MAX_BUFFERED_ROWS {
             self.write_pending()?;
         }
@@ -323,11 +323,11 @@ impl State for RocksState {
         let folder = Folder::temporary(path);
         // Commits go on while a copy is made, so its position must be read from the copy
         // itself.
-        let applied = applied_in(&self.store, &folder.path)?;
+        let applied_label = applied_in(&self.store, &folder.path)?;
         let image = RocksImage {
             folder: Arc::new(folder),
             files: files.into(),
-            applied,
+            applied: applied_label,
         };
         self.set_if_newer(&image);
         Ok(image)
@@ -454,16 +454,16 @@ impl IncomingImage for RocksIncomingImage {
         Ok(())
     }
 
-    fn finish(self, applied: Bytes) -> io::Result<RocksImage> {
+    fn finish(self, applied_label: Bytes) -> io::Result<RocksImage> {
         let found = applied_in(&self.store, &self.folder.path)?;
-        if found.as_ref() != Some(&applied) {
+        if found.as_ref() != Some(&applied_label) {
             let what = "the received state has another position than announced";
             return Err(io::Error::new(io::ErrorKind::InvalidData, what));
         }
         Ok(RocksImage {
             folder: Arc::new(self.folder),
             files: self.files.into(),
-            applied: Some(applied),
+            applied: Some(applied_label),
         })
     }
 }
@@ -482,8 +482,10 @@ mod tests {
             last_log_id: Some(LogId::new(leader, index)),
             ..SnapshotMeta::default()
         };
-        let applied = wire::applied_to_bytes(&position);
-        state.commit(Changes { rows: Vec::new() }, applied).unwrap();
+        let applied_label = wire::applied_to_bytes(&position);
+        state
+            .commit(Changes { rows: Vec::new() }, applied_label)
+            .unwrap();
         state.make_image().unwrap()
     }
 

@@ -35,10 +35,13 @@ pub(super) type Batch<'a> = Vec<&'a Row>;
 
 impl WriteBuffer {
     /// Adds a commit. Returns the number of rows that now wait.
-    pub(super) fn add(&self, Changes { mut rows }: Changes, applied: Bytes) -> usize {
+    pub(super) fn add(&self, Changes { mut rows }: Changes, applied_label: Bytes) -> usize {
         rows.sort_by(|one, other| (one.table, &one.key).cmp(&(other.table, &other.key)));
         let mut pending = self.commits.write();
-        Arc::make_mut(&mut pending.0).push(Arc::new(Commit { rows, applied }));
+        Arc::make_mut(&mut pending.0).push(Arc::new(Commit {
+            rows,
+            applied: applied_label,
+        }));
         pending.0.iter().map(|commit| commit.rows.len()).sum()
     }
 
@@ -59,7 +62,7 @@ impl WriteBuffer {
     ) -> Result<(), E> {
         let _guard = self.writing.lock();
         let pending = self.commits.read().clone();
-        let Some(applied) = pending.applied_label() else {
+        let Some(applied_label) = pending.applied_label() else {
             return Ok(());
         };
         let rows = pending.0.iter().flat_map(|commit| &commit.rows);
@@ -67,7 +70,7 @@ impl WriteBuffer {
         // The sort is stable, so the first change of each row is its newest.
         batch.sort_by_key(|row| (row.table, &row.key));
         batch.dedup_by_key(|row| (row.table, &row.key));
-        write(batch, applied)?;
+        write(batch, applied_label)?;
         Arc::make_mut(&mut self.commits.write().0).drain(..pending.0.len());
         Ok(())
     }

@@ -44,7 +44,7 @@ impl<L: Log> Log for AnyStartLog<L> {
         Ok(bounds)
     }
 
-    fn append(&self, records: Vec<Record>, done: FlushCallback) {
+    fn append(&self, records: Vec<Record>, on_flushed: FlushCallback) {
         let bounds = self.0.bounds().unwrap();
         let first = records.first().map_or(0, |record| record.position.index);
         if bounds.last.is_none() && bounds.purged.is_none() && first > 0 {
@@ -56,7 +56,7 @@ impl<L: Log> Log for AnyStartLog<L> {
             let purge = self.0.purge_to(to, Bytes::from_static(HIDDEN_PURGE));
             let _ = purge.now_or_never();
         }
-        self.0.append(records, done);
+        self.0.append(records, on_flushed);
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {

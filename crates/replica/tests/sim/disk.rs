@@ -188,19 +188,19 @@ impl SimDisk {
     pub fn lose_power(&self) {
         let mut data = self.lock();
         let queued = std::mem::take(&mut data.queued);
-        let kept = data.random.below(queued.len() as u64 + 1);
-        data.lost_writes += queued.len() as u64 - kept;
-        for write in queued.iter().take(kept as usize) {
+        let surviving_count = data.random.below(queued.len() as u64 + 1);
+        data.lost_writes += queued.len() as u64 - surviving_count;
+        for write in queued.iter().take(surviving_count as usize) {
             data.apply(write);
         }
         let unsynced = std::mem::take(&mut data.unsynced);
-        let kept = data.random.below(unsynced.len() as u64 + 1);
-        data.lost_writes += unsynced.len() as u64 - kept;
+        let surviving_count = data.random.below(unsynced.len() as u64 + 1);
+        data.lost_writes += unsynced.len() as u64 - surviving_count;
         data.failing = false;
         data.before_last_write = None;
         // Only the process knows which copy is the current one.
         data.image = None;
-        for commit in unsynced.iter().take(kept as usize) {
+        for commit in unsynced.iter().take(surviving_count as usize) {
             data.state.apply(commit);
         }
     }
@@ -280,8 +280,8 @@ impl SimDisk {
         let mut data = self.lock();
         let has_note = |record: &Record| record.bytes.windows(note.len()).any(|part| part == note);
         // It is mostly still where it was found before, and searching a long log is slow.
-        let known = data.entry_of_leaf.get(&index);
-        if known.is_some_and(|at| data.log.records.get(at).is_some_and(has_note)) {
+        let known_entry = data.entry_of_leaf.get(&index);
+        if known_entry.is_some_and(|at| data.log.records.get(at).is_some_and(has_note)) {
             return true;
         }
         let view = ledger::View::new(&data.state.memory);

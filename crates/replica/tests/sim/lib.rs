@@ -25,5 +25,5 @@ pub mod net;
 /// Whether this run has the defect with this name. Defects are put in on purpose, to check that the
 /// tests find them.
 pub fn has_mutant(name: &str) -> bool {
-    std::env::var("TALLY_MUTANT").is_ok_and(|named| named == name)
+    std::env::var("TALLY_MUTANT").is_ok_and(|mutant| mutant == name)
 }

@@ -159,8 +159,8 @@ impl Cluster<'_> {
     }
 
     pub(crate) fn find_by_leadership(&self, leads: bool) -> Option<SimNode> {
-        let up = |node: &&SimNode| !self.down.contains(&node.ordinal);
-        let mut nodes = self.nodes.iter().filter(up);
+        let is_up = |node: &&SimNode| !self.down.contains(&node.ordinal);
+        let mut nodes = self.nodes.iter().filter(is_up);
         nodes
             .find(|node| (Self::role(node) == Some(Role::Leader)) == leads)
             .cloned()

@@ -55,11 +55,11 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         }
         let leader = cluster.find_by_leadership(true).unwrap();
         for (number, leaf, _) in recorded {
-            let kept = leader
+            let keeps_leaf = leader
                 .disk
                 .would_keep_leaf(leaf, &election::note(&commands[number]));
             assert!(
-                kept,
+                keeps_leaf,
                 "seed {seed}: report {number} had its receipt and is lost"
             );
         }

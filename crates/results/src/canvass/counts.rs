@@ -52,8 +52,10 @@ impl PaperCounts {
     pub(super) fn summary(&self) -> String {
         let precincts = counted(with_commas(&self.units), "precinct");
         let verb = if self.agrees == 1 { "agrees" } else { "agree" };
-        let agreeing = with_commas(&self.agrees);
-        let mut sentences = vec![format!("{agreeing} of {precincts} {verb} with paper.")];
+        let agreeing_count = with_commas(&self.agrees);
+        let mut sentences = vec![format!(
+            "{agreeing_count} of {precincts} {verb} with paper."
+        )];
         for (count, singular, plural, suffix) in [
             (self.differs, "differs", "differ", ""),
             (
@@ -100,18 +102,18 @@ impl PaperStates {
         let Some(roster) = view.shared_roster()?.filter(|_| size > self.size) else {
             return Ok(());
         };
-        let mut changed = BTreeSet::new();
+        let mut changed_units = BTreeSet::new();
         let new_leaf_count = usize::try_from(size - self.size).unwrap_or(usize::MAX);
         if new_leaf_count > self.states.len() {
             // Reading every unit costs less than reading so many leaves.
             self.states.clear();
         } else {
             for leaf in (self.size..size).map(LeafIndex::new) {
-                changed.extend(view.unit_changes(leaf)?.into_iter().map(|it| it.unit));
+                changed_units.extend(view.unit_changes(leaf)?.into_iter().map(|it| it.unit));
             }
         }
         self.states
-            .retain(|id, _| !changed.contains(id) && roster.unit(id).is_some());
+            .retain(|id, _| !changed_units.contains(id) && roster.unit(id).is_some());
         for unit in roster.real_units() {
             if !self.states.contains_key(&unit.id) {
                 self.states.insert(unit.id.clone(), view.paper(unit)?.state);

@@ -178,12 +178,12 @@ impl Lead {
         units: &AreaUnits<'_>,
     ) -> Self {
         let records = units.by_id.values();
-        let mut reported = records.filter(|it| it.standing != Standing::NotReported);
-        if reported.clone().next().is_none() {
+        let mut reported_records = records.filter(|it| it.standing != Standing::NotReported);
+        if reported_records.clone().next().is_none() {
             return Self::without_leader("No precinct has reported.");
         }
         let Some((ranking, headline)) =
-            ranking_and_headline.filter(|_| reported.any(|it| it.is_shown))
+            ranking_and_headline.filter(|_| reported_records.any(|it| it.is_shown))
         else {
             return Self::without_leader("No figures are published.");
         };

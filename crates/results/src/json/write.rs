@@ -331,14 +331,14 @@ fn group_row<'a>(rules: &SheetRules, figures: &Figures, group: &'a GroupId) -> G
     let is_result = |column: &ColumnId| rules.form().result_sum().columns().eq([*column]);
     let result_columns = columns.clone().filter(is_result);
     let number = |basis, column| (column, figures.number(rules, basis, column, Some(group)));
-    let recomputed = result_columns.map(|column| number(Basis::Recomputed, column));
+    let recomputed_numbers = result_columns.map(|column| number(Basis::Recomputed, column));
     let award = rules.award();
     GroupRow {
         group: Some(group.as_str()),
         numbers: Numbers(columns.map(|it| number(Basis::Reported, it)).collect()),
         equivalents: award.map(|_| equivalents(&sde_of(&figures.sde, group))),
         recomputed: award.map(|_| RecomputedRow {
-            numbers: Numbers(recomputed.collect()),
+            numbers: Numbers(recomputed_numbers.collect()),
             equivalents: equivalents(&sde_of(&figures.recomputed_sde, group)),
         }),
     }

@@ -146,10 +146,10 @@ impl ValueChecker<'_, '_> {
         if !marks.is_empty() {
             self.check(place, Field::Marks, &marks)?;
         }
-        if let Some(registered) = gp_unit.voters_registered {
+        if let Some(registered_voters) = gp_unit.voters_registered {
             let column = ballot_count_column("", REGISTERED)?;
             self.0
-                .check_repeatable(place, column, &registered.to_string())?;
+                .check_repeatable(place, column, &registered_voters.to_string())?;
         }
         // The ballots cast have the same number. Both must be the published one.
         if let Some(attendees) = gp_unit.voters_participated {
@@ -226,8 +226,8 @@ impl ValueChecker<'_, '_> {
                 && candidates.all(|id| id.strip_prefix("cand-") == group)
         };
         let mut selections = contest.contest_selection.iter();
-        let misplaced = selections.find(|it| !is_in_contest(it));
-        misplaced.map_or(Ok(()), |selection| Err(unexpected(&selection.id)))
+        let misplaced_selection = selections.find(|it| !is_in_contest(it));
+        misplaced_selection.map_or(Ok(()), |selection| Err(unexpected(&selection.id)))
     }
 
     /// The group of a selection. An answer to a ballot measure has its name here, not with the candidates.

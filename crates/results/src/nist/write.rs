@@ -24,7 +24,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let areas = areas(publication);
     let contests = Contest::all(publication);
     let state_counts = areas.first().map_or_default(|area| area.counts);
-    let registered = BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
+    let registered_voters =
+        BTreeMap::from_iter(sheet_wide_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         ElectionKind::Live => ("", None),
         ElectionKind::Rehearsal => (REHEARSAL_PREFIX, Some("rehearsal")),
@@ -57,7 +58,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
-                voters_registered: registered.get(&unit.id).copied(),
+                voters_registered: registered_voters.get(&unit.id).copied(),
                 ..unit
             })
             .collect(),
@@ -285,18 +286,19 @@ fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBal
     for (place, cast) in numbers(BALLOTS) {
         totals.entry(place).or_default().0 = Some(cast);
     }
-    for (place, rejected) in numbers(REJECTED) {
-        totals.entry(place).or_default().1 = Some(rejected);
+    for (place, rejected_ballots) in numbers(REJECTED) {
+        totals.entry(place).or_default().1 = Some(rejected_ballots);
     }
-    let totals = totals
-        .into_iter()
-        .map(|(gp_unit_id, (cast, rejected))| OutputBallotCounts {
-            gp_unit_id,
-            r#type: "total",
-            other_type: None,
-            ballots_cast: cast,
-            ballots_rejected: rejected,
-        });
+    let totals =
+        totals.into_iter().map(
+            |(gp_unit_id, (cast, rejected_ballots))| OutputBallotCounts {
+                gp_unit_id,
+                r#type: "total",
+                other_type: None,
+                ballots_cast: cast,
+                ballots_rejected: rejected_ballots,
+            },
+        );
     let sheet_wide_columns = publication.rules.form().room().iter();
     let other_counts = sheet_wide_columns.map(|column| column.id.as_str());
     let other_counts = other_counts.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));

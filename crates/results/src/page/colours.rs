@@ -96,9 +96,9 @@ impl Palette {
         self.reports = self.reports.saturating_add(1);
         let is_early = self.reports < EARLY_REPORTS && self.votes.len() > MAX_COLOURS;
         let leaders = if is_early { EARLY_LEADERS } else { MAX_LEADERS };
-        let mut ranked: Vec<_> = self.votes.iter().filter(|(_, it)| **it > 0).collect();
-        ranked.sort_by_key(|(_, votes)| Reverse(**votes));
-        for (group, _) in ranked.into_iter().take(leaders) {
+        let mut ranked_groups: Vec<_> = self.votes.iter().filter(|(_, it)| **it > 0).collect();
+        ranked_groups.sort_by_key(|(_, votes)| Reverse(**votes));
+        for (group, _) in ranked_groups.into_iter().take(leaders) {
             let row_id = rules.whole_group(group);
             if self.assigned.len() < MAX_COLOURS && !self.assigned.contains(&row_id) {
                 self.assigned.push(row_id);

@@ -157,13 +157,13 @@ impl CorrectionLog {
         limit: usize,
     ) -> Result<Corrections, Fault> {
         let roster = view.shared_roster()?;
-        let mut listed = Vec::new();
+        let mut entries = Vec::new();
         for change in self.0.iter().rev().take(MAX_CHANGES) {
             if change.concerns(view, roster.as_deref())? {
-                listed.push(change);
+                entries.push(change);
             }
         }
-        let changes = listed.iter().take(limit);
+        let changes = entries.iter().take(limit);
         let with_figures = changes
             .clone()
             .filter(|it| !it.cells.is_empty() || it.kind == ChangeKind::Void);
@@ -175,7 +175,7 @@ impl CorrectionLog {
         });
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
-            total: listed.len(),
+            total: entries.len(),
             changes: changes.collect::<Result<_, _>>()?,
             edits: edits::read(view)?,
         })

@@ -185,8 +185,8 @@ impl DisputeLog {
                 let report = change.before.head.map(|head| view.figures_of(&head));
                 let report = report.transpose()?.flatten();
                 let claims = dispute.cells.into_iter().map(|claim| {
-                    let reported = sheet_value(report.as_ref(), &claim);
-                    (claim, reported.unwrap_or_default())
+                    let reported_value = sheet_value(report.as_ref(), &claim);
+                    (claim, reported_value.unwrap_or_default())
                 });
                 Subject::Dispute(claims.collect())
             }
@@ -206,7 +206,7 @@ impl DisputeLog {
     pub fn list<T: Tables>(
         &self,
         view: &View<'_, T>,
-        shown: Visibility,
+        visibility: Visibility,
     ) -> Result<Disputes, Fault> {
         let contest = view.contest();
         let view = view.of_contest(None);
@@ -218,18 +218,18 @@ impl DisputeLog {
             return Ok(list);
         };
         let mut units = BTreeMap::new();
-        for logged in self.acts.iter().rev() {
-            let unit = match units.entry(&logged.unit) {
+        for logged_act in self.acts.iter().rev() {
+            let unit = match units.entry(&logged_act.unit) {
                 Entry::Occupied(entry) => entry.into_mut(),
-                Entry::Vacant(new) => new.insert(view.unit(&logged.unit)?),
+                Entry::Vacant(new) => new.insert(view.unit(&logged_act.unit)?),
             };
             let Some(unit) = unit else { continue };
             if contest.is_some_and(|id| rules.of_unit(&unit.unit).part(id).is_none()) {
                 continue;
             }
-            let about = AboutUnit::new(&roster, &rules, unit, shown);
-            let act = logged.act.redacted(&about);
-            match &logged.subject {
+            let about = AboutUnit::new(&roster, &rules, unit, visibility);
+            let act = logged_act.act.redacted(&about);
+            match &logged_act.subject {
                 Subject::Dispute(claims) => {
                     let claims = claims.iter().filter(|_| !about.withheld);
                     let claimed_cells = claims.clone().map(|(claim, _)| &claim.cell);
@@ -302,13 +302,18 @@ impl SignedAct {
 }
 
 impl AboutUnit {
-    fn new(roster: &Roster, rules: &SheetRules, unit_view: &UnitView, shown: Visibility) -> Self {
+    fn new(
+        roster: &Roster,
+        rules: &SheetRules,
+        unit_view: &UnitView,
+        visibility: Visibility,
+    ) -> Self {
         let unit = &unit_view.unit;
         Self {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             county: area_name(roster, rules, unit).to_owned(),
-            withheld: shown == Visibility::Released && unit_view.release == Release::Withheld,
+            withheld: visibility == Visibility::Released && unit_view.release == Release::Withheld,
         }
     }
 }

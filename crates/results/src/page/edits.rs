@@ -32,16 +32,16 @@ pub(super) struct ListedEdit {
 
 /// All edits, those of the newest amendment first. The view of one contest leaves out those of the others.
 pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fault> {
-    let mut listed = Vec::new();
-    let selected = view.contest();
+    let mut entries = Vec::new();
+    let selected_contest = view.contest();
     let Some(rules) = view.of_contest(None).shared_rules()? else {
-        return Ok(listed);
+        return Ok(entries);
     };
     let roster = view.of_contest(None).shared_roster()?;
     for amend in view.amendments()?.into_iter().rev() {
         for AppliedEdit { edit, before } in amend.edits {
             let (contest, renames_contest) = contest_of(&rules, edit.subject()).unzip();
-            if contest.is_some() && selected.is_some() && contest != selected {
+            if contest.is_some() && selected_contest.is_some() && contest != selected_contest {
                 continue;
             }
             let renames_contest = renames_contest.unwrap_or_default();
@@ -52,7 +52,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
                 }
                 _ => None,
             };
-            listed.push(ListedEdit {
+            entries.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
                 time: amend.signed_at.get(),
                 kind: if renames_contest {
@@ -71,21 +71,22 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             });
         }
     }
-    listed.extend(withdrawals(view, &rules)?);
-    listed.sort_by_key(|it| Reverse(it.leaf));
-    Ok(listed)
+    entries.extend(withdrawals(view, &rules)?);
+    entries.sort_by_key(|it| Reverse(it.leaf));
+    Ok(entries)
 }
 
 fn withdrawals<T: Tables>(
     view: &View<'_, T>,
     rules: &ElectionRules,
 ) -> Result<Vec<ListedEdit>, Fault> {
-    let mut listed = Vec::new();
-    let selected = view.contest();
+    let mut entries = Vec::new();
+    let selected_contest = view.contest();
     for (row_id, leaf) in view.withdrawals()? {
         let contest = contest_of(rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
         let contest_rules = contest.map_or_else(|| rules.only_contest(), |id| rules.part(id));
-        let contest_rules = contest_rules.filter(|_| selected.is_none() || selected == contest);
+        let contest_rules =
+            contest_rules.filter(|_| selected_contest.is_none() || selected_contest == contest);
         let Some((contest_rules, group)) =
             contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row_id)?)?)))
         else {
@@ -93,7 +94,7 @@ fn withdrawals<T: Tables>(
         };
         let signed_at = view.changes(leaf, 1)?.pop().and_then(|it| it.signed_at);
         let reason = view.public_reason_of(leaf)?;
-        listed.push(ListedEdit {
+        entries.push(ListedEdit {
             leaf: leaf.get(),
             time: signed_at.unwrap_or_default().get(),
             kind: "withdraw",
@@ -105,7 +106,7 @@ fn withdrawals<T: Tables>(
             reason: reason.map_or_default(|it| it.to_string()),
         });
     }
-    Ok(listed)
+    Ok(entries)
 }
 
 /// The contest that an edit is about, and whether it renames the contest itself.

@@ -274,10 +274,11 @@ impl PageSheet {
         });
         let groups = worth_inputs.rules.groups().iter().map(|group| &group.id);
         let award = worth_inputs.rules.award();
-        let recomputed = award.and(unit_view.recomputed_award.as_ref());
-        let by_rules =
-            groups.filter_map(|id| Some((id.to_string(), recomputed?.by_group.get(id).get())));
-        let equivalents = recomputed.map(|_| worth_inputs.unit_sdes(&unit_view.unit, worksheet));
+        let recomputed_award = award.and(unit_view.recomputed_award.as_ref());
+        let by_rules = groups
+            .filter_map(|id| Some((id.to_string(), recomputed_award?.by_group.get(id).get())));
+        let equivalents =
+            recomputed_award.map(|_| worth_inputs.unit_sdes(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
         let rules = worth_inputs.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;

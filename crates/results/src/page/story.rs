@@ -134,17 +134,17 @@ fn events<T: Tables>(
             (None, _) => Vec::new(),
         };
         let cells = compared_with(&figures_then);
-        let outdated = compared_with(&figures_now);
+        let outdated_differences = compared_with(&figures_now);
         let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
-            let outdated = outdated.into_iter().map(|it| Difference {
+            let outdated_differences = outdated_differences.into_iter().map(|it| Difference {
                 head_figure: it.other_figure,
                 other_figure: it.head_figure,
                 ..it
             });
             events.push(StoryEvent {
                 cells: story_cells(rules, cells),
-                outdated: story_cells(rules, outdated.collect()),
+                outdated: story_cells(rules, outdated_differences.collect()),
                 ..StoryEvent::new(kind, change, &leaf)
             });
         }
@@ -209,8 +209,8 @@ fn differences(rules: &SheetRules, figures: &Worksheet, leaf: &Leaf) -> Vec<Diff
     if let Leaf::Attest(attest) = leaf {
         return caucus::differences(rules, figures, &attest.figures.worksheet);
     }
-    let stated = leaf.worksheet();
-    stated.map_or_else(Vec::new, |it| caucus::differences(rules, figures, &it))
+    let stated_sheet = leaf.worksheet();
+    stated_sheet.map_or_else(Vec::new, |it| caucus::differences(rules, figures, &it))
 }
 
 fn story_cells(rules: &ElectionRules, differences: Vec<Difference>) -> Vec<StoryCell> {

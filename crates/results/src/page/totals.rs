@@ -212,12 +212,12 @@ impl Totals {
         let contest = summary.contest_rules();
         let results = summary.results();
         let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
-        let mut whole = Area::new(contest, ("", ""), &units, statewide);
-        if !whole.values.is_empty() {
-            whole.headline.announcement = Announcement::read(view, &summary)?;
+        let mut whole_area = Area::new(contest, ("", ""), &units, statewide);
+        if !whole_area.values.is_empty() {
+            whole_area.headline.announcement = Announcement::read(view, &summary)?;
         }
         let contests = contests::list(view, &rules, &units, colours)?;
-        let colours = (!whole.values.is_empty()).then_some(colours);
+        let colours = (!whole_area.values.is_empty()).then_some(colours);
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
@@ -254,7 +254,7 @@ impl Totals {
             national_rule: contest
                 .and_then(ContestRules::delegate_rule_of_count)
                 .map(DelegateRule::in_words),
-            whole,
+            whole: whole_area,
             withheld: active_holds(view, &units)?,
         }))
     }
@@ -263,10 +263,10 @@ impl Totals {
     pub fn for_publishers<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let colours = Colours::default();
         let mut totals = Self::read(view, &colours)?;
-        if let Some(whole) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
+        if let Some(whole_area) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
             for contest_view in view.contests()? {
                 let totals = Self::read(&contest_view, &colours)?;
-                whole.each_contest.extend(totals);
+                whole_area.each_contest.extend(totals);
             }
         }
         Ok(totals)

@@ -317,14 +317,14 @@ fn impossible_ballots_move_no_threshold() {
                 .starts_with("No leader yet: 1 precinct is being checked. The figures of Depot")
         );
         poll.review("depot", Decision::Hold, &[]);
-        let mut held = poll
+        let mut finding_codes = poll
             .view()
             .unit(&id("depot"))
             .unwrap()
             .unwrap()
             .review_codes;
-        held.sort_by_key(|it| it.as_str());
-        poll.review("depot", Decision::Accept, &held);
+        finding_codes.sort_by_key(|it| it.as_str());
+        poll.review("depot", Decision::Accept, &finding_codes);
         assert!(
             outcome_text(&poll).contains("ing so far"),
             "{}",

@@ -93,8 +93,8 @@ impl Poll {
         self.sign(&Leaf::Revoke(revoke), Role::Registrar);
     }
 
-    fn canvass(&self, shown: Visibility) -> Canvass {
-        Canvass::read(&self.view(), shown).unwrap().unwrap()
+    fn canvass(&self, visibility: Visibility) -> Canvass {
+        Canvass::read(&self.view(), visibility).unwrap().unwrap()
     }
 
     fn outlook(&self) -> String {

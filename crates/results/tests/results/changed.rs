@@ -20,10 +20,10 @@ fn with_cells_moved(night: &Night, move_cell: impl Fn(&mut Cell)) -> Night {
 }
 
 /// Checks that files of another publication, which are valid by themselves, are refused for this one.
-fn assert_refused(meant: &Publication, written: &Publication) {
+fn assert_refused(expected: &Publication, written: &Publication) {
     for format in Format::ALL {
         let bytes = write_checked(format, written).unwrap();
-        let fault = reimport(format, meant, &bytes).unwrap_err();
+        let fault = reimport(format, expected, &bytes).unwrap_err();
         assert_eq!(fault.format, format);
         assert!(matches!(fault.what, Difference::Differs { .. }), "{fault}");
     }
@@ -91,24 +91,24 @@ fn a_file_without_a_unit_is_refused_and_the_unit_is_named() {
     for format in [Format::CsvTidy, Format::CsvWide] {
         let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         let unit_marker = format!(",{unit},");
-        let without: String = text
+        let text_without_unit: String = text
             .split_inclusive('\n')
             .filter(|line| !line.contains(&unit_marker))
             .collect();
-        let fault = reimport(format, &publication, without.as_bytes()).unwrap_err();
+        let fault = reimport(format, &publication, text_without_unit.as_bytes()).unwrap_err();
         assert_eq!(fault.place, format!("unit {unit}"));
         assert!(matches!(fault.what, Difference::Missing { .. }), "{fault}");
     }
     let text = String::from_utf8(write_checked(Format::Json, &publication).unwrap()).unwrap();
     let rows = text.split("{\"unit\":\"");
     let unit_marker = format!("{unit}\"");
-    let without: Vec<&str> = rows.filter(|row| !row.starts_with(&unit_marker)).collect();
-    let without = without.join("{\"unit\":\"");
-    let fault = reimport(Format::Json, &publication, without.as_bytes()).unwrap_err();
+    let text_without_unit: Vec<&str> = rows.filter(|row| !row.starts_with(&unit_marker)).collect();
+    let text_without_unit = text_without_unit.join("{\"unit\":\"");
+    let fault = reimport(Format::Json, &publication, text_without_unit.as_bytes()).unwrap_err();
     assert_eq!(fault.place, format!("unit {unit}"));
     let text = String::from_utf8(write_checked(Format::Nist, &publication).unwrap()).unwrap();
-    let without = text.replace(&format!("gp-unit-{unit}\""), "gp-unit-gone\"");
-    let fault = reimport(Format::Nist, &publication, without.as_bytes()).unwrap_err();
+    let text_without_unit = text.replace(&format!("gp-unit-{unit}\""), "gp-unit-gone\"");
+    let fault = reimport(Format::Nist, &publication, text_without_unit.as_bytes()).unwrap_err();
     assert_eq!(fault.place, "unit gone");
 }
 

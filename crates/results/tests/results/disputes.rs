@@ -39,9 +39,9 @@ fn disputed_poll() -> Poll {
     poll
 }
 
-fn list(poll: &Poll, shown: Visibility) -> Value {
+fn list(poll: &Poll, visibility: Visibility) -> Value {
     let log = DisputeLog::read(&poll.view()).unwrap();
-    json!(log.list(&poll.view(), shown).unwrap())
+    json!(log.list(&poll.view(), visibility).unwrap())
 }
 
 fn column(rows: &Value, field: &str) -> Value {

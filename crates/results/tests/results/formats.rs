@@ -125,8 +125,8 @@ fn a_zero_is_written_and_silence_is_not_a_zero() {
             }
         }
     }
-    let nothing = self::publication(&Night::small(5), |_| UnitStage::Silent);
-    let nist = String::from_utf8(write_checked(Format::Nist, &nothing).unwrap()).unwrap();
+    let empty_publication = self::publication(&Night::small(5), |_| UnitStage::Silent);
+    let nist = String::from_utf8(write_checked(Format::Nist, &empty_publication).unwrap()).unwrap();
     assert!(!nist.contains("ElectionResults.VoteCounts"));
 }
 

@@ -189,9 +189,9 @@ fn check_finds_faults_that_the_official_schema_accepts() {
             file["GpUnit"][2]["@id"] = id;
         }),
         (ProblemKind::DoubleCell, |file| {
-            let again = cell(file, 0, 0).clone();
+            let duplicate_cell = cell(file, 0, 0).clone();
             let cells = &mut file["Election"][0]["Contest"][0]["ContestSelection"][0]["VoteCounts"];
-            cells.as_array_mut().unwrap().push(again);
+            cells.as_array_mut().unwrap().push(duplicate_cell);
         }),
         (ProblemKind::OtherMissing, |file| {
             cell(file, 0, 0)

@@ -118,8 +118,11 @@ impl<N: Narrator> Installer<'_, N> {
     fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
         let folder = self.folder();
         let node = shell::word(id);
-        let cd = format!("cd /var/lib/tally/{node}/images 2>/dev/null || exit 0");
-        let listing = run(ssh, &format!("{cd}; find . -type f -printf '%f %s\\n'"))?;
+        let enter_folder = format!("cd /var/lib/tally/{node}/images 2>/dev/null || exit 0");
+        let listing = run(
+            ssh,
+            &format!("{enter_folder}; find . -type f -printf '%f %s\\n'"),
+        )?;
         let listing = String::from_utf8_lossy(&listing);
         let images = listing.lines().filter_map(|line| {
             let (name, size) = line.split_once(' ')?;
@@ -130,7 +133,7 @@ impl<N: Narrator> Installer<'_, N> {
         let images: Vec<(&str, usize)> = images.collect();
         for batch in images.chunks(IMAGES_PER_CALL) {
             let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let answer = run(ssh, &format!("{cd}; cat {}", names.join(" ")))?;
+            let answer = run(ssh, &format!("{enter_folder}; cat {}", names.join(" ")))?;
             let mut rest = answer.as_slice();
             for (name, size) in batch {
                 match rest.split_off(..*size) {
@@ -155,9 +158,9 @@ impl<N: Narrator> Installer<'_, N> {
         let last = times
             .filter_map(|it| it.strip_suffix(".log")?.parse::<u64>().ok())
             .max();
-        let since = last.unwrap_or(0).saturating_sub(JOURNAL_OVERLAP_SECONDS);
+        let start_seconds = last.unwrap_or(0).saturating_sub(JOURNAL_OVERLAP_SECONDS);
         let script = format!(
-            "journalctl --quiet --utc --output short-iso --since @{since} --unit 'tally-*' --unit ssh"
+            "journalctl --quiet --utc --output short-iso --since @{start_seconds} --unit 'tally-*' --unit ssh"
         );
         let file = format!("{journal_folder}/{}.log", now.get());
         folder.write(&file, run(ssh, &script)?)

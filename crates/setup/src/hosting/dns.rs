@@ -21,8 +21,8 @@ pub(super) struct PageServer<'s> {
 
 impl DnsName {
     pub(super) fn resolve(text: &str) -> Self {
-        let resolved = (text, 0).to_socket_addrs().into_iter().flatten();
-        Self::from_addresses(text, resolved.map(|it| it.ip()))
+        let socket_addresses = (text, 0).to_socket_addrs().into_iter().flatten();
+        Self::from_addresses(text, socket_addresses.map(|it| it.ip()))
     }
 
     fn from_addresses(text: &str, addresses: impl Iterator<Item = IpAddr>) -> Self {
@@ -86,7 +86,7 @@ impl DnsName {
 pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_on_cards = |name: &DnsName| card_hosts.iter().any(|it| it.same_machine(name));
     let is_unused = |it: &&PageServer<'_>| it.ipv6_addresses.is_some() && !is_on_cards(it.name);
-    let mut unused = servers.iter().filter(is_unused);
+    let mut unused_servers = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
     for (index, card_host) in card_hosts.iter().enumerate() {
         let server = servers.iter().find(|it| card_host.same_machine(it.name));
@@ -106,7 +106,9 @@ pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>
                 continue;
             }
         };
-        let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
+        let target = unused_servers
+            .next()
+            .map_or("ANOTHER-NODE", |it| &it.name.text);
         let name = &card_host.text;
         let mut fault = format!(
             "{name} {fault}; set this record in the DNS: {name} CNAME {target}; then run setup at once, because phones refuse the name until that machine has its certificate"

@@ -130,7 +130,7 @@ mod tests {
         };
         let genesis = tlog::sha256(b"ours");
         let faults_of = |facts: &MachineFacts| facts.faults(&package, &genesis, Some("n5"), 1_000);
-        let good = || MachineFacts {
+        let good_facts = || MachineFacts {
             system: "debian".to_owned(),
             release: "13".to_owned(),
             processor: "amd64".to_owned(),
@@ -142,8 +142,8 @@ mod tests {
             enabled_nodes: vec!["n5".to_owned()],
             ..MachineFacts::default()
         };
-        assert_eq!(faults_of(&good()), [""; 0]);
-        let mut drill = good();
+        assert_eq!(faults_of(&good_facts()), [""; 0]);
+        let mut drill = good_facts();
         drill.election = vec!["other".to_owned(), "drill".to_owned()];
         drill.enabled_nodes.push("n1".to_owned());
         assert_eq!(faults_of(&drill), [""; 0]);
@@ -168,7 +168,7 @@ mod tests {
             (|it| it.enabled_nodes.push("n1".to_owned()), "tally-node@n1"),
         ];
         for (change, fault) in changes {
-            let mut facts = good();
+            let mut facts = good_facts();
             change(&mut facts);
             let faults = faults_of(&facts);
             assert!(

@@ -17,22 +17,23 @@ use crate::secrets;
 pub const RECOVERY_FOLDER: &str = "recovery";
 
 impl<N: Narrator> Installer<'_, N> {
-    /// Makes the keys of a node on `host`, and writes `machines.txt` with it and without the node `lost`. Returns its id.
+    /// Makes the keys of a node on `host`, and writes `machines.txt` with it and without the node `lost_node`.
+    /// Returns its id.
     /// `manifest` is the version in force. `unlock` gives the machines' passphrase and their authority.
     pub fn add_node(
         &self,
         manifest: &Manifest,
         host: &str,
-        lost: Option<&str>,
+        lost_node: Option<&str>,
         unlock: impl FnOnce() -> CliResult<(String, CertificateAuthority)>,
     ) -> CliResult<String> {
-        if let Some(lost) = lost {
-            self.check_replacement(manifest, host, lost)?;
+        if let Some(lost_node) = lost_node {
+            self.check_replacement(manifest, host, lost_node)?;
         }
         // Two folders for one host would keep both from being installed, so a repeated command keeps its node.
         let mut ids = self.ids_on(host)?.into_iter();
-        let waiting = ids.find(|id| self.is_waiting(manifest, id));
-        let ordinal = waiting.as_deref().and_then(ordinal_of);
+        let waiting_node = ids.find(|id| self.is_waiting(manifest, id));
+        let ordinal = waiting_node.as_deref().and_then(ordinal_of);
         let machine = Machine::new_node(ordinal.unwrap_or_else(|| self.next_ordinal()), host);
         if ordinal.is_none() {
             let first_id = self.hosting.nodes.first().map_or("", String::as_str);
@@ -47,16 +48,17 @@ impl<N: Narrator> Installer<'_, N> {
                 .write_machine(&machine, &log_key, &ca, &passphrase)?;
         }
         let lines =
-            self.machine_lines(manifest, lost)? + &self.deployment.manifest_line(&machine)?;
+            self.machine_lines(manifest, lost_node)? + &self.deployment.manifest_line(&machine)?;
         self.folder().write("machines.txt", lines)?;
         self.deployment.pack_machine(&machine, self.fingerprint())?;
         Ok(machine.id)
     }
 
-    fn check_replacement(&self, manifest: &Manifest, host: &str, lost: &str) -> CliResult<()> {
+    fn check_replacement(&self, manifest: &Manifest, host: &str, lost_node: &str) -> CliResult<()> {
         let nodes: Vec<&str> = manifest.nodes.iter().map(|it| it.id.as_str()).collect();
-        if !nodes.contains(&lost) {
-            let what = format!("the version in force has no node `{lost}`; nothing was changed");
+        if !nodes.contains(&lost_node) {
+            let what =
+                format!("the version in force has no node `{lost_node}`; nothing was changed");
             return Err(CliError::usage(what).why(format!("its nodes are {}", nodes.join(", "))));
         }
         let mut ids = self.ids_on(host)?.into_iter();
@@ -81,15 +83,15 @@ impl<N: Narrator> Installer<'_, N> {
     /// Whether this node has keys, and has not taken part yet.
     fn is_waiting(&self, manifest: &Manifest, id: &str) -> bool {
         let lines = manifest.nodes.iter().chain(&manifest.spares);
-        let known = self.hosting.nodes.iter().chain(&self.hosting.installed);
+        let known_nodes = self.hosting.nodes.iter().chain(&self.hosting.installed);
         let mut ids = lines
             .map(|it| it.id.as_str())
-            .chain(known.map(String::as_str));
+            .chain(known_nodes.map(String::as_str));
         !ids.any(|it| it == id)
     }
 
     /// The lines of `machines.txt` for the version in force. A replacement by a spare leaves the file as it was.
-    fn machine_lines(&self, manifest: &Manifest, lost: Option<&str>) -> CliResult<String> {
+    fn machine_lines(&self, manifest: &Manifest, lost_node: Option<&str>) -> CliResult<String> {
         let line = |keyword: &str, node: &NodeLine| {
             let NodeLine { ordinal, id, .. } = node;
             format!(
@@ -97,7 +99,7 @@ impl<N: Narrator> Installer<'_, N> {
                 node.log_key, node.cosigner
             )
         };
-        let is_kept = |node: &&NodeLine| Some(node.id.as_str()) != lost;
+        let is_kept = |node: &&NodeLine| Some(node.id.as_str()) != lost_node;
         let nodes = manifest.nodes.iter().filter(is_kept);
         let mut lines: Vec<String> = nodes.map(|it| line("node", it)).collect();
         lines.extend(manifest.spares.iter().map(|it| line("spare", it)));
@@ -120,10 +122,10 @@ impl<N: Narrator> Installer<'_, N> {
             ));
         }
         let copy_size = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
-        if let Some(better) = view.statuses().find(|it| it.checkpoint_size > copy_size) {
+        if let Some(newer_status) = view.statuses().find(|it| it.checkpoint_size > copy_size) {
             let what = format!(
                 "{} still has {} leaves, and the copy only {copy_size}; nothing was changed",
-                better.node, better.checkpoint_size
+                newer_status.node, newer_status.checkpoint_size
             );
             return Err(CliError::usage(what).advise(
                 "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",

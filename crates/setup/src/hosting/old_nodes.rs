@@ -21,13 +21,13 @@ impl<N: Narrator> Installer<'_, N> {
         let user = &self.hosting.ssh_user;
         let hosts = self.known_hosts()?;
         let mut sentences = Vec::new();
-        let mut unreached = Vec::new();
+        let mut unreachable_hosts = Vec::new();
         let mut failures = Vec::new();
         for host in &hosts {
             let (ssh, listing) = match self.list_nodes(host) {
                 Ok(answer) => answer,
                 Err(error) => {
-                    unreached.push((host, login_fault(&error, user, host)));
+                    unreachable_hosts.push((host, login_fault(&error, user, host)));
                     continue;
                 }
             };
@@ -43,14 +43,14 @@ impl<N: Narrator> Installer<'_, N> {
                 }
             }
         }
-        let failure = if unreached.len() == hosts.len() {
+        let failure = if unreachable_hosts.len() == hosts.len() {
             let what = "no machine was reached; nothing was stopped";
             CliError::new(Exit::NoAnswer, what)
         } else if failures.is_empty() {
             if sentences.is_empty() {
                 sentences.push("No machine that was reached has an old node.".to_owned());
             }
-            sentences.extend(unreached.iter().map(|(host, why)| {
+            sentences.extend(unreachable_hosts.iter().map(|(host, why)| {
                 format!(
                     "✗ {host} was not reached: {why}. If that machine comes back, run this again."
                 )
@@ -60,7 +60,11 @@ impl<N: Narrator> Installer<'_, N> {
             CliError::new(Exit::Failed, "not all old nodes were stopped").why_each(failures)
         };
         Err(failure
-            .why_each(unreached.iter().map(|(host, why)| format!("{host}: {why}")))
+            .why_each(
+                unreachable_hosts
+                    .iter()
+                    .map(|(host, why)| format!("{host}: {why}")),
+            )
             .advise("fix that, and run setup with --stop-old-nodes again"))
     }
 
@@ -93,10 +97,10 @@ impl<N: Narrator> Installer<'_, N> {
     /// Another election may use the same ids, so the fingerprint decides.
     pub(super) fn nodes_to_stop<'l>(&self, listing: &'l str, old_ids: &[&str]) -> Vec<&'l str> {
         let nodes = listing.lines().filter_map(|line| line.split_once(' '));
-        let ours = nodes.filter(|(_, fingerprint)| {
+        let our_nodes = nodes.filter(|(_, fingerprint)| {
             Fingerprint::parse(fingerprint).is_ok_and(|it| it.matches(&self.genesis))
         });
-        let ids = ours.map(|(id, _)| id);
+        let ids = our_nodes.map(|(id, _)| id);
         ids.filter(|id| old_ids.contains(id)).collect()
     }
 }

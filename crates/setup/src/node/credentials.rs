@@ -70,9 +70,11 @@ impl<'c> Credentials<'c> {
             files.push(NodeFile { name, path, text });
         }
         if !problems.is_empty() {
-            let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
-            let searched = searched.join(", ");
-            let hint = format!("searched in {searched}: give other folders with --from DIR");
+            let searched_folders: Vec<String> =
+                folders.iter().map(|it| it.display().to_string()).collect();
+            let searched_folders = searched_folders.join(", ");
+            let hint =
+                format!("searched in {searched_folders}: give other folders with --from DIR");
             return Err(refusal(id, &problems).why(hint));
         }
         Ok(Self {
@@ -121,12 +123,12 @@ impl<'c> Credentials<'c> {
         typed_passphrase: Option<String>,
     ) -> CliResult<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
-        let sealed: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
-        if sealed.is_empty() {
+        let sealed_keys: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
+        if sealed_keys.is_empty() {
             return Ok(None);
         }
         let text = typed_passphrase.map_or_else(ask_passphrase, Ok)?;
-        for key in sealed {
+        for key in sealed_keys {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
                 .or_fail(Exit::Usage, "the passphrase does not open the node's keys")
@@ -214,7 +216,8 @@ impl<'c> Credentials<'c> {
     }
 
     fn chain(&self, kind: &str) -> Result<Chain, ChainError> {
-        let [certificate, key] = ["crt", "key"].map(|ext| self.text(&format!("{kind}.{ext}")));
+        let [certificate, key] =
+            ["crt", "key"].map(|extension| self.text(&format!("{kind}.{extension}")));
         Chain::with_key(certificate.as_bytes(), key.as_bytes())
     }
 

@@ -91,10 +91,14 @@ impl EtcFolder {
 
     /// Replaces files when all new ones are written, so that a full disk does not part a key from its certificate.
     pub(super) fn replace(&self, files: &[(PathBuf, String)]) -> CliResult<()> {
-        let begun = files
+        let unfinished_files = files
             .iter()
             .map(|(path, text)| self.begin(path, text.as_bytes()));
-        for (file, (path, _)) in begun.collect::<CliResult<Vec<_>>>()?.into_iter().zip(files) {
+        for (file, (path, _)) in unfinished_files
+            .collect::<CliResult<Vec<_>>>()?
+            .into_iter()
+            .zip(files)
+        {
             file.replace().map_err(|error| cannot_write(path, &error))?;
         }
         Ok(())

@@ -80,35 +80,37 @@ impl<'p> PracticeNodes<'p> {
     /// Writes the signed version, its bundle and the nodes into a new folder. Returns the nodes' configurations.
     pub fn write(
         &self,
-        out: &Path,
+        output_folder: &Path,
         copy: &LogCopy,
         draft: &RecoveryVersion,
         authority: &[SignerKey],
     ) -> CliResult<Vec<PathBuf>> {
         // A full disk must show before the folder has its name, because the command cannot run again after that.
-        let environment = self.begin_environment(out)?;
-        file_io::write_folder(out, Access::Everyone, |hidden| {
-            write_unsigned(hidden, &draft.manifest, &draft.policies)?;
-            write_signed(hidden, copy, draft, authority)?;
-            self.write_nodes(hidden, &copy.election)
+        let environment = self.begin_environment(output_folder)?;
+        file_io::write_folder(output_folder, Access::Everyone, |temporary_folder| {
+            write_unsigned(temporary_folder, &draft.manifest, &draft.policies)?;
+            write_signed(temporary_folder, copy, draft, authority)?;
+            self.write_nodes(temporary_folder, &copy.election)
         })?;
         let replaced = environment.map_or(Ok(()), Unfinished::replace);
         replaced.or_unwritable(self.development)?;
-        let config = |plan: &NodePlan| out.join(format!("nodes/{}/node.toml", plan.id));
+        let config = |plan: &NodePlan| output_folder.join(format!("nodes/{}/node.toml", plan.id));
         Ok(self.nodes.iter().map(|(plan, _)| config(plan)).collect())
     }
 
-    fn begin_environment(&self, out: &Path) -> CliResult<Option<Unfinished>> {
+    fn begin_environment(&self, output_folder: &Path) -> CliResult<Option<Unfinished>> {
         let Some(old) = &self.environment else {
             return Ok(None);
         };
         let nodes: Vec<_> = self.nodes.iter().map(|it| it.0.api.to_string()).collect();
         let nodes = nodes.join(",");
-        let bundle = shell::path(std::path::absolute(out.join("bundle")).or_unwritable(out)?);
+        let bundle = shell::path(
+            std::path::absolute(output_folder.join("bundle")).or_unwritable(output_folder)?,
+        );
         let text = format!("{old}\nexport TALLY_NODES={nodes}\nexport TALLY_BUNDLE={bundle}\n");
         let file = self.development.join("tally.env");
-        let begun = Unfinished::file(&file, text.as_bytes(), Access::Everyone);
-        begun.map(Some).map_err(file_io::unwritten(&file))
+        let unfinished_file = Unfinished::file(&file, text.as_bytes(), Access::Everyone);
+        unfinished_file.map(Some).map_err(file_io::unwritten(&file))
     }
 
     fn write_nodes(&self, folder: &Path, election: &Election) -> CliResult<()> {
@@ -145,8 +147,8 @@ fn free_addresses() -> CliResult<Vec<[SocketAddr; 3]>> {
     };
     let is_free = |address: &SocketAddr| TcpListener::bind(address).is_ok();
     let mut candidates = (7550..9000).step_by(100).map(addresses);
-    let free = candidates.find(|nodes| nodes.iter().flatten().all(is_free));
-    free.map(Vec::from).ok_or_else(|| {
+    let free_ports = candidates.find(|nodes| nodes.iter().flatten().all(is_free));
+    free_ports.map(Vec::from).ok_or_else(|| {
         CliError::usage("no free ports were found").advise("give each node's addresses with --node")
     })
 }

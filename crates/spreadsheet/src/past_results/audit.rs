@@ -85,11 +85,11 @@ impl Audit {
             return Ok(None);
         };
         let sheets = &InferredSheets::infer(rules, roster, snapshot);
-        let reported = sheets.units.iter().filter_map(|(id, worksheet)| {
+        let reported_units = sheets.units.iter().filter_map(|(id, worksheet)| {
             let unit = roster.unit(id)?;
             Some((unit, worksheet, Standing::ReportedOnce))
         });
-        let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
+        let totals = Totals::of(Basis::Reported, rules, roster, reported_units)?;
         let scale = Scale::of(roster.sections());
         let checks = findings::SnapshotChecks {
             rules,
@@ -119,8 +119,8 @@ impl Audit {
 
     /// How many places trip a check, counted as the published analysis counts them.
     pub fn count(&self, code: FindingCode) -> u64 {
-        let located = self.findings.get(&code).into_iter().flatten();
-        to_u64(located.filter(|it| it.is_in_analysis()).count())
+        let located_findings = self.findings.get(&code).into_iter().flatten();
+        to_u64(located_findings.filter(|it| it.is_in_analysis()).count())
     }
 
     /// How many satellites trip a check that the published analysis counts only by precinct.
@@ -131,8 +131,8 @@ impl Audit {
 
     /// Units with any error, counted as the published analysis counts them.
     pub fn error_units(&self) -> BTreeSet<&UnitId> {
-        let counted = self.errors().filter(|it| it.is_in_analysis());
-        counted.filter_map(|it| it.subject.unit()).collect()
+        let counted_errors = self.errors().filter(|it| it.is_in_analysis());
+        counted_errors.filter_map(|it| it.subject.unit()).collect()
     }
 
     /// Units with any error, including satellites that the published analysis does not count.
@@ -141,8 +141,8 @@ impl Audit {
     }
 
     fn errors(&self) -> impl Iterator<Item = &LocatedFinding> {
-        let located = self.findings.values().flatten();
-        located.filter(|it| it.finding.code.severity() == Severity::Error)
+        let located_findings = self.findings.values().flatten();
+        located_findings.filter(|it| it.finding.code.severity() == Severity::Error)
     }
 }
 

@@ -141,40 +141,41 @@ struct NameRegistry {
 impl NameRegistry {
     /// Whether a file belongs to the same contest as those before it: it shares a candidate with them.
     fn is_same_contest(&self, votes: &VotesFile<'_>) -> bool {
-        let known: BTreeSet<String> = self.groups.values().map(|name| name_key(name)).collect();
+        let known_names: BTreeSet<String> =
+            self.groups.values().map(|name| name_key(name)).collect();
         let mut candidates = votes.precincts.iter().flat_map(|it| it.votes.keys());
-        known.is_empty() || candidates.any(|candidate| known.contains(candidate))
+        known_names.is_empty() || candidates.any(|candidate| known_names.contains(candidate))
     }
 
     fn parse_snapshot(&mut self, file: &VotesFile<'_>) -> Result<PrecinctCounts, TableError> {
         let mut precincts = BTreeMap::new();
-        for listed in &file.precincts {
+        for listed_precinct in &file.precincts {
             let mut votes = BTreeMap::new();
-            for (candidate, (row, count)) in &listed.votes {
+            for (candidate, (row, count)) in &listed_precinct.votes {
                 let id = GroupId::parse(&self.make_id(candidate));
                 let group = row.parse("candidate", |_| id, FieldError::NotAName)?;
                 let name = row.name("candidate")?;
                 self.groups.entry(group.clone()).or_insert(name);
                 votes.insert(group, *count);
             }
-            let unit = self.add_unit(listed)?;
-            let turnout = listed.turnout.unwrap_or_default();
+            let unit = self.add_unit(listed_precinct)?;
+            let turnout = listed_precinct.turnout.unwrap_or_default();
             let count = PrecinctCount { votes, turnout };
             if precincts.insert(unit.clone(), count).is_some() {
                 let error = FieldError::DuplicateId(unit.to_string());
-                return Err(listed.row.error("precinct", error));
+                return Err(listed_precinct.row.error("precinct", error));
             }
         }
         Ok(precincts)
     }
 
-    fn add_unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
-        let row = listed.row;
-        let county = CountyId::parse(&self.make_id(&listed.county));
+    fn add_unit(&mut self, listed_precinct: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
+        let row = listed_precinct.row;
+        let county = CountyId::parse(&self.make_id(&listed_precinct.county));
         let county = row.parse("county", |_| county, FieldError::NotAName)?;
-        let id = match listed.id() {
-            "" => format!("{}-{}", listed.county, listed.name),
-            id if self.ids_repeat => format!("{}-{id}", listed.county),
+        let id = match listed_precinct.id() {
+            "" => format!("{}-{}", listed_precinct.county, listed_precinct.name),
+            id if self.ids_repeat => format!("{}-{id}", listed_precinct.county),
             id => id.to_owned(),
         };
         let unit = UnitId::parse(&self.make_id(&id));
@@ -206,13 +207,17 @@ impl NameRegistry {
         skipped_files: Vec<String>,
     ) -> Result<NightCount, TableError> {
         let precincts = || snapshots.iter().flat_map(|(counts, _)| counts);
-        let has = |field: fn(&Turnout) -> Option<u64>| {
+        let has_figure = |field: fn(&Turnout) -> Option<u64>| {
             precincts().any(|(_, precinct)| field(&precinct.turnout).is_some())
         };
-        let registered: BTreeMap<&UnitId, u64> = precincts()
+        let registered_voters: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();
-        let rules = build_rules(&self.groups, has(|it| it.attended), has(|it| it.rejected))?;
+        let rules = build_rules(
+            &self.groups,
+            has_figure(|it| it.attended),
+            has_figure(|it| it.rejected),
+        )?;
         let counties = self.counties.into_iter().map(|(id, name)| County {
             id,
             worth: CountyWorth::Votes,
@@ -222,7 +227,7 @@ impl NameRegistry {
         let units = self.precincts.into_iter().map(|(id, (county, name))| {
             let kind = UnitKind::Precinct {
                 county,
-                size: registered.get(&id).copied(),
+                size: registered_voters.get(&id).copied(),
                 sheet: None,
             };
             Unit { id, kind, name }
@@ -246,13 +251,13 @@ impl NameRegistry {
 impl PrecinctCount {
     fn sheet(&self, rules: &SheetRules) -> Worksheet {
         let votes: u64 = self.votes.values().sum();
-        let rejected = self.turnout.rejected.unwrap_or_default();
-        let attended = self.turnout.attended;
-        let attended = attended.unwrap_or_else(|| votes.saturating_add(rejected));
+        let rejected_ballots = self.turnout.rejected.unwrap_or_default();
+        let attendance = self.turnout.attended;
+        let attendance = attendance.unwrap_or_else(|| votes.saturating_add(rejected_ballots));
         let number = |cell: &Cell| match (&cell.group, cell.column.as_str()) {
             (Some(group), _) => self.votes.get(group).copied().unwrap_or_default(),
-            (None, "rejected") => rejected,
-            (None, _) => attended,
+            (None, "rejected") => rejected_ballots,
+            (None, _) => attendance,
         };
         let cells = rules.cells().map(|cell| (cell.clone(), number(&cell)));
         Worksheet::new(cells, Vec::new())

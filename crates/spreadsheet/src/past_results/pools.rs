@@ -34,8 +34,8 @@ pub(crate) fn sites_by_pool<'a>(
     let mut sites: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for unit in roster.units() {
         if let UnitKind::Satellite { pool } = &unit.kind {
-            let published = snapshot.units.get(&unit.id);
-            sites.entry(pool).or_default().push(published);
+            let published_unit = snapshot.units.get(&unit.id);
+            sites.entry(pool).or_default().push(published_unit);
         }
     }
     sites

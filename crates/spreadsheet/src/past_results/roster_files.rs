@@ -85,18 +85,18 @@ impl RosterFiles {
             path: dir.join("precincts.csv").display().to_string(),
             source: std::io::Error::other(what),
         })?;
-        let skipped = [&county_table, &table].into_iter();
+        let tables = [&county_table, &table].into_iter();
         Ok(Self {
             roster,
             labels,
-            skipped_lines: skipped.filter_map(|table| table.skipped.clone()).collect(),
+            skipped_lines: tables.filter_map(|table| table.skipped.clone()).collect(),
         })
     }
 
     /// Finds a unit by its id in the party's feed. Programs without whole numbers write 11 as 11.0.
     pub(crate) fn label(&self, precinct_id: &str) -> Option<&UnitLabel> {
-        let exact = self.labels.get(precinct_id);
-        exact.or_else(|| self.labels.get(precinct_id.strip_suffix(".0")?))
+        let exact_match = self.labels.get(precinct_id);
+        exact_match.or_else(|| self.labels.get(precinct_id.strip_suffix(".0")?))
     }
 }
 

@@ -80,14 +80,14 @@ struct PublishedCells {
 /// The published figures after a snapshot. A snapshot without equivalents does not withdraw earlier
 /// ones.
 fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
-    let units = snapshot.units.iter().map(|(id, published)| {
+    let units = snapshot.units.iter().map(|(id, published_unit)| {
         let cells = match (snapshot.equivalents, before.get(id)) {
             (Equivalents::Absent, Some(earlier)) => PublishedCells {
-                cells: merge_equivalents(&published.cells, &earlier.cells),
+                cells: merge_equivalents(&published_unit.cells, &earlier.cells),
                 equivalents: earlier.equivalents,
             },
             (equivalents, _) => PublishedCells {
-                cells: published.cells.clone(),
+                cells: published_unit.cells.clone(),
                 equivalents,
             },
         };
@@ -119,14 +119,14 @@ impl Step {
             let units = left.keys().filter(|id| !right.contains_key(*id));
             units.cloned().collect()
         };
-        let changed = after.iter().filter_map(|(unit, cells)| {
+        let changed_units = after.iter().filter_map(|(unit, cells)| {
             let finding = change_finding(before.get(unit)?, cells)?;
             Some((unit.clone(), finding))
         });
         Self {
             added: keys_only_in(after, before),
             gone: keys_only_in(before, after),
-            changed: changed.collect(),
+            changed: changed_units.collect(),
             snapshot,
         }
     }

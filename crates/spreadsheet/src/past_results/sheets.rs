@@ -27,18 +27,27 @@ impl InferredSheets {
         let pool_attendance = pools::infer_attendance(rules, roster, snapshot);
         let mut units = BTreeMap::new();
         let mut sde_findings = BTreeMap::new();
-        for (id, published) in &snapshot.units {
+        for (id, published_unit) in &snapshot.units {
             let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
                 _ if snapshot.equivalents == Equivalents::Absent => {
-                    let sheet = worksheet(published, None, nearest_delegates(None, published));
+                    let sheet = worksheet(
+                        published_unit,
+                        None,
+                        nearest_delegates(None, published_unit),
+                    );
                     Some((sheet, None))
                 }
                 UnitKind::Precinct { county, .. } => {
-                    Some(infer_precinct(roster.section(county)?, published))
+                    Some(infer_precinct(roster.section(county)?, published_unit))
                 }
                 UnitKind::Satellite { pool } => {
                     let attendance = pool_attendance.get(pool).copied().unwrap_or_default();
-                    Some(infer_site(rules, rules.pool(pool)?, attendance, published))
+                    Some(infer_site(
+                        rules,
+                        rules.pool(pool)?,
+                        attendance,
+                        published_unit,
+                    ))
                 }
             });
             // This always succeeds: a roster has the counties of its precincts, and satellites were
@@ -56,25 +65,25 @@ impl InferredSheets {
     }
 }
 
-fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Option<Finding>) {
-    let (delegates, finding) = match explain_precinct(county, &published.cells) {
+fn infer_precinct(county: &County, published_unit: &PublishedUnit) -> (Worksheet, Option<Finding>) {
+    let (delegates, finding) = match explain_precinct(county, &published_unit.cells) {
         Ok(delegates) => (delegates, None),
         Err(finding) => {
             let (state, convention) = county.worth_ratio();
             let worth = DelegateWorth::new([state, 1], [convention, 1]);
-            (nearest_delegates(worth, published), Some(finding))
+            (nearest_delegates(worth, published_unit), Some(finding))
         }
     };
-    (worksheet(published, None, delegates), finding)
+    (worksheet(published_unit, None, delegates), finding)
 }
 
 fn infer_site(
     rules: &SheetRules,
     pool: &Pool,
     pool_attendance: People,
-    published: &PublishedUnit,
+    published_unit: &PublishedUnit,
 ) -> (Worksheet, Option<Finding>) {
-    let site = explain_site(rules, pool, pool_attendance, &[], &published.cells);
+    let site = explain_site(rules, pool, pool_attendance, &[], &published_unit.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
         SiteExplanation::AsCounted { delegates } | SiteExplanation::Stale { delegates, .. } => {
@@ -86,28 +95,32 @@ fn infer_site(
             ..
         } => (Some(attendees), delegates),
         SiteExplanation::NotMultiple => {
-            let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
-            (None, nearest_delegates(worth, published))
+            let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published_unit);
+            (None, nearest_delegates(worth, published_unit))
         }
     };
-    (worksheet(published, attendees, delegates), finding)
+    (worksheet(published_unit, attendees, delegates), finding)
 }
 
 /// The nearest whole numbers of delegates, if no whole number has the published equivalents.
-fn nearest_delegates(worth: Option<DelegateWorth>, published: &PublishedUnit) -> Reported {
+fn nearest_delegates(worth: Option<DelegateWorth>, published_unit: &PublishedUnit) -> Reported {
     let count = |sde| worth.and_then(|worth| worth.nearest_delegates(sde));
-    let cells = published.cells.iter();
+    let cells = published_unit.cells.iter();
     cells
         .map(|(group, cell)| (group.clone(), count(cell.sde).unwrap_or(Delegates::ZERO)))
         .collect()
 }
 
-/// An attendance in the file takes precedence over the `implied` one, and that over the total of an alignment.
-fn worksheet(published: &PublishedUnit, implied: Option<People>, reported: Reported) -> Worksheet {
-    let attendees = published.attendees.or(implied);
-    let cells = || published.cells.iter();
+/// An attendance in the file takes precedence over `implied_attendees`, and that over the total of an alignment.
+fn worksheet(
+    published_unit: &PublishedUnit,
+    implied_attendees: Option<People>,
+    reported: Reported,
+) -> Worksheet {
+    let attendees = published_unit.attendees.or(implied_attendees);
+    let cells = || published_unit.cells.iter();
     let alignments = Alignments {
-        attendees: attendees.unwrap_or_else(|| published.head_count()),
+        attendees: attendees.unwrap_or_else(|| published_unit.head_count()),
         first: cells().map(|(id, it)| (id.clone(), it.first)).collect(),
         last: cells().map(|(id, it)| (id.clone(), it.last)).collect(),
         reported_delegates: reported,

@@ -63,29 +63,29 @@ impl Snapshot {
             let attendees = row.optional_count("attendees")?.and_then(People::new);
             let cell = parse_figures(row, attendees, equivalents)?;
             let group = find_group(row, rules)?;
-            let (published, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
-                let published = PublishedUnit {
+            let (published_unit, last_row) = units.entry(label.unit.clone()).or_insert_with(|| {
+                let published_unit = PublishedUnit {
                     first_published_at: label.first_published_at.clone(),
                     attendees,
                     cells: PublishedRow::new(),
                 };
-                (published, row)
+                (published_unit, row)
             });
-            if published.attendees != attendees {
+            if published_unit.attendees != attendees {
                 let to_text = |people: Option<People>| people.map_or_default(|it| it.to_string());
                 let error = FieldError::AttendanceDiffers {
-                    here: to_text(attendees),
-                    before: to_text(published.attendees),
+                    row_value: to_text(attendees),
+                    before: to_text(published_unit.attendees),
                 };
                 return Err(row.error("attendees", error));
             }
-            if published.cells.insert(group, cell).is_some() {
+            if published_unit.cells.insert(group, cell).is_some() {
                 let text = row.text("candidate").to_owned();
                 return Err(row.error("candidate", FieldError::GroupTwice(text)));
             }
             let totals = [
-                ("first_alignment", published.first_total()),
-                ("final_alignment", published.final_total()),
+                ("first_alignment", published_unit.first_total()),
+                ("final_alignment", published_unit.final_total()),
             ];
             for (field, total) in totals {
                 if total.get() > MAX_WRITTEN {
@@ -94,8 +94,8 @@ impl Snapshot {
             }
             *last_row = row;
         }
-        for (published, last_row) in units.values() {
-            let is_missing = |group: &&caucus::Group| !published.cells.contains_key(&group.id);
+        for (published_unit, last_row) in units.values() {
+            let is_missing = |group: &&caucus::Group| !published_unit.cells.contains_key(&group.id);
             if let Some(missing) = rules.groups().iter().find(is_missing) {
                 let error = FieldError::GroupMissing(missing.id.clone());
                 return Err(last_row.error("candidate", error));
@@ -121,10 +121,10 @@ fn find_unit<'a>(row: Row<'_>, roster_files: &'a RosterFiles) -> Result<&'a Unit
     let label = roster_files.label(id);
     let label = row.parse("precinct_id", |_| label, FieldError::UnknownUnit)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
-        let here = row.text(field);
-        if !matches_listed(here, listed) {
+        let row_value = row.text(field);
+        if !matches_listed(row_value, listed) {
             let error = FieldError::ListingDiffers {
-                here: here.to_owned(),
+                row_value: row_value.to_owned(),
                 listed: listed.clone(),
             };
             return Err(row.error(field, error));

@@ -117,9 +117,9 @@ impl Body {
         for row in &mut rows {
             row.unmerge(&header);
         }
-        let skipped = title_rows.first().zip(title_rows.last());
+        let skipped_rows = title_rows.first().zip(title_rows.last());
         Self {
-            skipped_lines: skipped.map(|(first, last)| (first.line, last.line)),
+            skipped_lines: skipped_rows.map(|(first, last)| (first.line, last.line)),
             header,
             exact_name_count: found_header.map(|header| header.exact_name_count),
             rows,

@@ -39,10 +39,10 @@ pub(super) fn join(sheets: Vec<WorkbookSheet>) -> Result<(Body, Vec<String>), Wo
         messages.push(format!("left out for other column names: {names}"));
     }
     let titled_sheets = sheets.iter().filter(|it| it.body.skipped_lines.is_some());
-    let titled = sheet_list(titled_sheets.map(|it| &it.name));
-    if !titled.is_empty() {
+    let titled_names = sheet_list(titled_sheets.map(|it| &it.name));
+    if !titled_names.is_empty() {
         messages.push(format!(
-            "skipped the rows above the column names in {titled}"
+            "skipped the rows above the column names in {titled_names}"
         ));
     }
     messages.extend(sheets.iter().flat_map(WorkbookSheet::warnings));
@@ -80,12 +80,12 @@ fn usual_columns(sheets: &[WorkbookSheet]) -> Option<Vec<String>> {
     for sheet in sheets {
         *counts.entry(sheet.columns()).or_default() += 1;
     }
-    let ranked = sheets.iter().filter_map(|sheet| {
+    let ranked_sheets = sheets.iter().filter_map(|sheet| {
         let known_names = sheet.body.exact_name_count?;
         let rank = (known_names > 0, counts.get(&sheet.columns()), known_names);
         Some((sheet, rank))
     });
-    let (best, _) = ranked.min_by_key(|(_, rank)| Reverse(*rank))?;
+    let (best, _) = ranked_sheets.min_by_key(|(_, rank)| Reverse(*rank))?;
     Some(best.columns())
 }
 

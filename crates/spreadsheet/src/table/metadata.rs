@@ -181,7 +181,7 @@ fn describe_cells((row, column): Position, count: usize) -> String {
     let first = format!("cell {}{}", column_letters(column), row.saturating_add(1));
     match count.saturating_sub(1) {
         0 => first,
-        more => format!("{first} and {more} more"),
+        other_count => format!("{first} and {other_count} more"),
     }
 }
 
@@ -197,7 +197,7 @@ pub fn short_list(names: &[String], max: usize) -> String {
     let first = names.get(..max).unwrap_or(names).join(", ");
     match names.len().saturating_sub(max) {
         0 => first,
-        more => format!("{first} and {more} more"),
+        other_count => format!("{first} and {other_count} more"),
     }
 }
 

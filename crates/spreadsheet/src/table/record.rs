@@ -100,6 +100,6 @@ pub(super) fn clean_cell(text: &str) -> String {
     } else {
         text::normalize_name(text)
     };
-    let unquoted = || Some(text.strip_prefix("=\"")?.strip_suffix('"')?.to_owned());
-    unquoted().unwrap_or(text)
+    let unquote = || Some(text.strip_prefix("=\"")?.strip_suffix('"')?.to_owned());
+    unquote().unwrap_or(text)
 }

@@ -66,9 +66,11 @@ impl TableSource {
             let (sheet, warnings) = choose_sheet(sheets, sheet_name)?;
             (Some(sheet.name), (sheet.body, warnings))
         };
-        let omitted = warnings.len().saturating_sub(MAX_WARNINGS);
+        let omitted_count = warnings.len().saturating_sub(MAX_WARNINGS);
         warnings.truncate(MAX_WARNINGS);
-        warnings.extend((omitted > 0).then(|| format!("warnings that are not shown: {omitted}")));
+        warnings.extend(
+            (omitted_count > 0).then(|| format!("warnings that are not shown: {omitted_count}")),
+        );
         if !hidden.is_empty() && (joins_sheets || sheet_name.is_none()) {
             let names = sheet_list(hidden.iter());
             warnings.push(format!("hidden sheets are not read: {names}"));

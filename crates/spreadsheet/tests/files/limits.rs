@@ -33,8 +33,8 @@ fn read_any_refuses_a_text_with_too_many_rows_or_columns() {
 
 #[test]
 fn read_any_refuses_an_xls_file_with_far_cells_or_copied_strings() {
-    let far = [text_record(0, 0, "Precinct"), text_record(65_535, 255, "x")];
-    assert_too_large(&xls(&[], &far.concat()), CELLS);
+    let distant_cells = [text_record(0, 0, "Precinct"), text_record(65_535, 255, "x")];
+    assert_too_large(&xls(&[], &distant_cells.concat()), CELLS);
     let text = format!("\0{}", "x".repeat(8_000));
     let strings = record(0x00FC, &[1, 0, 1, 0, 8_000], text.as_bytes());
     let copies = (0..20_000).flat_map(|row| record(0x00FD, &[row, 0, 0, 0, 0], &[]));
@@ -64,8 +64,8 @@ fn read_any_refuses_an_xlsx_file_that_unpacks_to_too_much() {
         &archive(&[("xl/sharedStrings.xml", spaces.as_str())]),
         BYTES,
     );
-    let far = |row: u32| format!("<row><c r='XFD{row}'><v>1</v></c></row>");
-    let rows: String = (1..400).map(far).collect();
+    let distant_row = |row: u32| format!("<row><c r='XFD{row}'><v>1</v></c></row>");
+    let rows: String = (1..400).map(distant_row).collect();
     let wide = format!("<sheetData>{rows}</sheetData>");
     assert_too_large(&xlsx(&[("List", wide)]), CELLS);
     let sheets = vec![("List", String::new()); 2_001];

@@ -14,11 +14,11 @@ const EXPECTED: [&str; 4] = [
 /// The warnings without file, sheet and remedy.
 fn warnings(book: &[u8]) -> Vec<String> {
     let table = read(book, None, &["Precinct", "Voters", "Ends"]).unwrap();
-    let short = |warning: String| {
+    let shorten = |warning: String| {
         let (_, warning) = warning.split_once("sheet `List`, ").unwrap();
         warning.split_once(';').unwrap().0.to_owned()
     };
-    table.warnings().map(short).collect()
+    table.warnings().map(shorten).collect()
 }
 
 /// An .xlsx file with the XML of its columns, their names, and the XML of its rows.

@@ -9,11 +9,15 @@ const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.ods"),
 ];
 
-pub(super) fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<Table, TableError> {
+pub(super) fn read(
+    bytes: &[u8],
+    sheet: Option<&str>,
+    known_headings: &[&str],
+) -> Result<Table, TableError> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     Table::read_any(file.path(), sheet, |cell| {
-        known.contains(&cell).then_some(HeaderMatch::Exact)
+        known_headings.contains(&cell).then_some(HeaderMatch::Exact)
     })
 }
 
@@ -74,8 +78,11 @@ fn read_any_keeps_dates_and_errors_recognisable() {
 #[test]
 fn read_any_refuses_equal_sheets_a_missing_one_and_half_a_file() {
     for book in BOOKS {
-        let both = "`Precincts`, `Damaged`".to_owned();
-        assert_eq!(refusal(book, None), WorkbookError::SeveralSheets(both));
+        let both_names = "`Precincts`, `Damaged`".to_owned();
+        assert_eq!(
+            refusal(book, None),
+            WorkbookError::SeveralSheets(both_names)
+        );
         assert!(matches!(
             refusal(book, Some("Polk")),
             WorkbookError::NoSuchSheet(_)

@@ -111,16 +111,16 @@ fn error_after_edit(file: &str, from: &str, to: &str) -> (String, FieldError) {
     let dir = edited_folder(file, from, to);
     let error = read(dir.path()).unwrap_err();
     let text = error.to_string();
-    let wrong = field_error_of(error);
-    assert!(text.ends_with(wrong.advice()), "{text}");
+    let field_fault = field_error_of(error);
+    assert!(text.ends_with(field_fault.advice()), "{text}");
     let name = format!("`{}`, ", dir.path().join(file).display());
     let after = text.strip_prefix(&name);
-    (after.unwrap_or(&text).to_owned(), wrong)
+    (after.unwrap_or(&text).to_owned(), field_fault)
 }
 
 fn field_error_of(error: TableError) -> FieldError {
     let field = match error {
-        TableError::Field { wrong, .. } => Some(wrong),
+        TableError::Field { field_fault, .. } => Some(field_fault),
         TableError::Unreadable { .. }
         | TableError::NotText { .. }
         | TableError::NoSnapshot { .. }
@@ -304,13 +304,13 @@ fn a_count_above_attendance_is_refused() {
              7,Adair,1 NW,Biden,20,22,0.1569,{attendance}\n7,Adair,1 NW,Sanders,20,18,0.1569,40\n"
         )
     };
-    let (output, wrong) =
+    let (output, field_fault) =
         error_after_edit("snapshots/01_first.csv", SNAPSHOT_1, &with_attendance("21"));
     let above = FieldError::AboveAttendance {
         count: 22,
         attendees: 21,
     };
-    assert_eq!(wrong, above);
+    assert_eq!(field_fault, above);
     assert!(
         output.starts_with("line 2, field `final_alignment`"),
         "{output}"
@@ -348,6 +348,11 @@ fn read_names_a_missing_file() {
     let rules = rules();
     let complete_dir = edited_folder("counties.csv", "Adair", "Adair");
     let roster_files = RosterFiles::read(complete_dir.path(), &rules).unwrap();
-    let gone = Snapshot::read(&dir.path().join("06.csv"), &roster_files, &rules);
-    assert!(gone.unwrap_err().to_string().contains("06.csv"));
+    let missing_file_result = Snapshot::read(&dir.path().join("06.csv"), &roster_files, &rules);
+    assert!(
+        missing_file_result
+            .unwrap_err()
+            .to_string()
+            .contains("06.csv")
+    );
 }

@@ -130,14 +130,17 @@ impl LogCache {
         Ok(())
     }
 
-    /// Checks that a purge up to `upto` agrees with the entries. If it named another entry than the
+    /// Checks that a purge up to `last_position` agrees with the entries. If it named another entry than the
     /// log has there, the entries that remain would not follow it.
-    pub(super) fn check_purge(&self, upto: Position) -> Result<(), Error> {
-        let cached_entry = self.cached.iter().find(|entry| entry.index == upto.index);
+    pub(super) fn check_purge(&self, last_position: Position) -> Result<(), Error> {
+        let cached_entry = self
+            .cached
+            .iter()
+            .find(|entry| entry.index == last_position.index);
         match cached_entry {
-            Some(entry) if entry.term != upto.term => Err(Error::misuse(format!(
+            Some(entry) if entry.term != last_position.term => Err(Error::misuse(format!(
                 "a purge up to entry {} of term {} meets an entry of term {}",
-                upto.index, upto.term, entry.term
+                last_position.index, last_position.term, entry.term
             ))),
             Some(_) | None => Ok(()),
         }
@@ -164,15 +167,15 @@ impl LogCache {
         cut
     }
 
-    /// Removes everything up to `upto` and returns the removed range; `None` if all of that was
+    /// Removes everything up to `purge_point` and returns the removed range; `None` if all of that was
     /// removed before.
-    pub(super) fn purge(&mut self, upto: &PurgePoint) -> Option<Range<u64>> {
+    pub(super) fn purge(&mut self, purge_point: &PurgePoint) -> Option<Range<u64>> {
         let first = self.first_index();
-        let new_first = upto.position.index.saturating_add(1);
+        let new_first = purge_point.position.index.saturating_add(1);
         if new_first <= first {
             return None;
         }
-        self.purged = Some(upto.clone());
+        self.purged = Some(purge_point.clone());
         self.end = self.end.max(new_first);
         while let Some(entry) = self.cached.pop_front_if(|oldest| oldest.index < new_first) {
             self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
@@ -194,8 +197,8 @@ impl LogCache {
     }
 
     /// Records that the writer has carried out a purge. A snapshot replaces the purged entries.
-    pub(super) fn record_purged(&mut self, upto: Position) {
-        self.written_end = self.written_end.max(upto.index.saturating_add(1));
+    pub(super) fn record_purged(&mut self, last_position: Position) {
+        self.written_end = self.written_end.max(last_position.index.saturating_add(1));
     }
 
     /// Drops durable entries beyond the cache's size. The newest stays, because its term is needed.
@@ -214,18 +217,23 @@ impl LogCache {
         let end = range.end.min(self.end);
         let first_cached = self.cached.front().map_or(self.end, |oldest| oldest.index);
         let disk_end = end.min(first_cached);
-        let mut cached = Vec::new();
-        let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
-        let from_start = self.cached.iter().skip(skipped);
+        let mut cached_entries = Vec::new();
+        let skipped_count =
+            usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
+        let from_start = self.cached.iter().skip(skipped_count);
         let in_range = from_start.take_while(|entry| entry.index < end);
-        extend_in_budget(&mut cached, in_range.cloned(), max_bytes);
+        extend_in_budget(&mut cached_entries, in_range.cloned(), max_bytes);
         ReadPlan {
             from_disk: if start < disk_end {
                 start..disk_end
             } else {
                 0..0
             },
-            cached: if start < end { cached } else { Vec::new() },
+            cached: if start < end {
+                cached_entries
+            } else {
+                Vec::new()
+            },
             removal_count: self.removal_count,
         }
     }
@@ -238,17 +246,17 @@ impl LogCache {
 
 /// Moves entries while their payloads fit into `budget`. The first entry always fits.
 pub(super) fn extend_in_budget(
-    taken: &mut Vec<Entry>,
+    entries: &mut Vec<Entry>,
     source: impl IntoIterator<Item = Entry>,
     budget: usize,
 ) {
-    let mut used = 0_usize;
+    let mut used_bytes = 0_usize;
     for entry in source {
-        used = used.saturating_add(entry.payload.len());
-        if used > budget && !taken.is_empty() {
+        used_bytes = used_bytes.saturating_add(entry.payload.len());
+        if used_bytes > budget && !entries.is_empty() {
             return;
         }
-        taken.push(entry);
+        entries.push(entry);
     }
 }
 

@@ -47,7 +47,7 @@ pub(super) fn open(
     let loaded = LogMark::load(&file)?;
     let old_mark = loaded.as_ref();
     if let Some(mark) = old_mark {
-        check_mark_is_ours(mark, identity, file.path())?;
+        check_mark_identity(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
             let log = path.display();
             let mark = file.path().display();
@@ -81,7 +81,7 @@ pub(super) fn open(
     })
 }
 
-fn check_mark_is_ours(mark: &LogMark, identity: &Identity, path: &Path) -> Result<(), Error> {
+fn check_mark_identity(mark: &LogMark, identity: &Identity, path: &Path) -> Result<(), Error> {
     if mark.belongs_to(identity) {
         return Ok(());
     }
@@ -103,7 +103,7 @@ fn open_database(
     let path = directory.log_path();
     let open = |create, tail| LogDatabase::open(&path, directory.cache(), create, tail);
     let open_error = |error| Error::database("open", &path, REPLACE_NODE, error);
-    let damaged = |what: &str| {
+    let damage_error = |what: &str| {
         let what = format!("write-ahead log in `{}` is damaged: {what}", path.display());
         Error::damaged(what, REPLACE_NODE)
     };
@@ -113,11 +113,11 @@ fn open_database(
     };
     let damage = match wal::check_condition(&path)? {
         WalCondition::Lost(change) => {
-            return Err(damaged(&format!(
+            return Err(damage_error(&format!(
                 "change {change} is missing, which had been flushed"
             )));
         }
-        WalCondition::Torn => damaged("writes are missing before later ones"),
+        WalCondition::Torn => damage_error("writes are missing before later ones"),
         WalCondition::Intact => match open(false, TornTailPolicy::Strict) {
             Ok(disk) => return Ok((disk, TailState::Clean)),
             Err(cause) if error::is_damage(&cause) => open_error(cause),
@@ -131,11 +131,11 @@ fn open_database(
     // disk looks complete. The mark must be saved before that, or a start after a kill in between
     // would not know that the log was torn. The mark keeps the boot id of the torn writes, so that
     // such a start decides as this one does.
-    let torn = LogMark {
+    let torn_mark = LogMark {
         tail_state: TailState::TornTail,
         ..mark.clone()
     };
-    torn.save(&directory.log_mark_file())?;
+    torn_mark.save(&directory.log_mark_file())?;
     let disk = open(false, TornTailPolicy::CutAtDamage).map_err(open_error)?;
     Ok((disk, TailState::TornTail))
 }
@@ -196,10 +196,12 @@ fn entry_problem(
         return Some(format!("entry {index} has term {term} after term {before}"));
     }
     match mark.and_then(|mark| mark.position) {
-        Some(marked) if marked.index == index && marked.term != term => Some(format!(
-            "entry {index} has term {term}, but was durable with term {}",
-            marked.term
-        )),
+        Some(mark_position) if mark_position.index == index && mark_position.term != term => {
+            Some(format!(
+                "entry {index} has term {term}, but was durable with term {}",
+                mark_position.term
+            ))
+        }
         Some(_) | None => None,
     }
 }
@@ -220,14 +222,16 @@ fn check_against_mark(
         return Err(disk.damaged(&format!("its mark `{}` is missing", path.display())));
     };
     let end = stored_bounds.last_position().map(|position| position.index);
-    let marked = mark.position.map(|position| position.index);
-    if end < marked {
+    let marked_index = mark.position.map(|position| position.index);
+    if end < marked_index {
         let end = end.map_or_else(
             || "is empty".to_owned(),
             |end| format!("ends at entry {end}"),
         );
-        let marked = marked.unwrap_or_default();
-        return Err(disk.damaged(&format!("it {end}, but had durably reached entry {marked}")));
+        let marked_index = marked_index.unwrap_or_default();
+        return Err(disk.damaged(&format!(
+            "it {end}, but had durably reached entry {marked_index}"
+        )));
     }
     if disk.sequence() < mark.sequence {
         let actual = disk.sequence();

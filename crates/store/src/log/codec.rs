@@ -24,20 +24,20 @@ pub(super) fn encode(entry: &Entry, value: &mut Vec<u8>) {
 
 /// The entry at `index`, or `None` if the bytes are not what was written for that index.
 pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
-    let (stored, rest) = value.split_first_chunk()?;
+    let (stored_checksum, rest) = value.split_first_chunk()?;
     let (term, payload) = rest.split_first_chunk()?;
     let term = u64::from_be_bytes(*term);
-    (u32::from_be_bytes(*stored) == checksum(index, term, payload)).then(|| Entry {
+    (u32::from_be_bytes(*stored_checksum) == checksum(index, term, payload)).then(|| Entry {
         index,
         term,
         payload: Bytes::copy_from_slice(payload),
     })
 }
 
-pub(super) fn encode_purged(purged: &PurgePoint) -> Vec<u8> {
-    let mut value = purged.position.index.to_be_bytes().to_vec();
-    value.extend_from_slice(&purged.position.term.to_be_bytes());
-    value.extend_from_slice(&purged.caller_data);
+pub(super) fn encode_purged(purge_point: &PurgePoint) -> Vec<u8> {
+    let mut value = purge_point.position.index.to_be_bytes().to_vec();
+    value.extend_from_slice(&purge_point.position.term.to_be_bytes());
+    value.extend_from_slice(&purge_point.caller_data);
     value
 }
 

@@ -65,8 +65,10 @@ impl LogDatabase {
             None => names.contains(pattern),
         };
         let tables = tables.iter().map(|it| it.name.trim_start_matches('/'));
-        let mut needed = ["CURRENT", "MANIFEST-*", "*.log"].into_iter().chain(tables);
-        needed.find(|it| !exists(it)).map(|it| format!("log/{it}"))
+        let mut needed_files = ["CURRENT", "MANIFEST-*", "*.log"].into_iter().chain(tables);
+        needed_files
+            .find(|it| !exists(it))
+            .map(|it| format!("log/{it}"))
     }
 
     /// RocksDB's count of changes, which never decreases unless changes were lost.
@@ -90,7 +92,7 @@ impl LogDatabase {
         max_bytes: usize,
     ) -> Result<(Vec<Entry>, ReadEnd), Error> {
         let mut entries = Vec::new();
-        let mut used = 0_usize;
+        let mut used_bytes = 0_usize;
         let mut expected = range.start;
         let mut read_end = ReadEnd::EndOfRange;
         self.visit(range.clone(), |entry| {
@@ -98,8 +100,8 @@ impl LogDatabase {
                 read_end = ReadEnd::Missing(expected);
                 return false;
             }
-            used = used.saturating_add(entry.payload.len());
-            if used > max_bytes && !entries.is_empty() {
+            used_bytes = used_bytes.saturating_add(entry.payload.len());
+            if used_bytes > max_bytes && !entries.is_empty() {
                 read_end = ReadEnd::ByteLimit;
                 return false;
             }
@@ -164,8 +166,10 @@ impl LogDatabase {
         let Some(value) = self.internal_value(PURGED)? else {
             return Ok(None);
         };
-        let damaged = || self.damaged("an unreadable purged position");
-        codec::decode_purged(&value).map(Some).ok_or_else(damaged)
+        let damage_error = || self.damaged("an unreadable purged position");
+        codec::decode_purged(&value)
+            .map(Some)
+            .ok_or_else(damage_error)
     }
 
     /// The text of the identity that the database was created for.

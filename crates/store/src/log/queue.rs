@@ -114,7 +114,7 @@ impl SharedQueue {
     }
 
     /// Accepts an operation and queues it, or reports at once to its caller why it was refused.
-    pub(super) fn submit(&self, operation: Operation, done: Callback) {
+    pub(super) fn submit(&self, operation: Operation, on_done: Callback) {
         let mut state = self.state.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
             self.space_signal.wait(&mut state);
@@ -127,7 +127,7 @@ impl SharedQueue {
                 state.queue.push_back(AcceptedOperation {
                     operation,
                     removed,
-                    done,
+                    done: on_done,
                 });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end
@@ -139,7 +139,7 @@ impl SharedQueue {
             }
             Err(error) => {
                 drop(state);
-                done(Err(error));
+                on_done(Err(error));
             }
         }
     }
@@ -173,15 +173,15 @@ impl SharedQueue {
     /// Records that the writer has made a group durable. Returns the new flushed end.
     pub(super) fn record_written(&self, group: &[AcceptedOperation]) -> u64 {
         let mut state = self.state.lock();
-        for accepted in group {
-            match &accepted.operation {
+        for request in group {
+            match &request.operation {
                 Operation::Append(entries) => {
                     if let Some(last) = entries.last() {
                         state.cache.record_appended(last.index.saturating_add(1));
                     }
                 }
                 Operation::Truncate { .. } => state.cache.record_truncated(),
-                Operation::Purge(upto) => state.cache.record_purged(upto.position),
+                Operation::Purge(purge_point) => state.cache.record_purged(purge_point.position),
                 Operation::SaveMeta(..) | Operation::LazyMeta(..) | Operation::SetRepaired => {}
             }
         }
@@ -201,10 +201,10 @@ impl SharedQueue {
         let mut state = self.state.lock();
         state.phase = Phase::Stopped(reason.to_owned());
         state.queued_bytes = 0;
-        let queued = state.queue.drain(..).collect();
+        let queued_requests = state.queue.drain(..).collect();
         drop(state);
         self.space_signal.notify_all();
-        queued
+        queued_requests
     }
 
     pub(super) fn close(&self) {
@@ -281,9 +281,9 @@ impl State {
                 self.metas.insert((*key).to_owned(), value.clone());
             }
             Operation::Truncate { end } => return Ok(self.cache.truncate(*end)),
-            Operation::Purge(upto) => {
-                self.cache.check_purge(upto.position)?;
-                return Ok(self.cache.purge(upto).unwrap_or_default());
+            Operation::Purge(purge_point) => {
+                self.cache.check_purge(purge_point.position)?;
+                return Ok(self.cache.purge(purge_point).unwrap_or_default());
             }
             Operation::SetRepaired => {}
         }
@@ -294,10 +294,10 @@ impl State {
         let mut group = Vec::new();
         let mut bytes = 0_usize;
         while bytes < GROUP_BYTES
-            && let Some(accepted) = self.queue.pop_front()
+            && let Some(request) = self.queue.pop_front()
         {
-            bytes = bytes.saturating_add(accepted.operation.bytes());
-            group.push(accepted);
+            bytes = bytes.saturating_add(request.operation.bytes());
+            group.push(request);
         }
         self.queued_bytes = self.queued_bytes.saturating_sub(bytes);
         group

@@ -162,8 +162,8 @@ impl WalReader {
             },
             _ => return,
         };
-        let needed = WriteHeader::BYTES.saturating_sub(header.len());
-        header.extend(payload.iter().take(needed));
+        let missing_bytes = WriteHeader::BYTES.saturating_sub(header.len());
+        header.extend(payload.iter().take(missing_bytes));
         let is_complete = kind == WHOLE || kind == LAST;
         if is_complete || header.len() == WriteHeader::BYTES {
             self.check_write(&header, is_complete);
@@ -234,17 +234,18 @@ impl WriteHeader {
 /// The type and the payload of the record at the start of `bytes`, if its checksum is right.
 fn parse_record(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let (check, rest) = bytes.split_first_chunk::<4>()?;
-    let (length, covered) = rest.split_first_chunk::<2>()?;
-    let kind = *covered.first()?;
+    let (length, checksummed_bytes) = rest.split_first_chunk::<2>()?;
+    let kind = *checksummed_bytes.first()?;
     if !RECORD_TYPES.contains(&kind) {
         return None;
     }
     let end = usize::from(u16::from_le_bytes(*length)).checked_add(1)?;
-    let covered = covered.get(..end)?;
-    let masked = crc32c::crc32c(covered)
+    let checksummed_bytes = checksummed_bytes.get(..end)?;
+    let masked = crc32c::crc32c(checksummed_bytes)
         .rotate_right(15)
         .wrapping_add(CRC_MASK);
-    (u32::from_le_bytes(*check) == masked).then(|| (kind, covered.get(1..).unwrap_or_default()))
+    (u32::from_le_bytes(*check) == masked)
+        .then(|| (kind, checksummed_bytes.get(1..).unwrap_or_default()))
 }
 
 #[cfg(test)]
@@ -354,20 +355,28 @@ mod tests {
     fn a_write_in_parts_counts_from_its_first_part_on() {
         let first = payload(3, Some(2));
         let second = payload(4, Some(2));
-        let begun = record(FIRST, &first[..20]);
+        let first_fragment = record(FIRST, &first[..20]);
         let middle = record(MIDDLE, &first[20..50]);
         let last = record(LAST, &first[50..]);
         let parts = [
             write(1, 0),
             write(2, 1),
-            begun.clone(),
+            first_fragment.clone(),
             middle.clone(),
             last.clone(),
         ];
         let whole = [parts.concat(), record(WHOLE, &second)].concat();
         assert_eq!(condition(&[whole]), WalCondition::Intact);
         // The write never ended, but its beginning still says what had been flushed.
-        let torn = [write(1, 0), vec![0; 512], begun, middle, vec![0; 512], last].concat();
+        let torn = [
+            write(1, 0),
+            vec![0; 512],
+            first_fragment,
+            middle,
+            vec![0; 512],
+            last,
+        ]
+        .concat();
         assert_eq!(condition(&[torn]), WalCondition::Lost(2));
     }
 

@@ -136,8 +136,8 @@ impl Writer {
         // observers are told only after this point.
         let old_end = self.shared.flushed_end();
         let flushed_end = self.shared.record_written(&group);
-        for accepted in group {
-            (accepted.done)(Ok(()));
+        for request in group {
+            (request.done)(Ok(()));
         }
         if flushed_end != old_end {
             self.observer.on_flushed(flushed_end);
@@ -162,15 +162,15 @@ impl Writer {
         // torn.
         batch.put_log_data(self.watermark.to_bytes());
         let mut entries = 0_usize;
-        let mut synced = false;
+        let mut needs_sync = false;
         let mut is_repaired = false;
-        for accepted in group {
-            let removed = &accepted.removed;
-            synced |= !matches!(accepted.operation, Operation::LazyMeta(..));
-            match &accepted.operation {
-                Operation::Append(added) => {
-                    entries = entries.saturating_add(added.len());
-                    for entry in added {
+        for request in group {
+            let removed = &request.removed;
+            needs_sync |= !matches!(request.operation, Operation::LazyMeta(..));
+            match &request.operation {
+                Operation::Append(new_entries) => {
+                    entries = entries.saturating_add(new_entries.len());
+                    for entry in new_entries {
                         self.disk.add_entry(&mut batch, entry, &mut self.scratch)?;
                     }
                 }
@@ -178,9 +178,9 @@ impl Writer {
                     self.disk.add_meta(&mut batch, key, value)?;
                 }
                 Operation::Truncate { .. } => self.disk.add_removal(&mut batch, removed.clone())?,
-                Operation::Purge(upto) if !removed.is_empty() => {
+                Operation::Purge(purge_point) if !removed.is_empty() => {
                     self.disk.add_removal(&mut batch, removed.clone())?;
-                    self.disk.add_purged(&mut batch, upto)?;
+                    self.disk.add_purged(&mut batch, purge_point)?;
                 }
                 Operation::Purge(_) => {}
                 Operation::SetRepaired => is_repaired = true,
@@ -188,35 +188,35 @@ impl Writer {
         }
         let bytes = batch.size_in_bytes();
         let start = Instant::now();
-        (self.write_step.0)(&self.disk, batch, synced).map_err(|error| {
+        (self.write_step.0)(&self.disk, batch, needs_sync).map_err(|error| {
             Error::disk(format!("write `{}`", self.disk.path().display()), error)
         })?;
         let write_duration = start.elapsed();
-        self.after_write(group, synced, is_repaired)?;
+        self.after_write(group, needs_sync, is_repaired)?;
         Ok(GroupCommit {
             operations: group.len(),
             entries,
             bytes,
             write_duration,
-            synced,
+            synced: needs_sync,
         })
     }
 
     fn after_write(
         &mut self,
         group: &[AcceptedOperation],
-        synced: bool,
+        needs_sync: bool,
         is_repaired: bool,
     ) -> Result<(), Error> {
-        for accepted in group {
-            if let Operation::Purge(upto) = &accepted.operation
-                && !accepted.removed.is_empty()
+        for request in group {
+            if let Operation::Purge(purge_point) = &request.operation
+                && !request.removed.is_empty()
             {
-                self.purged = Some(upto.position);
-                self.disk.delete_purged_files(accepted.removed.clone());
+                self.purged = Some(purge_point.position);
+                self.disk.delete_purged_files(request.removed.clone());
             }
         }
-        if synced {
+        if needs_sync {
             self.watermark.flushed = self.disk.sequence();
             self.is_mark_stale = true;
         }
@@ -236,7 +236,11 @@ impl Writer {
         let Some(end) = truncations.map(|it| it.removed.start).min() else {
             return Ok(());
         };
-        if self.mark.position.is_some_and(|marked| marked.index >= end) {
+        if self
+            .mark
+            .position
+            .is_some_and(|mark_position| mark_position.index >= end)
+        {
             self.mark.position = self.position_before(end)?;
             self.mark.save(&self.log_mark_file)?;
         }
@@ -276,16 +280,16 @@ impl Writer {
     /// report as written what is not. Every operation from here on fails.
     fn stop(&self, error: Error, group: Vec<AcceptedOperation>) {
         let reason = error_chain(&error);
-        let queued = self.shared.stop(&reason);
+        let queued_requests = self.shared.stop(&reason);
         // The observer is told first, so that a caller whose operation failed finds the stop
         // already reported.
         self.observer.on_stopped(&reason);
         let mut first_error = Some(error);
-        for accepted in group.into_iter().chain(queued) {
+        for request in group.into_iter().chain(queued_requests) {
             let error = first_error
                 .take()
                 .unwrap_or_else(|| Error::stopped(&reason));
-            (accepted.done)(Err(error));
+            (request.done)(Err(error));
         }
     }
 }
@@ -295,10 +299,10 @@ impl Drop for Writer {
     fn drop(&mut self) {
         if std::thread::panicking() {
             let reason = "its thread panicked";
-            let queued = self.shared.stop(reason);
+            let queued_requests = self.shared.stop(reason);
             self.observer.on_stopped(reason);
-            for accepted in queued {
-                (accepted.done)(Err(Error::stopped(reason)));
+            for request in queued_requests {
+                (request.done)(Err(Error::stopped(reason)));
             }
         }
     }

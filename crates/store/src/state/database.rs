@@ -229,19 +229,19 @@ impl StateDb {
         Checkpoint::new(&self.database)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
             .map_err(|error| self.error_for("checkpoint", error))?;
-        let mut listed = Vec::new();
+        let mut listed_files = Vec::new();
         for file in files::list(path)? {
             let bytes = fs::metadata(&file)
                 .map_err(|error| Error::file("measure", &file, error))?
                 .len();
             if let Some(name) = file.file_name().and_then(|name| name.to_str()) {
-                listed.push(CopiedFile {
+                listed_files.push(CopiedFile {
                     name: name.to_owned(),
                     bytes,
                 });
             }
         }
-        Ok(listed)
+        Ok(listed_files)
     }
 
     pub(super) fn delete_when_released(&self) {

@@ -388,10 +388,10 @@ fn a_state_set_aside_is_kept_as_it_was_and_an_empty_one_takes_its_place() {
     open(&folder).unwrap_err();
     let directory = DataDir::lock(folder.path()).unwrap();
     let before = files::list(&folder.path().join("state/00000001")).unwrap();
-    let aside = directory.set_state_aside().unwrap();
-    let after = files::list(&aside.join("state/00000001")).unwrap();
+    let old_state_path = directory.set_state_aside().unwrap();
+    let after = files::list(&old_state_path.join("state/00000001")).unwrap();
     assert_eq!(before.len(), after.len());
-    assert!(aside.join("CURRENT_STATE").is_file());
+    assert!(old_state_path.join("CURRENT_STATE").is_file());
     assert_eq!(directory.set_aside_count().unwrap(), 1);
     let store = StateStore::open(&directory, TABLES).unwrap();
     assert!(store.current().is_empty().unwrap());

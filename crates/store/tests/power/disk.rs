@@ -62,10 +62,10 @@ impl Change {
     fn torn(&self) -> Change {
         match self {
             Change::Write(offset, data) => {
-                let kept = (data.len() / 2)
+                let surviving_bytes = (data.len() / 2)
                     .next_multiple_of(SECTOR)
                     .min(data.len() - 1);
-                Change::Write(*offset, data[..kept].to_vec())
+                Change::Write(*offset, data[..surviving_bytes].to_vec())
             }
             Change::Cut(length) => Change::Cut(*length),
         }
@@ -133,9 +133,9 @@ impl Disk {
             return;
         }
         // It is a directory, whose current names become durable.
-        let within = |name: &Path| name.parent() == Some(path);
-        self.durable_names.retain(|name, _| !within(name));
-        let current_names = self.names.iter().filter(|(name, _)| within(name));
+        let is_inside = |name: &Path| name.parent() == Some(path);
+        self.durable_names.retain(|name, _| !is_inside(name));
+        let current_names = self.names.iter().filter(|(name, _)| is_inside(name));
         self.durable_names
             .extend(current_names.map(|(name, file)| (name.clone(), *file)));
     }

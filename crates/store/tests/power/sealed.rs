@@ -31,13 +31,14 @@ fn write_states(folder: &Path) {
 
 /// What is wrong with the file on this image, if anything.
 fn flaw(image: &Path, acked: u64) -> Option<String> {
-    let kept = match DurableFile::new(image.join("state")).read_checksummed() {
-        Ok(kept) => kept,
+    let surviving_state = match DurableFile::new(image.join("state")).read_checksummed() {
+        Ok(surviving_state) => surviving_state,
         Err(error) => return Some(format!("damaged: {error}")),
     };
-    let newer = (acked.max(1)..=STATES).any(|state| kept == Some(text(state)));
-    let nothing_yet = acked == 0 && kept.is_none();
-    (!newer && !nothing_yet).then(|| format!("{acked} was acknowledged, there is {kept:?}"))
+    let newer = (acked.max(1)..=STATES).any(|state| surviving_state == Some(text(state)));
+    let nothing_yet = acked == 0 && surviving_state.is_none();
+    (!newer && !nothing_yet)
+        .then(|| format!("{acked} was acknowledged, there is {surviving_state:?}"))
 }
 
 #[test]

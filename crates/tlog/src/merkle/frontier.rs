@@ -45,12 +45,12 @@ impl Frontier {
         };
         // A log never reaches 2^64 leaves: it must end at `TreeSize::MAX_STATED`.
         self.size = self.size.saturating_add(1);
-        let mut completed = Vec::new();
+        let mut completed_nodes = Vec::new();
         for peak in &mut self.peaks {
-            completed.push(node);
+            completed_nodes.push(node);
             let Some(left) = peak.take() else {
                 *peak = Some(node.hash);
-                return completed;
+                return completed_nodes;
             };
             node = Node {
                 level: node.level.saturating_add(1),
@@ -58,9 +58,9 @@ impl Frontier {
                 hash: node_hash(&left, &node.hash),
             };
         }
-        completed.push(node);
+        completed_nodes.push(node);
         self.peaks.push(Some(node.hash));
-        completed
+        completed_nodes
     }
 
     pub fn root(&self) -> Hash {

@@ -179,7 +179,7 @@ mod tests {
     fn a_leaf_is_not_a_node_of_the_same_bytes() {
         let left = sha256(b"left");
         let right = sha256(b"right");
-        let both = [left.as_bytes().as_slice(), right.as_bytes()].concat();
-        assert_ne!(leaf_hash(&both).as_hash(), &node_hash(&left, &right));
+        let children = [left.as_bytes().as_slice(), right.as_bytes()].concat();
+        assert_ne!(leaf_hash(&children).as_hash(), &node_hash(&left, &right));
     }
 }

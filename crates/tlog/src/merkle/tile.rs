@@ -99,8 +99,8 @@ impl Tile {
     /// The hashes in the tile's bytes. `None` unless there are exactly `width` of them.
     pub fn decode(&self, bytes: &[u8]) -> Option<Vec<Hash>> {
         let (hashes, rest) = bytes.as_chunks::<32>();
-        let exact = rest.is_empty() && hashes.len() == usize::from(self.width);
-        exact.then(|| hashes.iter().copied().map(Hash::from_bytes).collect())
+        let is_exact = rest.is_empty() && hashes.len() == usize::from(self.width);
+        is_exact.then(|| hashes.iter().copied().map(Hash::from_bytes).collect())
     }
 }
 
@@ -168,8 +168,8 @@ fn node_count_at(level: u8, size: TreeSize) -> u64 {
 /// Splits `count` items into pieces of 256. The last piece has the rest.
 fn split_into_tiles(count: u64) -> impl Iterator<Item = (u64, u16)> {
     let full = count >> TILE_HEIGHT;
-    let rest = u16::try_from(count & u64::from(TILE_WIDTH).saturating_sub(1)).unwrap_or(0);
-    let last = (rest > 0).then_some((full, rest));
+    let remainder = u16::try_from(count & u64::from(TILE_WIDTH).saturating_sub(1)).unwrap_or(0);
+    let last = (remainder > 0).then_some((full, remainder));
     (0..full).map(|index| (index, TILE_WIDTH)).chain(last)
 }
 

@@ -73,12 +73,15 @@ impl VerifierKey {
     /// Reads a key from trusted storage. [`VerifierKey::parse`] must have checked it before it was stored.
     /// The check is skipped here, because it costs more than verifying a signature.
     pub fn parse_unchecked(text: &str) -> Result<Self, KeyError> {
-        let (name, stated, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
+        let (name, stated_id, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
-        let computed = key.id;
-        if computed != stated {
-            return Err(KeyError::WrongId { computed, stated });
+        let computed_id = key.id;
+        if computed_id != stated_id {
+            return Err(KeyError::WrongId {
+                computed: computed_id,
+                stated: stated_id,
+            });
         }
         Ok(key)
     }
@@ -254,9 +257,9 @@ pub enum KeyError {
 
 /// The base64 part of a key: type byte, then 32 bytes.
 pub(crate) fn encode_key_bytes(algorithm: Algorithm, bytes: &[u8; 32]) -> String {
-    let mut tagged = Vec::from([algorithm.byte()]);
-    tagged.extend_from_slice(bytes);
-    b64::encode(tagged)
+    let mut tagged_bytes = Vec::from([algorithm.byte()]);
+    tagged_bytes.extend_from_slice(bytes);
+    b64::encode(tagged_bytes)
 }
 
 /// The name, the key id and the decoded bytes of `<name>+<key id>+<base64>`.

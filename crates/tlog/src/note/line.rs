@@ -41,9 +41,9 @@ impl SignatureLine {
         let (name, bytes) = rest
             .split_once(' ')
             .ok_or("a signature line has a name and bytes")?;
-        let allowed =
+        let is_allowed =
             |character: char| !character.is_whitespace() && character >= ' ' && character != '+';
-        if name.is_empty() || !name.chars().all(allowed) {
+        if name.is_empty() || !name.chars().all(is_allowed) {
             return Err("a signature line's name is malformed");
         }
         let bytes = b64::decode(bytes).ok_or("a signature is canonical base64")?;

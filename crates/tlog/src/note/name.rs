@@ -15,8 +15,8 @@ impl KeyName {
     pub const MAX_LEN: usize = 128;
 
     pub fn parse(text: &str) -> Result<Self, BadName> {
-        let allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'+';
-        let is_valid = (1..=Self::MAX_LEN).contains(&text.len()) && text.bytes().all(allowed);
+        let is_allowed = |byte: u8| byte.is_ascii_graphic() && byte != b'+';
+        let is_valid = (1..=Self::MAX_LEN).contains(&text.len()) && text.bytes().all(is_allowed);
         if is_valid {
             Ok(Self(text.into()))
         } else {
@@ -47,9 +47,9 @@ impl Origin {
     /// Reads an election's own origin: at most 64 of `a-z 0-9 . / -`. It must not begin like another kind of
     /// signed message, so that a signature of one kind is never valid for another.
     pub fn parse_election(text: &str) -> Result<Self, BadName> {
-        let allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'/' | b'-');
+        let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'/' | b'-');
         let is_valid = text.len() <= Self::MAX_ELECTION_LEN
-            && text.bytes().all(allowed)
+            && text.bytes().all(is_allowed)
             && !text.starts_with("precinct-tally/")
             && text != "cosignature/v1";
         if is_valid {

@@ -46,7 +46,7 @@ impl SignedCheckpoint {
     pub fn parse(bytes: &[u8]) -> Result<Self, CheckpointError> {
         let parts = NoteParts::split(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
         let mut lines = Vec::<SignatureLine>::new();
-        let mut uncounted = Vec::new();
+        let mut uncounted_lines = Vec::new();
         for (position, line) in parts.lines().map_err(CheckpointError::Note)? {
             let signature = SignatureLine::parse_any(line)
                 .map_err(|what| CheckpointError::Note(malformed(position, what)))?;
@@ -54,7 +54,7 @@ impl SignedCheckpoint {
                 Some(signature) if !lines.iter().any(|other| other.same_key(&signature)) => {
                     lines.push(signature);
                 }
-                Some(_) | None => uncounted.push(UncountedLine {
+                Some(_) | None => uncounted_lines.push(UncountedLine {
                     position: lines.len(),
                     line: line.to_string(),
                 }),
@@ -63,7 +63,7 @@ impl SignedCheckpoint {
         Ok(Self {
             checkpoint: Checkpoint::parse_text(parts.text)?,
             lines,
-            uncounted,
+            uncounted: uncounted_lines,
         })
     }
 
@@ -106,8 +106,8 @@ impl SignedCheckpoint {
             let checkpoint = &self.checkpoint;
             self.lines
                 .sort_by(|a, b| sort_key(checkpoint, a).cmp(&sort_key(checkpoint, b)));
-            for uncounted in &mut self.uncounted {
-                uncounted.position = self.lines.len();
+            for uncounted_line in &mut self.uncounted {
+                uncounted_line.position = self.lines.len();
             }
         }
         self

@@ -151,12 +151,12 @@ fn split_at_blank_line(note: &str) -> Option<(&str, &str)> {
 
 /// Checks that the text is printable ASCII. It has no blank line, because it ends at the first one.
 fn check_text(text: &str) -> Result<(), NoteError> {
-    let allowed = |byte: u8| matches!(byte, b' '..=b'~' | b'\n');
+    let is_allowed = |byte: u8| matches!(byte, b' '..=b'~' | b'\n');
     // Without an early exit, this checks many bytes at a time.
-    if text.bytes().fold(true, |all, byte| all & allowed(byte)) {
+    if text.bytes().fold(true, |all, byte| all & is_allowed(byte)) {
         return Ok(());
     }
-    let before = text.bytes().take_while(|byte| allowed(*byte));
+    let before = text.bytes().take_while(|byte| is_allowed(*byte));
     let lines = before.filter(|byte| *byte == b'\n').count();
     Err(malformed(lines, "the text is printable ASCII"))
 }

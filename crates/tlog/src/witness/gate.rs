@@ -105,10 +105,10 @@ pub enum ClockStatus {
 pub fn consider(
     last: Option<&LastSigned>,
     request: &ProposedHead,
-    own: &OwnRoots,
+    own_roots: &OwnRoots,
     clocks: &Clocks,
 ) -> Decision {
-    let Some(own_root) = own.at_asked else {
+    let Some(own_root) = own_roots.at_asked else {
         return Decision::NotYet;
     };
     if own_root != request.root {
@@ -121,7 +121,7 @@ pub fn consider(
         let own_at_last = if request.size == last.size {
             Some(own_root)
         } else {
-            own.at_signed
+            own_roots.at_signed
         };
         match own_at_last {
             // A tree that has the larger size also has the smaller one, so its root can be shown
@@ -188,7 +188,7 @@ mod tests {
     struct Row {
         label: &'static str,
         last: Option<LastSigned>,
-        asked: (u64, &'static str),
+        proposed: (u64, &'static str),
         at_asked: Option<&'static str>,
         at_signed: Option<&'static str>,
         clocks: (u64, u64),
@@ -197,12 +197,12 @@ mod tests {
 
     fn check(rows: Vec<Row>) {
         for row in rows {
-            let (size, asked) = row.asked;
+            let (size, proposed) = row.proposed;
             let decision = consider(
                 row.last.as_ref(),
                 &ProposedHead {
                     size: TreeSize::new(size),
-                    root: root(asked),
+                    root: root(proposed),
                 },
                 &OwnRoots {
                     at_asked: row.at_asked.map(root),
@@ -237,7 +237,7 @@ mod tests {
             Row {
                 label: "nothing was signed before",
                 last: None,
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -246,7 +246,7 @@ mod tests {
             Row {
                 label: "the tree grew from what was signed",
                 last: Some(signed(3, "r3", NOW - 9)),
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: Some("r3"),
                 clocks: (NOW, NOW),
@@ -255,7 +255,7 @@ mod tests {
             Row {
                 label: "the same head again, later",
                 last: Some(signed(5, "r5", NOW - 9)),
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -264,7 +264,7 @@ mod tests {
             Row {
                 label: "the same head again in the same second",
                 last: Some(signed(5, "r5", NOW)),
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -279,7 +279,7 @@ mod tests {
             Row {
                 label: "the size asked for is not flushed",
                 last: None,
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: None,
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -288,7 +288,7 @@ mod tests {
             Row {
                 label: "the size signed last cannot be shown",
                 last: Some(signed(3, "r3", NOW)),
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -304,7 +304,7 @@ mod tests {
             Row {
                 label: "another root than the node's own",
                 last: None,
-                asked: (5, "x5"),
+                proposed: (5, "x5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -313,7 +313,7 @@ mod tests {
             Row {
                 label: "another root at a size below the last: the tree matters more than the size",
                 last: Some(last),
-                asked: (3, "x3"),
+                proposed: (3, "x3"),
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -322,7 +322,7 @@ mod tests {
             Row {
                 label: "a smaller tree than was signed",
                 last: Some(last),
-                asked: (3, "r3"),
+                proposed: (3, "r3"),
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -333,7 +333,7 @@ mod tests {
             Row {
                 label: "the own tree changed at the very size signed",
                 last: Some(last),
-                asked: (5, "x5"),
+                proposed: (5, "x5"),
                 at_asked: Some("x5"),
                 at_signed: None,
                 clocks: (NOW, NOW),
@@ -345,7 +345,7 @@ mod tests {
             Row {
                 label: "the own tree changed below the size asked for",
                 last: Some(last),
-                asked: (8, "x8"),
+                proposed: (8, "x8"),
                 at_asked: Some("x8"),
                 at_signed: Some("x5"),
                 clocks: (NOW, NOW),
@@ -365,7 +365,7 @@ mod tests {
             Row {
                 label: "a larger tree",
                 last: Some(signed(3, "r3", NOW)),
-                asked: (5, "r5"),
+                proposed: (5, "r5"),
                 at_asked: Some("r5"),
                 at_signed: Some("r3"),
                 clocks: (NOW - 30, NOW - 30),
@@ -377,7 +377,7 @@ mod tests {
             Row {
                 label: "the same tree",
                 last: Some(signed(3, "r3", NOW)),
-                asked: (3, "r3"),
+                proposed: (3, "r3"),
                 at_asked: Some("r3"),
                 at_signed: None,
                 clocks: (NOW - 30, NOW),
@@ -394,7 +394,7 @@ mod tests {
         let row = |own, decision| Row {
             label: "own clock against the median",
             last: Some(signed(3, "r3", NOW - 500)),
-            asked: (5, "r5"),
+            proposed: (5, "r5"),
             at_asked: Some("r5"),
             at_signed: Some("r3"),
             clocks: (own, NOW),
@@ -407,7 +407,7 @@ mod tests {
             Row {
                 label: "a wrong tree is told before a wrong clock",
                 last: None,
-                asked: (5, "x5"),
+                proposed: (5, "x5"),
                 at_asked: Some("r5"),
                 at_signed: None,
                 clocks: (NOW + 61, NOW),

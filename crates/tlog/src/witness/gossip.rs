@@ -59,7 +59,7 @@ impl Gossip {
         }
     }
 
-    /// Takes in a head that any of `nodes` signed, no matter which node passed it on. `own` is this
+    /// Takes in a head that any of `nodes` signed, no matter which node passed it on. `own_head` is this
     /// node's own head of that size, signed, if its tree reaches so far. `now` is time since any
     /// fixed instant.
     ///
@@ -68,7 +68,7 @@ impl Gossip {
     pub fn receive_head(
         &mut self,
         nodes: &[NodeKeys],
-        own: Option<&SignedCheckpoint>,
+        own_head: Option<&SignedCheckpoint>,
         head: &SignedCheckpoint,
         now: Duration,
     ) -> Option<HeadComparison> {
@@ -76,7 +76,7 @@ impl Gossip {
             .iter()
             .flat_map(|node| [node.log_key.clone(), node.cosigner.clone()])
             .collect();
-        let result = self.heads.receive(&keys, own, head)?;
+        let result = self.heads.receive(&keys, own_head, head)?;
         self.distrust_equivocators(nodes);
         if result.with_own_tree == Some(Comparison::Differs) {
             self.agreement.mark_contradicted();

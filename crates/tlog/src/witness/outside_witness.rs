@@ -157,10 +157,13 @@ impl Witness {
         if count_signers(&self.log_keys, signed)? == 0 {
             return Err(Decline::NoLogSignature);
         }
-        let have = count_signers(&self.cosigners, signed)?;
-        let need = self.quorum;
-        if have < need {
-            return Err(Decline::BelowQuorum { have, need });
+        let signer_count = count_signers(&self.cosigners, signed)?;
+        let quorum = self.quorum;
+        if signer_count < quorum {
+            return Err(Decline::BelowQuorum {
+                have: signer_count,
+                need: quorum,
+            });
         }
         Ok(())
     }

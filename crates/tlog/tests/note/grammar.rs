@@ -238,15 +238,19 @@ fn a_checkpoints_lines_are_the_logs_the_nodes_then_the_outsiders_and_each_key_on
     assert_eq!(signed.line_of(signer("log.example").verifier()), Some(&log));
     assert_eq!(signed.line_of(cosigner("log.example").verifier()), None);
 
-    let again = cosigner("log.example/n1").cosign(&checkpoint, UnixSeconds::new(6));
+    let second_cosignature = cosigner("log.example/n1").cosign(&checkpoint, UnixSeconds::new(6));
     assert_eq!(
-        signed.clone().with_line(again.clone()),
+        signed.clone().with_line(second_cosignature.clone()),
         signed,
         "the first line of a key stays"
     );
     // A verifier that has the key refuses a checkpoint with two lines of it. The first line is the one that
     // is read.
-    let repeated = [signed.to_bytes(), format!("{again}\n").into_bytes()].concat();
+    let repeated = [
+        signed.to_bytes(),
+        format!("{second_cosignature}\n").into_bytes(),
+    ]
+    .concat();
     let repeated = SignedCheckpoint::parse(&repeated).unwrap();
     assert_eq!(repeated.lines(), ordered);
     assert!(repeated.has_second_line_of(cosigner("log.example/n1").verifier()));

@@ -151,10 +151,10 @@ fn c2sps_examples_are_read_or_refused_for_what_we_are_stricter_in() {
 
     let text = |name: &str| file["files"][name][0].as_str().unwrap().as_bytes().to_vec();
     // A poem, with a letter beyond ASCII and a blank line within.
-    let poem = SignedNote::parse(&text("signed-note.md"));
+    let example_note = SignedNote::parse(&text("signed-note.md"));
     assert!(
-        matches!(poem, Err(NoteError::Malformed { line: 4, .. })),
-        "{poem:?}"
+        matches!(example_note, Err(NoteError::Malformed { line: 4, .. })),
+        "{example_note:?}"
     );
     for (name, lines) in [("tlog-checkpoint.md", 1), ("tlog-cosignature.md", 2)] {
         let signed = SignedCheckpoint::parse(&text(name)).unwrap();
@@ -218,11 +218,11 @@ fn the_designs_example_log_verifies_whole() {
         }
         // The order in which the lines are added does not matter.
         let mut lines = signed.lines().iter().rev().cloned();
-        let mut again = SignedCheckpoint::new(checkpoint.clone(), lines.next().unwrap());
+        let mut rebuilt = SignedCheckpoint::new(checkpoint.clone(), lines.next().unwrap());
         for line in lines {
-            again = again.with_line(line);
+            rebuilt = rebuilt.with_line(line);
         }
-        assert_eq!(&again, signed);
+        assert_eq!(&rebuilt, signed);
     }
     let witness = key(&fixture["witness_vkey"]);
     let line = new.line_of(&witness).unwrap();

@@ -195,13 +195,16 @@ fn a_secret_key_is_read_as_its_own_kind_only_and_never_shown() {
         matches!(renamed, SecretKeyError::WrongId { .. }),
         "{renamed:?}"
     );
-    for shown in [format!("{signer:?}"), format!("{cosigner:?}")] {
-        assert!(!shown.contains(&b64::encode(signer.seed())), "{shown}");
+    for debug_text in [format!("{signer:?}"), format!("{cosigner:?}")] {
         assert!(
-            !shown.contains(&Hash::from_bytes(signer.seed()).to_hex()),
-            "{shown}"
+            !debug_text.contains(&b64::encode(signer.seed())),
+            "{debug_text}"
         );
-        assert!(!shown.contains("PRIVATE"), "{shown}");
+        assert!(
+            !debug_text.contains(&Hash::from_bytes(signer.seed()).to_hex()),
+            "{debug_text}"
+        );
+        assert!(!debug_text.contains("PRIVATE"), "{debug_text}");
     }
 }
 

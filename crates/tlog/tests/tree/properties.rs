@@ -175,10 +175,10 @@ fn tampering() -> impl Strategy<Value = Tampering> {
 }
 
 /// The changed hashes. They are unchanged if this way of changing does not apply to them.
-fn tampered(hashes: &[Hash], way: Tampering, at: usize, bit: usize) -> Vec<Hash> {
+fn tampered(hashes: &[Hash], tampering: Tampering, at: usize, bit: usize) -> Vec<Hash> {
     let mut hashes = hashes.to_vec();
     let len = hashes.len();
-    match way {
+    match tampering {
         Tampering::FlipBit if len > 0 => hashes[at % len] = flipped(&hashes[at % len], bit),
         Tampering::Drop if len > 0 => drop(hashes.remove(at % len)),
         Tampering::Repeat if len > 0 => hashes.insert(at % len, hashes[at % len]),

@@ -91,11 +91,11 @@ fn two_heads_above_the_own_tree_name_who_signed_both() {
 #[test]
 fn the_heaviest_contradiction_is_told() {
     let mut heads = Heads::new(origin());
-    for known in [head(9, "y", &[3]), head(9, "y", &[1, 3])] {
-        heads.receive(&keys(), None, &known).unwrap();
+    for known_head in [head(9, "y", &[3]), head(9, "y", &[1, 3])] {
+        heads.receive(&keys(), None, &known_head).unwrap();
     }
-    let own = head(9, "y", &[3]);
-    let comparison = heads.receive(&keys(), Some(&own), &head(9, "x", &[1, 2]));
+    let own_head = head(9, "y", &[3]);
+    let comparison = heads.receive(&keys(), Some(&own_head), &head(9, "x", &[1, 2]));
     let comparison = comparison.unwrap();
     assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
     assert_eq!(
@@ -142,13 +142,13 @@ fn the_logs_own_key_accuses_nobody() {
 
     let checkpoint = head(9, "y", &[1]).checkpoint().clone();
     let line = log_key(0).sign(&checkpoint.text());
-    let alone = SignedCheckpoint::new(checkpoint, line);
+    let lone_head = SignedCheckpoint::new(checkpoint, line);
     let mut gossip = Gossip::new(2, origin());
     let now = Duration::from_secs(7);
-    let own = by_log("x", &[2]);
+    let own_head = by_log("x", &[2]);
     assert!(!gossip.is_contradicted());
     let comparison = gossip
-        .receive_head(&nodes, Some(&own), &alone, now)
+        .receive_head(&nodes, Some(&own_head), &lone_head, now)
         .unwrap();
     assert!(gossip.is_contradicted());
     assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
@@ -191,15 +191,17 @@ fn a_head_is_compared_once_the_own_tree_reaches_it() {
     let mut gossip = Gossip::new(3, origin());
     let nodes = nodes();
     let now = Duration::from_secs(7);
-    let far = head(9, "x", &[1, 2]);
-    gossip.receive_head(&nodes, None, &far, now).unwrap();
+    let distant_head = head(9, "x", &[1, 2]);
+    gossip
+        .receive_head(&nodes, None, &distant_head, now)
+        .unwrap();
     assert_eq!(gossip.comparable_heads(TreeSize::new(8)), []);
-    let due = gossip.comparable_heads(TreeSize::new(9));
-    assert_eq!(due, [far]);
+    let comparable = gossip.comparable_heads(TreeSize::new(9));
+    assert_eq!(comparable, [distant_head]);
     assert_eq!(gossip.majority_status(3, now), MajorityStatus::Sound);
-    let own = head(9, "y", &[3]);
+    let own_head = head(9, "y", &[3]);
     let comparison = gossip
-        .receive_head(&nodes, Some(&own), &due[0], now)
+        .receive_head(&nodes, Some(&own_head), &comparable[0], now)
         .unwrap();
     assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
     assert_eq!(gossip.comparable_heads(TreeSize::new(99)), []);
@@ -217,8 +219,8 @@ fn a_flood_drives_out_its_own_signers_heads_only() {
             .receive(&keys(), None, &head(size, "f", &[1]))
             .unwrap();
     }
-    let due = heads.comparable_at(TreeSize::new(5));
-    assert_eq!(due, [head(5, "x", &[2])]);
+    let comparable = heads.comparable_at(TreeSize::new(5));
+    assert_eq!(comparable, [head(5, "x", &[2])]);
     assert_eq!(
         heads.comparable_at(TreeSize::new(u64::MAX)).len(),
         MAX_HEADS_PER_SIGNER + 1

@@ -144,12 +144,18 @@ fn a_tree_that_grows_is_cosigned() {
 #[test]
 fn too_few_or_unknown_signers_are_refused() {
     let tree = Tree::new(9, 9);
-    let below = |have| Decline::BelowQuorum { have, need: 2 };
-    assert_eq!(declined(None, &tree.request(0, &[])), below(0));
-    assert_eq!(declined(None, &tree.request(0, &["n1"])), below(1));
+    let below_quorum = |have| Decline::BelowQuorum { have, need: 2 };
+    assert_eq!(declined(None, &tree.request(0, &[])), below_quorum(0));
+    assert_eq!(declined(None, &tree.request(0, &["n1"])), below_quorum(1));
     // A repeated key counts once, and nodes of another log do not count.
-    assert_eq!(declined(None, &tree.request(0, &["n1", "n1"])), below(1));
-    assert_eq!(declined(None, &tree.request(0, &["n1", "n4"])), below(1));
+    assert_eq!(
+        declined(None, &tree.request(0, &["n1", "n1"])),
+        below_quorum(1)
+    );
+    assert_eq!(
+        declined(None, &tree.request(0, &["n1", "n4"])),
+        below_quorum(1)
+    );
 
     let mut request = tree.request(0, &["n1", "n2"]);
     let checkpoint = request.checkpoint.checkpoint().clone();
@@ -190,8 +196,8 @@ fn another_log_is_unknown() {
 fn an_old_size_that_is_not_the_last_seen_is_told_the_last_seen() {
     let tree = Tree::new(9, 9);
     let nodes = ["n1", "n2"].as_slice();
-    let seen = TreeSize::new(5);
-    let conflict = Decline::WrongOldSize { seen };
+    let seen_size = TreeSize::new(5);
+    let conflict = Decline::WrongOldSize { seen: seen_size };
     for old in [0, 1, 4, 6, 9] {
         assert_eq!(
             declined(Some(&tree.last_seen_at(5)), &tree.request(old, nodes)),

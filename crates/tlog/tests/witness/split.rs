@@ -172,7 +172,7 @@ impl Node {
             size: checkpoint.size,
             root: checkpoint.root,
         };
-        let own = OwnRoots {
+        let own_roots = OwnRoots {
             at_asked: self.root(proposal.size),
             at_signed: self
                 .last
@@ -185,7 +185,7 @@ impl Node {
             median: seconds,
         };
         let last = self.last.as_ref().map(|(last, _)| last);
-        match consider(last, &proposal, &own, &clocks) {
+        match consider(last, &proposal, &own_roots, &clocks) {
             Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
                 let line = self.signers.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());
@@ -212,10 +212,15 @@ impl Node {
         };
         let line = self.signers.log.sign(&checkpoint.text());
         let published = self.published.get(&size);
-        let same = published.filter(|known| *known.checkpoint() == checkpoint);
-        let lines = same.map_or_default(SignedCheckpoint::lines);
-        let own = SignedCheckpoint::new(checkpoint, line);
-        Some(lines.iter().cloned().fold(own, SignedCheckpoint::with_line))
+        let same_head = published.filter(|known_head| *known_head.checkpoint() == checkpoint);
+        let lines = same_head.map_or_default(SignedCheckpoint::lines);
+        let own_head = SignedCheckpoint::new(checkpoint, line);
+        Some(
+            lines
+                .iter()
+                .cloned()
+                .fold(own_head, SignedCheckpoint::with_line),
+        )
     }
 
     /// Compares a head of another tree with this node's newest published one.
@@ -244,9 +249,9 @@ impl Node {
     }
 
     fn receive_heads(&mut self, from: u64, heads: Vec<SignedCheckpoint>, now: u64) {
-        let due = self.gossip.comparable_heads(size(self.leaf_count));
+        let comparable = self.gossip.comparable_heads(size(self.leaf_count));
         let at = Duration::from_millis(now);
-        for head in heads.into_iter().chain(due) {
+        for head in heads.into_iter().chain(comparable) {
             let own = self.own_head(head.checkpoint().size);
             let comparison =
                 self.gossip

@@ -52,37 +52,37 @@ impl Language {
 
 pub(crate) fn files_to_lint(shell: &Shell, language: Language) -> anyhow::Result<BTreeSet<String>> {
     let mut files = BTreeMap::new();
-    let listed = cmd!(
+    let git_listing = cmd!(
         shell,
         "git ls-files -z --cached --others --exclude-standard"
     )
     .read()?;
-    for name in listed.split('\0') {
+    for name in git_listing.split('\0') {
         let path = shell.current_dir().join(name);
         if path.is_file() && !path.is_symlink() && Language::of(&path) == Some(language) {
             files.insert(name.to_owned(), Lines::of(&shell.read_file(path)?));
         }
     }
-    let mut vanished = Vec::new();
+    let mut vanished_files = Vec::new();
     for name in shell.read_file(EXEMPT_LIST)?.lines() {
-        let is_gone = !name.starts_with('#') && !shell.path_exists(name);
+        let is_deleted = !name.starts_with('#') && !shell.path_exists(name);
         if let Some(lines) = files.get(name) {
             let original = read_original(shell, name)?;
             if lines.has_half_from(&original) {
                 files.remove(name);
             } else {
-                vanished.push(original);
+                vanished_files.push(original);
             }
-        } else if is_gone {
-            vanished.push(read_original(shell, name)?);
+        } else if is_deleted {
+            vanished_files.push(read_original(shell, name)?);
         }
     }
-    for original in vanished {
+    for original in vanished_files {
         // Both directions are compared, or a short new script could match a deleted one by its first lines alone.
         let is_moved =
             |lines: &Lines| lines.has_half_from(&original) && original.has_half_from(lines);
-        let moved = files.iter().filter(|(_, lines)| is_moved(lines));
-        let closest = moved.max_by_key(|(_, lines)| lines.count_shared(&original));
+        let moved_files = files.iter().filter(|(_, lines)| is_moved(lines));
+        let closest = moved_files.max_by_key(|(_, lines)| lines.count_shared(&original));
         if let Some(name) = closest.map(|(name, _)| name.clone()) {
             files.remove(&name);
         }
@@ -117,8 +117,8 @@ impl Lines {
     }
 
     fn count_shared(&self, other: &Self) -> usize {
-        let shared = |(line, count): (&String, &usize)| Some(*other.0.get(line)?.min(count));
-        self.0.iter().filter_map(shared).sum()
+        let shared_count = |(line, count): (&String, &usize)| Some(*other.0.get(line)?.min(count));
+        self.0.iter().filter_map(shared_count).sum()
     }
 
     fn has_half_from(&self, source: &Self) -> bool {

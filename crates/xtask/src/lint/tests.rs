@@ -46,8 +46,8 @@ impl Checkout {
     fn replace_lines(&self, path: &str, percent: usize) {
         let text = self.shell.read_file(path).unwrap();
         let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-        let kept = lines.len() * (100 - percent) / 100;
-        for (number, line) in lines.iter_mut().enumerate().skip(kept) {
+        let unchanged_count = lines.len() * (100 - percent) / 100;
+        for (number, line) in lines.iter_mut().enumerate().skip(unchanged_count) {
             *line = format!("echo {number}");
         }
         self.write(path, &lines.join("\n"));

@@ -43,7 +43,9 @@ struct FilterMatch {
 
 impl Test {
     pub(super) fn has_reason(&self, reason: &str) -> bool {
-        self.reasons.iter().any(|own| own == reason)
+        self.reasons
+            .iter()
+            .any(|known_reason| known_reason == reason)
     }
 }
 

@@ -127,7 +127,11 @@ impl<'r> Repository<'r> {
     fn files_of(&self, names: &[String]) -> anyhow::Result<Vec<String>> {
         let mut paths = Vec::new();
         for name in names {
-            if let Some((folder, _)) = self.crates.iter().find(|(_, own)| *own == name) {
+            if let Some((folder, _)) = self
+                .crates
+                .iter()
+                .find(|(_, crate_name)| *crate_name == name)
+            {
                 paths.push(folder.join("Cargo.toml").display().to_string());
                 continue;
             }
@@ -177,7 +181,7 @@ impl<'r> Repository<'r> {
             let language = Language::of(&file).filter(|_| file.is_file());
             if let Some(language) = language {
                 let linted = match linted.entry(language) {
-                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Occupied(entry) => entry.into_mut(),
                     Entry::Vacant(unknown) => {
                         unknown.insert(files::files_to_lint(self.shell, language)?)
                     }

@@ -51,13 +51,13 @@ impl ChosenTests {
             Mode::Only(Subject::Ops) => all.iter().filter(|it| it.has_reason(OPS_ONLY)).collect(),
             Mode::FirstTier | Mode::All | Mode::Nightly | Mode::Only(_) | Mode::Quick => Vec::new(),
         };
-        let wanted = all
+        let wanted_tests = all
             .iter()
             .filter(|it| it.matches_filter || added.contains(it));
-        let wanted: Vec<&Test> = wanted.collect();
-        let environment = Environment::probe(shell, mode, &wanted);
+        let wanted_tests: Vec<&Test> = wanted_tests.collect();
+        let environment = Environment::probe(shell, mode, &wanted_tests);
         let mut excluded = Vec::new();
-        for test in wanted {
+        for test in wanted_tests {
             if is_beyond_tier(mode, test) {
                 excluded.push(test);
             } else if let Some(reason) = environment.reason_to_skip(test)? {

@@ -44,23 +44,23 @@ impl Mode {
             (options.quick, Self::Quick),
         ];
         let flagged = flags.into_iter().find(|(is_set, _)| *is_set);
-        let named = options.only.map(Self::Only);
+        let named_mode = options.only.map(Self::Only);
         flagged
             .map(|(_, mode)| mode)
-            .or(named)
+            .or(named_mode)
             .unwrap_or(Self::FirstTier)
     }
 
     /// A filterset of nextest. `default()` is the filter of the [profile](Self::profile).
     pub(super) fn filter(self, changes: &Changes) -> String {
-        let own = match self {
+        let mode_filter = match self {
             Self::FirstTier | Self::Ci => Some("default()"),
             Self::All | Self::Nightly => Some("all()"),
             Self::Only(subject) => Some(subject.filter()),
             Self::Quick => None,
         };
         let changed = changes.filters.iter().map(String::as_str);
-        Vec::from_iter(own.into_iter().chain(changed)).join(" | ")
+        Vec::from_iter(mode_filter.into_iter().chain(changed)).join(" | ")
     }
 
     /// A profile of `.config/nextest.toml`.

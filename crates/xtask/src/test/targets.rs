@@ -127,8 +127,8 @@ mod tests {
     fn each_package_alone_gets_the_features_of_the_whole_workspace() {
         let all = packages("--workspace");
         for Package { name, .. } in Workspace::read(&shell()).unwrap().packages {
-            let alone = packages(&format!("--package={name}"));
-            let differing: Vec<_> = alone.difference(&all).collect();
+            let own_packages = packages(&format!("--package={name}"));
+            let differing: Vec<_> = own_packages.difference(&all).collect();
             assert!(
                 differing.is_empty(),
                 "`cargo test -p {name}` would compile these again: {differing:#?}\n\

@@ -192,17 +192,17 @@ fn an_unfinished_record_is_cut_off() {
     let checkpoints = Checkpoints::open(&path).unwrap();
     insert(&checkpoints, signed(3, &[1])).unwrap();
     checkpoints.write().unwrap();
-    let kept = std::fs::read(&path).unwrap();
+    let saved_bytes = std::fs::read(&path).unwrap();
     insert(&checkpoints, signed(4, &[1])).unwrap();
     drop(checkpoints);
-    let whole = std::fs::read(&path).unwrap();
-    for end in kept.len()..whole.len() {
-        std::fs::write(&path, &whole[..end]).unwrap();
+    let all_bytes = std::fs::read(&path).unwrap();
+    for end in saved_bytes.len()..all_bytes.len() {
+        std::fs::write(&path, &all_bytes[..end]).unwrap();
         let reopened = Checkpoints::open(&path).unwrap();
         assert_eq!(reopened.newest_size().get(), 3, "cut at {end}");
         insert(&reopened, signed(4, &[1])).unwrap();
         drop(reopened);
-        assert_eq!(std::fs::read(&path).unwrap(), whole);
+        assert_eq!(std::fs::read(&path).unwrap(), all_bytes);
     }
 }
 

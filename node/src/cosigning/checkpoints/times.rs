@@ -23,8 +23,8 @@ impl Checkpoints {
         let mut high = self.newest_size().get();
         while low < high {
             let middle = low.midpoint(high);
-            let cosigned = self.time_of(LeafIndex::new(middle));
-            if cosigned.is_some_and(|cosigned| cosigned < time) {
+            let cosigned_at = self.time_of(LeafIndex::new(middle));
+            if cosigned_at.is_some_and(|cosigned_at| cosigned_at < time) {
                 low = middle.saturating_add(1);
             } else {
                 high = middle;

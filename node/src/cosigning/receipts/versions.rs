@@ -83,12 +83,12 @@ fn search(
 /// Keeps the checkpoints with which a bundle proves that its versions are active. A node that joins later did not
 /// receive them when they were published. With them it can issue the same proofs when the other nodes are unreachable.
 pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, election: &Election) {
-    let is_in_force = |bundled: &&BundledManifest| {
-        let version = election.version_of(&bundled.note.text_hash());
+    let is_in_force = |bundled_manifest: &&BundledManifest| {
+        let version = election.version_of(&bundled_manifest.note.text_hash());
         version.is_some_and(|version| version.leaf().is_some())
     };
     let receipts = bundle.manifests.iter().filter(is_in_force);
-    let receipts = receipts.filter_map(|bundled| bundled.receipt.as_deref());
+    let receipts = receipts.filter_map(|bundled_manifest| bundled_manifest.receipt.as_deref());
     for receipt in receipts.filter_map(|bytes| UnverifiedReceipt::parse(bytes).ok()) {
         let signed = receipt.checkpoint().clone();
         if signed.checkpoint().origin != core.whoami.origin {

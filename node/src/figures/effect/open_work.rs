@@ -21,13 +21,13 @@ impl<T: Tables> WarningList<'_, T> {
     pub(super) fn check_open_work(&mut self) -> Result<(), Fault> {
         let night_state = self.before;
         let closes = matches!(self.leaf, Leaf::Close(_));
-        let certifies = certified_totals(self.leaf).is_some();
-        if certifies {
+        let is_certification = certified_totals(self.leaf).is_some();
+        if is_certification {
             self.check_certified_figures()?;
             self.check_contrary_records()?;
         }
-        if certifies || !night_state.closed && (closes || self.ends_embargo()) {
-            let risk = match (certifies, closes) {
+        if is_certification || !night_state.closed && (closes || self.ends_embargo()) {
+            let risk = match (is_certification, closes) {
                 (true, _) => "the certified results lack them",
                 (false, true) => {
                     "the night cannot be opened again, and their reports will be marked as late"
@@ -46,8 +46,8 @@ impl<T: Tables> WarningList<'_, T> {
         } else if self.ends_embargo() {
             self.add_review_warning(night_state.under_review);
         }
-        let early = self.effect.early.iter();
-        let names = early.map(|it| format!("{} ({})", it.name, it.unit));
+        let early_reports = self.effect.early.iter();
+        let names = early_reports.map(|it| format!("{} ({})", it.name, it.unit));
         let text = "these reports came before the election opened, and they count";
         self.add_counted_list(Code::EarlyReports, names.collect(), text);
         self.check_trials()
@@ -102,9 +102,10 @@ impl<T: Tables> WarningList<'_, T> {
         let mut papers = PaperStates::default();
         papers.update(&self.view())?;
         if let Some(paper) = papers.counts() {
-            let unchecked = paper.units.saturating_sub(paper.checked);
-            let text = format!("precincts that do not agree with their paper yet: {unchecked}");
-            self.add_count(Code::PaperUnchecked, unchecked, text);
+            let unchecked_count = paper.units.saturating_sub(paper.checked);
+            let text =
+                format!("precincts that do not agree with their paper yet: {unchecked_count}");
+            self.add_count(Code::PaperUnchecked, unchecked_count, text);
         } else {
             let text = "no paper sheet has been typed to check the reports";
             self.add(Code::NoPaper, text);
@@ -131,9 +132,9 @@ impl<T: Tables> WarningList<'_, T> {
 
     fn check_contrary_records(&mut self) -> Result<(), Fault> {
         let records = self.view().contrary_records()?.into_iter();
-        let unsettled = records.filter(|it| it.settled_by.is_none());
+        let open_disputes = records.filter(|it| it.settled_by.is_none());
         let names =
-            unsettled.map(|it| format!("{} ({}, entry {})", it.unit.name, it.kind, it.leaf));
+            open_disputes.map(|it| format!("{} ({}, entry {})", it.unit.name, it.kind, it.leaf));
         let text = "these signed records differ from the figures that count, and are not settled";
         self.add_counted_list(Code::ContraryRecords, names.collect(), text);
         Ok(())
@@ -143,8 +144,8 @@ impl<T: Tables> WarningList<'_, T> {
         let Some(roster) = self.view().shared_roster()? else {
             return Ok(());
         };
-        let late = self.view().late_units()?;
-        let units = late.iter().filter_map(|id| roster.unit(id));
+        let late_units = self.view().late_units()?;
+        let units = late_units.iter().filter_map(|id| roster.unit(id));
         let units = units.filter(|unit| !roster.is_test_line(unit));
         let names = units.map(|unit| unit.name.clone()).collect();
         let text = "the figures that count for these precincts came or were chosen after the night was closed, and may have changed the outcome";
@@ -160,8 +161,8 @@ impl<T: Tables> WarningList<'_, T> {
         };
         // The queue also has the reviews that people have asked for.
         let mut reviews = self.before.under_review;
-        let requested = items.iter().filter(|it| it.kind == ItemKind::Review);
-        for id in requested.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
+        let review_requests = items.iter().filter(|it| it.kind == ItemKind::Review);
+        for id in review_requests.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
             if let Standing::ReportedOnce | Standing::Confirmed = self.view().standing(&id)? {
                 reviews = reviews.saturating_add(1);
             }
@@ -188,9 +189,9 @@ impl<T: Tables> WarningList<'_, T> {
         let view = self.view();
         let roster = self.view().shared_roster()?;
         let open_units = view.open_units()?.into_iter();
-        let differing =
+        let differing_units =
             open_units.filter(|it| it.review_codes.contains(&FindingCode::RivalDiffers));
-        let ids = differing.map(|it| it.unit.id);
+        let ids = differing_units.map(|it| it.unit.id);
         let units = ids.chain(view.uncounted_units()?);
         let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));
         Ok(names.collect())
@@ -216,9 +217,13 @@ impl<T: Tables> WarningList<'_, T> {
     fn add_counted_list(&mut self, code: Code, mut names: Vec<String>, text: &str) {
         let number = names.len();
         names.truncate(MAX_NAMED);
-        let more = number.saturating_sub(MAX_NAMED);
-        let more = (more > 0).then(|| format!(" and {more} more"));
-        let text = format!("{text}: {}{}", names.join(", "), more.unwrap_or_default());
+        let remainder = number.saturating_sub(MAX_NAMED);
+        let remainder = (remainder > 0).then(|| format!(" and {remainder} more"));
+        let text = format!(
+            "{text}: {}{}",
+            names.join(", "),
+            remainder.unwrap_or_default()
+        );
         let entry = Warning {
             count: to_u64(number),
             names,

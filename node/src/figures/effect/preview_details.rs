@@ -33,8 +33,8 @@ impl PreviewDetails {
         };
         let old_sheet = before.unit(id)?.and_then(|it| it.worksheet);
         let keeps_figures = old_sheet == unit_view.worksheet;
-        let uncorrected = before.figures_before_corrections(id)?;
-        let mut old_cells = uncorrected.iter().flat_map(Worksheet::cells);
+        let original_figures = before.figures_before_corrections(id)?;
+        let mut old_cells = original_figures.iter().flat_map(Worksheet::cells);
         let undoes_correction = old_cells.any(|(cell, number)| {
             let has_old_number = |sheet: &Worksheet| sheet.get(cell) == Some(number);
             unit_view.worksheet.as_ref().is_some_and(has_old_number)
@@ -45,11 +45,11 @@ impl PreviewDetails {
         let errors = findings.filter(|it| it.severity() == Severity::Error);
         let open_after = after.open_records_of(&unit_view.unit)?;
         let open_before = before.open_records_of(&unit_view.unit)?.into_iter();
-        let (still_open, settled) =
+        let (still_open, newly_settled) =
             open_before.partition(|record| open_after.iter().any(|it| it.leaf == record.leaf));
         Ok(Self {
             undoes_correction,
-            settled_records: settled,
+            settled_records: newly_settled,
             still_open,
             stays_uncoded_call: unit_view
                 .source

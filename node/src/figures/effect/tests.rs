@@ -54,12 +54,12 @@ impl PreviewedNight {
 
     fn void_leaf(&mut self, unit: &UnitId) -> Leaf {
         let Gate { header, reason, .. } = self.gate(Scope::All);
-        let of = View::new(&self.state).head(unit).unwrap().unwrap().hash;
+        let head_hash = View::new(&self.state).head(unit).unwrap().unwrap().hash;
         let unit = unit.clone();
         Leaf::Void(Void {
             header,
             unit,
-            of,
+            of: head_hash,
             reason,
         })
     }
@@ -174,23 +174,23 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let mut night = PreviewedNight::all_reported();
     let (_, county) = night.precinct();
     let in_county = night.gate(Scope::County(county));
-    let everywhere = night.gate(Scope::All);
-    let signed_at = everywhere.header.time.get();
-    let undoes = |night: &PreviewedNight, leaf: Leaf, record_time: u64| {
+    let gate_for_all = night.gate(Scope::All);
+    let signed_at = gate_for_all.header.time.get();
+    let is_undo = |night: &PreviewedNight, leaf: Leaf, record_time: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(record_time));
         let undone = leaf_to_undo(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
-    assert!(undoes(&night, Leaf::Publish(in_county.clone()), signed_at));
-    assert!(!undoes(
+    assert!(is_undo(&night, Leaf::Publish(in_county.clone()), signed_at));
+    assert!(!is_undo(
         &night,
         Leaf::Publish(in_county.clone()),
         signed_at - 1
     ));
     night.publish(Scope::All);
-    assert!(undoes(&night, Leaf::Hold(everywhere), signed_at + 1));
-    assert!(!undoes(&night, Leaf::Hold(in_county), signed_at + 1));
+    assert!(is_undo(&night, Leaf::Hold(gate_for_all), signed_at + 1));
+    assert!(!is_undo(&night, Leaf::Hold(in_county), signed_at + 1));
 
     let Gate { header, reason, .. } = night.gate(Scope::All);
     let signed_at = header.time.get();
@@ -205,8 +205,8 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
         adopt: YesNo::Yes,
         reason,
     }));
-    assert!(undoes(&night, recanvass.clone(), signed_at + 1));
-    assert!(!undoes(&night, recanvass, signed_at));
+    assert!(is_undo(&night, recanvass.clone(), signed_at + 1));
+    assert!(!is_undo(&night, recanvass, signed_at));
 }
 
 #[test]
@@ -232,9 +232,9 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
             later
         })
     };
-    let undoes =
+    let find_undone_leaf =
         |night: &PreviewedNight| leaf_to_undo(&View::new(&night.state), &acceptance, &recorded_at);
-    assert_eq!(undoes(&night).unwrap(), None);
+    assert_eq!(find_undone_leaf(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
     let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {
@@ -246,7 +246,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     let command = Command::note(UnixMillis::new(2), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
     night.state.absorb(changes);
-    assert_eq!(undoes(&night).unwrap().unwrap().1, later);
+    assert_eq!(find_undone_leaf(&night).unwrap().unwrap().1, later);
 }
 
 #[test]
@@ -416,8 +416,8 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
     let mut night = PreviewedNight::all_reported();
     let (unit, county) = night.precinct();
     night.publish(Scope::Unit(unit.clone()));
-    let early = Leaf::Hold(night.gate(Scope::All));
-    let early = night.with_last_seen(early);
+    let early_hold = Leaf::Hold(night.gate(Scope::All));
+    let early_hold = night.with_last_seen(early_hold);
     night.publish(Scope::County(county.clone()));
 
     let hold = Leaf::Hold(night.gate(Scope::All));
@@ -431,7 +431,7 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
     assert_eq!(codes(&effect), ["hold_not_secret"]);
 
     // The first signer of this one has not seen the county's release.
-    let effect = night.effect_with(&early, true, false);
+    let effect = night.effect_with(&early_hold, true, false);
     assert_eq!(effect.acts.len(), 2);
     assert_eq!(codes(&effect), ["stays_public", "hold_not_secret"]);
 }
@@ -509,11 +509,11 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     let command = Command::note(UnixMillis::new(3), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
     night.state.absorb(changes);
-    let again = night.close_leaf(None);
-    let mut warnings = night.effect(&again).warnings.into_iter();
-    let late = warnings.find(|it| it.code == "late_reports").unwrap();
+    let second_close = night.close_leaf(None);
+    let mut warnings = night.effect(&second_close).warnings.into_iter();
+    let late_warning = warnings.find(|it| it.code == "late_reports").unwrap();
     let unit = night.fixture.night.roster.unit(&report.unit).unwrap();
-    assert_eq!(late.names, [unit.name.as_str()]);
+    assert_eq!(late_warning.names, [unit.name.as_str()]);
 }
 
 impl PreviewedNight {
@@ -545,13 +545,13 @@ impl PreviewedNight {
 
 #[test]
 fn taking_a_record_warns_only_if_it_has_the_same_figures() {
-    for (source, warns) in [(0, true), (1, false)] {
+    for (source, expects_warning) in [(0, true), (1, false)] {
         let mut night = PreviewedNight::all_reported();
         let take = night.record_rival_to_take(source);
         let effect = night.effect(&take);
         assert_eq!(
             codes(&effect).contains(&"takes_same_figures"),
-            warns,
+            expects_warning,
             "{effect:?}"
         );
     }
@@ -568,18 +568,21 @@ fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
         .unwrap()
         .unwrap();
     night.sign_and_apply(&take, Role::Reviewer);
-    let again = night.close_leaf(None);
-    let mut warnings = night.effect(&again).warnings.into_iter();
-    let late = warnings.find(|it| it.code == "late_reports").unwrap();
-    assert_eq!(late.names, [unit.unit.name]);
+    let second_close = night.close_leaf(None);
+    let mut warnings = night.effect(&second_close).warnings.into_iter();
+    let late_warning = warnings.find(|it| it.code == "late_reports").unwrap();
+    assert_eq!(late_warning.names, [unit.unit.name]);
 }
 
 #[test]
 fn desks_have_a_text_for_every_code() {
     let texts = include_str!("../../../../client/web/src/desk/act-warnings/en.ts");
-    let lacks =
+    let lacks_text =
         |code: &&proto::warning::Code| !texts.contains(&format!("\n    {}: ", code.as_str()));
-    let missing: Vec<_> = proto::warning::Code::ALL.iter().filter(lacks).collect();
+    let missing: Vec<_> = proto::warning::Code::ALL
+        .iter()
+        .filter(lacks_text)
+        .collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 

@@ -46,8 +46,8 @@ pub(super) fn compare<B: Tables, A: Tables>(
             })
         });
         let leads = [statewide].into_iter().chain(in_county);
-        let changed = leads.filter(|it| it.before != it.after);
-        effect.leads.extend(changed);
+        let changed_leads = leads.filter(|it| it.before != it.after);
+        effect.leads.extend(changed_leads);
         effect.summaries.push(summary::encode(after, new)?);
     }
     Ok(())
@@ -107,11 +107,11 @@ fn leader_change(
 ) -> LeadEffect {
     let [mut before, mut after]: [Vec<String>; 2] = summaries.map(|summary| {
         let ranking = ranking(summary);
-        let seated = ranking.iter().flat_map(|it| {
+        let claimant_names = ranking.iter().flat_map(|it| {
             let lines = it.seat_claimants().into_iter();
             lines.map(move |line| full_name(rules, summary, line) + seat_suffix(it, line))
         });
-        seated.collect()
+        claimant_names.collect()
     });
     let is_multi_seat = summaries
         .iter()
@@ -155,7 +155,7 @@ fn changed_totals(
 ) -> Vec<TotalEffect> {
     let decimals = rules.award().map_or(0, |_| DECIMALS);
     let [old, new] = [(old, delegates_of(before)), (new, delegates_of(after))];
-    let changed = rules.groups().iter().filter_map(|group| {
+    let changed_groups = rules.groups().iter().filter_map(|group| {
         let [(before, national_before), (after, national_after)] =
             [&old, &new].map(|(results, national)| {
                 let mut rows = results.statewide.iter();
@@ -172,7 +172,7 @@ fn changed_totals(
             national_after,
         })
     });
-    changed.collect()
+    changed_groups.collect()
 }
 
 /// The national delegates by the ids that groups have in reports.

@@ -119,9 +119,9 @@ impl<T: Tables> WarningList<'_, T> {
             self.add(Code::Embargoed, Refusal::Embargoed.to_string());
         } else if refusal == Some(&Refusal::PrivateData) {
             self.add(Code::PrivateData, Refusal::PrivateData.to_string());
-        } else if checks_overtaking && let Some(later) = self.overtaking_leaf()? {
+        } else if checks_overtaking && let Some(later_leaf) = self.overtaking_leaf()? {
             self.warnings
-                .push(self.later_leaf_warning(Code::Overtaken, later)?);
+                .push(self.later_leaf_warning(Code::Overtaken, later_leaf)?);
         } else if self.effect.totals_outdated {
             let text = "the results have changed since the totals in the log";
             self.add(Code::TotalsOutdated, text);
@@ -164,11 +164,11 @@ impl<T: Tables> WarningList<'_, T> {
     fn later_leaf_warning(&self, code: Code, index: LeafIndex) -> Result<Warning, Fault> {
         let view = self.view();
         let entry = view.leaf(index)?.unwrap_or_default();
-        let later = Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf);
-        let unit = later.as_ref().and_then(Leaf::unit).cloned();
+        let later_leaf = Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf);
+        let unit = later_leaf.as_ref().and_then(Leaf::unit).cloned();
         let roster = view.shared_roster()?;
         let names = Vec::from_iter(unit.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id))));
-        let event = match (&later, names.first()) {
+        let event = match (&later_leaf, names.first()) {
             (_, Some(name)) => format!("{name} got a new record"),
             (Some(Leaf::Publish(_)), _) => "these results were published".to_owned(),
             (Some(Leaf::Close(_)), _) => "the results were certified".to_owned(),
@@ -193,9 +193,9 @@ impl<T: Tables> WarningList<'_, T> {
 
     fn check_times(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        if let Some(later) = self.leaf_at_risk {
+        if let Some(later_leaf) = self.leaf_at_risk {
             self.warnings
-                .push(self.later_leaf_warning(Code::MayUndo, later)?);
+                .push(self.later_leaf_warning(Code::MayUndo, later_leaf)?);
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
         let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
@@ -222,11 +222,11 @@ impl<T: Tables> WarningList<'_, T> {
         }
         if matches!(self.leaf, Leaf::Publish(_))
             && !self.effect.recorded
-            && let Some(planned) = view.planned_release_time()?
-            && let Some(time) = Moment::of_local(&planned).map(Moment::unix_seconds)
+            && let Some(planned_time) = view.planned_release_time()?
+            && let Some(time) = Moment::of_local(&planned_time).map(Moment::unix_seconds)
             && self.node.now.get() < time
         {
-            let text = format!("the release is planned for {planned}");
+            let text = format!("the release is planned for {planned_time}");
             self.warnings.push(Warning {
                 time,
                 ..warning(Code::BeforePlannedTime, text)
@@ -361,11 +361,11 @@ impl<T: Tables> WarningList<'_, T> {
         let Some((unit, sheet)) = unit_view.and_then(|it| Some((it.unit, it.worksheet?))) else {
             return Ok(());
         };
-        let claimed = sheet.clone().with(cells);
+        let claimed_sheet = sheet.clone().with(cells);
         for contest in view.contests()? {
             if let Some(mut scenario) = contest.scenario()?
                 && let Some(current) = scenario.ranking()
-                && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed))?
+                && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed_sheet))?
                 && let Some(alternative) = scenario
                     .ranking()
                     .filter(|it| it.winners() != current.winners())
@@ -446,13 +446,13 @@ pub(super) fn warning(code: Code, text: impl Into<String>) -> Warning {
 /// Whether current totals differ from the published sums, which leave out the test line.
 fn has_test_votes<T: Tables>(view: &View<'_, T>, certified: &TotalsRef) -> Result<bool, Fault> {
     let entry = view.leaf(certified.index)?.unwrap_or_default();
-    let counted = view.results_for_readers(Basis::Reported)?;
-    let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (Leaf::parse_entry(&entry), counted)
+    let results = view.results_for_readers(Basis::Reported)?;
+    let (Ok((Leaf::Totals(totals), _)), Some(results)) = (Leaf::parse_entry(&entry), results)
     else {
         return Ok(false);
     };
     Ok(totals.rows.iter().any(|row| {
-        let mut rows = counted.statewide.iter();
+        let mut rows = results.statewide.iter();
         rows.any(|it| it.group == row.group && it.numbers != row.numbers)
     }))
 }

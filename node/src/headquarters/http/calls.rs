@@ -51,7 +51,7 @@ pub(crate) async fn call_status(
     let progress = calls.get(id.as_str());
     let read = work::read(&core, |hq| hq.messages());
     let messages = cache.messages.get_fresh(CALLS_MAX_AGE, read).await?;
-    let unread = messages.unread_by(id.as_str()).map(|it| MessageToChair {
+    let unread_messages = messages.unread_by(id.as_str()).map(|it| MessageToChair {
         number: it.number,
         note: it.note.clone(),
         enrolment: it.enrolment.clone(),
@@ -60,7 +60,7 @@ pub(crate) async fn call_status(
         origin: core.whoami.origin.to_string(),
         waits: progress.is_some(),
         progress: progress.cloned().unwrap_or_default(),
-        messages: unread.collect(),
+        messages: unread_messages.collect(),
         entered: operator_report.map(|(leaf, counts)| EnteredReport {
             leaf_hash: leaf.hash.to_hex(),
             counts,

@@ -33,7 +33,7 @@ pub(crate) async fn desk(
         Ok(()) => CallerKind::Volunteer,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => CallerKind::Outsider,
-        Err(outside) => return Err(outside.into()),
+        Err(refusal) => return Err(refusal.into()),
     };
     let mut response = desk_response(&core, session, caller_kind, None).await?;
     let age_ms = confirmed_ms_ago(&core);

@@ -99,7 +99,7 @@ async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Result<bool, Pro
     let Some(request) = request else {
         return Ok(false);
     };
-    let checking = core.read_low_priority(move |core, view| {
+    let signature_check = core.read_low_priority(move |core, view| {
         let [line] = request.signatures() else {
             return Ok(false);
         };
@@ -109,7 +109,7 @@ async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Result<bool, Pro
         Ok(keys.iter().any(is_signer)
             && view.read_access(&request, core.clock.seconds())? == Some(ReadAccess::Everything))
     });
-    Ok(checking.await?)
+    Ok(signature_check.await?)
 }
 
 impl From<ImageError> for Problem {

@@ -58,12 +58,12 @@ pub(crate) fn node_counts(core: &Core) -> NodeCounts {
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let responding = core
+    let responding_nodes = core
         .observations()
         .count_present(voters, status.ordinal, now);
     NodeCounts {
         nodes: voters.len(),
-        responding,
+        responding: responding_nodes,
         is_recording: core.has_leader(),
     }
 }

@@ -107,7 +107,7 @@ pub(crate) async fn list(State(core): State<Arc<Core>>, caller: DeskUser) -> Rep
     let lookup = core.read_tables(ReadPriority::High, |core, tables| {
         let scans = Headquarters::new(tables, core.now().get()).scans()?;
         let roster = View::new(tables).shared_roster()?;
-        let listed = scans.into_iter().map(|scan| {
+        let entries = scans.into_iter().map(|scan| {
             let id = UnitId::parse(&scan.unit).ok();
             let names = roster.as_ref().zip(id).and_then(|(roster, id)| {
                 let unit = roster.unit(&id)?;
@@ -117,7 +117,7 @@ pub(crate) async fn list(State(core): State<Arc<Core>>, caller: DeskUser) -> Rep
             ListedScan { scan, name, county }
         });
         Ok(ScanList {
-            scans: listed.collect(),
+            scans: entries.collect(),
         })
     });
     Ok(response::json(&lookup.await?))

@@ -21,13 +21,13 @@ use crate::http::{election, node_status, receipts, routes, submit, units};
 
 #[test]
 fn openapi_file_describes_the_routes() {
-    let compared = compare(|document, schemas| {
+    let comparison = compare(|document, schemas| {
         *document = document_without_schemas();
         schemas.extend(own_schemas());
         let used = used_schemas(document, schemas);
         schemas.retain(|name, _| used.contains(name));
     });
-    compared.unwrap();
+    comparison.unwrap();
 }
 
 #[test]

@@ -23,13 +23,14 @@ impl ClockOffset {
         Self::new(core.clock.seconds(), core.peer_clocks())
     }
 
-    fn new(own: UnixSeconds, mut clocks: Vec<UnixSeconds>) -> Self {
-        let high_median = cosigner::clocks(own, clocks.clone()).median;
+    fn new(own_time: UnixSeconds, mut clocks: Vec<UnixSeconds>) -> Self {
+        let high_median = cosigner::clocks(own_time, clocks.clone()).median;
         let middle = clocks.len() >> 1;
-        clocks.push(own);
+        clocks.push(own_time);
         clocks.sort_unstable();
-        let low_median = clocks.get(middle).copied().unwrap_or(own);
-        let lead = |other: UnixSeconds| i128::from(own.get()).saturating_sub(other.get().into());
+        let low_median = clocks.get(middle).copied().unwrap_or(own_time);
+        let lead =
+            |other: UnixSeconds| i128::from(own_time.get()).saturating_sub(other.get().into());
         Self {
             over_low_median: lead(low_median),
             over_high_median: lead(high_median),
@@ -58,8 +59,8 @@ impl ClockOffset {
         } else {
             return Verdict::Passed;
         };
-        let side = if lead > 0 { "ahead of" } else { "behind" };
-        let why = format!("{} s {side} {detail}", lead.unsigned_abs());
+        let direction = if lead > 0 { "ahead of" } else { "behind" };
+        let why = format!("{} s {direction} {detail}", lead.unsigned_abs());
         Verdict::Warning(Cause::ClockDiffers, why)
     }
 }

@@ -42,8 +42,8 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Verdict {
 /// Says in which directions the links to `peers` fail.
 fn describe_failures(links: &LinkMap, status: &ReplicaStatus, peers: &[u64]) -> String {
     let own_id = status.ordinal;
-    let names = |nodes: &[u64], fails: &dyn Fn(u64) -> bool| {
-        let failing = nodes.iter().filter(|node| fails(**node));
+    let names = |nodes: &[u64], is_failing: &dyn Fn(u64) -> bool| {
+        let failing = nodes.iter().filter(|node| is_failing(**node));
         let members = failing.filter_map(|node| status.members.nodes.get(node));
         let names: Vec<_> = members.map(|it| it.name.as_str()).collect();
         names.join(", ")

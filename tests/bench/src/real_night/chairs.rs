@@ -38,19 +38,19 @@ pub(super) async fn send_all(
     let chairs = notes.iter().enumerate().map(|(report, note)| {
         let mut fraction = [0; 4];
         random.fill(&mut fraction);
-        let due = length * u32::from_be_bytes(fraction) / u32::MAX;
+        let due_at = length * u32::from_be_bytes(fraction) / u32::MAX;
         async move {
-            sleep_until(start + due).await;
+            sleep_until(start + due_at).await;
             let clock = SystemClock::start();
             let schedule = RetrySchedule::default();
             let slow_nodes = SlowNodes::default();
             // Receipts are verified after the night, so that this takes no processor time from the nodes.
-            let sending = deliver(courier, &clock, &schedule, &slow_nodes, note, |_| Ok(()));
-            match sending.await {
+            let delivery = deliver(courier, &clock, &schedule, &slow_nodes, note, |_| Ok(()));
+            match delivery.await {
                 Delivery::Receipted(answer) => Ok(Exchange {
                     report_index: report,
-                    due,
-                    latency: start.elapsed().saturating_sub(due),
+                    due: due_at,
+                    latency: start.elapsed().saturating_sub(due_at),
                     node: answer.node,
                     attempts: answer.attempts,
                     receipt: answer.bytes,

@@ -27,7 +27,7 @@ impl Courier for EtcdCourier {
         &self,
         node: usize,
         note: &[u8],
-        patience: Duration,
+        wait_limit: Duration,
     ) -> Result<NodeAnswer, NodeFailure> {
         let channel = self.0.get(node).cloned();
         let channel =
@@ -37,7 +37,7 @@ impl Courier for EtcdCourier {
             key: hash.to_hex().into(),
             value: Bytes::copy_from_slice(note),
         };
-        let put = tokio::time::timeout(patience + GRACE, etcd_api::put(channel, request));
+        let put = tokio::time::timeout(wait_limit + GRACE, etcd_api::put(channel, request));
         let answer = put.await.map_err(|_elapsed| NodeFailure::TimedOut)?;
         answer.map_err(|status| NodeFailure::Unavailable(status.message().to_owned()))?;
         let index = LeafIndex::new(0);

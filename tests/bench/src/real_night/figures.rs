@@ -68,9 +68,10 @@ impl ClusterFigures {
     pub(super) fn new(exchanges: &[Exchange], kill: Kill, floor: Floor) -> anyhow::Result<Self> {
         let end = |exchange: &Exchange| exchange.due + exchange.latency;
         let medians_by_role = [true, false].map(|is_leader| {
-            let early = exchanges.iter().filter(|it| end(it) < kill.at);
-            let early = early.filter(|it| (it.node == kill.leader) == is_leader);
-            let [median] = quantiles(early.map(|it| it.latency), [0.5]);
+            let earlier_exchanges = exchanges.iter().filter(|it| end(it) < kill.at);
+            let earlier_exchanges =
+                earlier_exchanges.filter(|it| (it.node == kill.leader) == is_leader);
+            let [median] = quantiles(earlier_exchanges.map(|it| it.latency), [0.5]);
             median
         });
         let [_, follower] = medians_by_role;

@@ -42,9 +42,9 @@ impl Death {
 pub(super) fn network() -> anyhow::Result<Arc<Network>> {
     let network = Network::open(NODES, 1);
     let network = network.context("make network namespaces, which needs root and `ip`")?;
-    for one in 1..=NODES {
-        for other in one + 1..=NODES {
-            network.set_both(one, other, Link::slow(ROUND_TRIP / 2));
+    for ordinal in 1..=NODES {
+        for other in ordinal + 1..=NODES {
+            network.set_both(ordinal, other, Link::slow(ROUND_TRIP / 2));
         }
     }
     Ok(Arc::new(network))

@@ -223,19 +223,20 @@ fn table_of(runs: &[Run]) -> Table {
 }
 
 fn columns_of(runs: &[Run]) -> Vec<Column<'_>> {
-    let (compared, own): (Vec<&Run>, Vec<&Run>) = runs.iter().partition(|run| run.is_compared);
+    let (compared_runs, own_runs): (Vec<&Run>, Vec<&Run>) =
+        runs.iter().partition(|run| run.is_compared);
     let mut columns = Vec::new();
-    for &run in &own {
+    for &run in &own_runs {
         columns.push((format!("{} precincts", run.precincts), run, None));
     }
-    if let [small, .., large] = own[..] {
+    if let [small, .., large] = own_runs[..] {
         columns.push((
             format!("{} : {}", large.precincts, small.precincts),
             large,
             Some(small),
         ));
     }
-    for (run, other) in own.into_iter().zip(compared) {
+    for (run, other) in own_runs.into_iter().zip(compared_runs) {
         columns.push((format!("compared, {}", other.precincts), other, None));
         columns.push(("own : compared".to_owned(), run, Some(other)));
     }

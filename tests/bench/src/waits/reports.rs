@@ -55,9 +55,9 @@ pub(super) async fn send_all(folder: &Path, pages: &str) -> anyhow::Result<Durat
     let client = http_client()?;
     let address = format!("{pages}/v1/submissions");
     let started = Instant::now();
-    let sending = stream::iter(&notes).map(|note| send(&client, &address, note.bytes()));
-    let sending = sending.buffer_unordered(CHAIRS_AT_ONCE);
-    let receipts: Vec<String> = sending.try_collect().await?;
+    let sends = stream::iter(&notes).map(|note| send(&client, &address, note.bytes()));
+    let sends = sends.buffer_unordered(CHAIRS_AT_ONCE);
+    let receipts: Vec<String> = sends.try_collect().await?;
     let time = started.elapsed();
     fs::create_dir(folder.join("receipts"))?;
     for (receipt, number) in receipts.iter().zip(1_u32..) {

@@ -43,15 +43,15 @@ const DIFFERENCES: [&str; 3] = [
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
-    let released = released_node::newest_binary();
+    let released_binary = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let units = u64::try_from(2 * CHAIRS + SHEETS).unwrap();
     let mut stage = Stage::prepare(units, 3).unwrap();
-    stage.cluster.set_node_binary(released.clone());
+    stage.cluster.set_node_binary(released_binary.clone());
     let stage = stage.start().await.unwrap();
     let mut shift = Shift::begin(&stage).await;
     let ((), measurements) = under_load(&stage, CHAIRS, async |progress| {
-        for (ordinals, program) in [([1, 2, 3], &current), ([3, 2, 1], &released)] {
+        for (ordinals, program) in [([1, 2, 3], &current), ([3, 2, 1], &released_binary)] {
             for ordinal in ordinals {
                 replace_program(&stage, ordinal, program).await;
                 if ordinal != ordinals[2] {
@@ -128,11 +128,11 @@ impl<'a> Shift<'a> {
     /// Current nodes test the path of a report under either leader, and released ones change no exit code.
     async fn check_status(&self) {
         let cluster = &self.stage.cluster;
-        let passed = cluster.wait("a status without problems", STALL_LIMIT, async || {
+        let wait = cluster.wait("a status without problems", STALL_LIMIT, async || {
             let status = cluster.tally().arg_line("--json status").run_async().await;
             (status.code == 0).then_some(status)
         });
-        let status = passed.await.unwrap();
+        let status = wait.await.unwrap();
         for node in status.list("nodes") {
             let is_unchecked = status.list("not_checked").contains(&node["node"]);
             assert_eq!(node["path_works"] == true, !is_unchecked, "{status:?}");
@@ -145,8 +145,8 @@ impl<'a> Shift<'a> {
         let cluster = &self.stage.cluster;
         let controls = admin_controls(self.stage, &cluster.connections, 0);
         let transfer = async || controls.transfer_lead(&format!("n{ordinal}")).await.ok();
-        let waited = cluster.wait("the transfer of leadership", STALL_LIMIT, transfer);
-        waited.await.unwrap();
+        let wait = cluster.wait("the transfer of leadership", STALL_LIMIT, transfer);
+        wait.await.unwrap();
     }
 
     async fn sign_in(&mut self, card: usize) -> Person {
@@ -171,13 +171,13 @@ impl<'a> Shift<'a> {
     async fn take_call(&self, typist: &Person) -> (UnitId, ItemId) {
         self.stage.send_report(self.unit_index()).await.unwrap();
         let (unit, _) = self.stage.unit(self.unit_index()).unwrap();
-        let wish = ChairRequestKind::Call {
+        let request = ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         };
         let reply = self
             .headquarters
-            .send_chair_request(&self.stage.cluster, &unit, wish);
+            .send_chair_request(&self.stage.cluster, &unit, request);
         reply.await.unwrap();
         let call = typist.next_item(Queue::Calls).await.unwrap().item.unwrap();
         assert_eq!(call.unit, Some(unit.to_string()));
@@ -219,7 +219,7 @@ impl<'a> Shift<'a> {
     ) {
         let desk = typist.act(DeskAction::Listen { item }).await.unwrap();
         assert_eq!(desk.item.unwrap().typed.unwrap().cells, self.cells());
-        let listening = listener
+        let listen_item = listener
             .next_item(Queue::Calls)
             .await
             .unwrap()
@@ -232,13 +232,13 @@ impl<'a> Shift<'a> {
             note,
         };
         typist.act(read(item, Some(text.clone()))).await.unwrap();
-        let agreed = listener.act(read(listening.id, None)).await.unwrap();
-        assert_eq!(agreed.item.unwrap().to_sign, Some(text));
+        let reply = listener.act(read(listen_item.id, None)).await.unwrap();
+        assert_eq!(reply.item.unwrap().to_sign, Some(text));
         let sent = self.stage.client.send(note).await.unwrap();
         let leaf = sent.receipted().unwrap().receipt.leaf_hash().to_hex();
         let ending = Ending::Recorded { leaf };
-        let ended = typist.act(DeskAction::End { item, ending }).await.unwrap();
-        assert_eq!(ended.item, None);
+        let end_reply = typist.act(DeskAction::End { item, ending }).await.unwrap();
+        assert_eq!(end_reply.item, None);
         for person in [typist, listener] {
             person.act(DeskAction::SignOut).await.unwrap();
         }
@@ -255,8 +255,8 @@ impl<'a> Shift<'a> {
                 let sheets = u64::try_from(self.sheets).unwrap();
                 ((calls.waiting, calls.held, calls.ended) == (0, 0, sheets)).then_some(())
             };
-            let waited = cluster.wait("every finished call", STALL_LIMIT, has_all);
-            waited.await.unwrap();
+            let wait = cluster.wait("every finished call", STALL_LIMIT, has_all);
+            wait.await.unwrap();
             for name in DIFFERENCES {
                 let count = metric(self.stage, ordinal, name).await.unwrap();
                 assert_eq!(count, 0, "n{ordinal}: {name}");
@@ -273,10 +273,11 @@ impl<'a> Shift<'a> {
                 .await
                 .into_iter()
                 .collect::<Option<_>>()?;
-            let same = |one: &proto::v1::NodeStatus| one.side_digest == statuses[0].side_digest;
-            statuses.iter().all(same).then_some(())
+            let has_same_digest =
+                |status: &proto::v1::NodeStatus| status.side_digest == statuses[0].side_digest;
+            statuses.iter().all(has_same_digest).then_some(())
         };
-        let waited = cluster.wait("equal states", STALL_LIMIT, same_state);
-        waited.await.unwrap();
+        let wait = cluster.wait("equal states", STALL_LIMIT, same_state);
+        wait.await.unwrap();
     }
 }

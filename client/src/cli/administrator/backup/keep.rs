@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use admin::auditor::backup::{Keeper, encode_metrics};
+use admin::auditor::backup::{BackupKeeper, encode_metrics};
 use admin::auditor::log_monitor::LogMonitor;
 use admin::exposition::{Runs, metrics_route};
 use admin::health::Comparison;
@@ -47,7 +47,7 @@ pub(crate) struct KeepBackups {
 
 impl KeepBackups {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let mut keeper = Keeper::new(&self.to, self.copies)?;
+        let mut keeper = BackupKeeper::new(&self.to, self.copies)?;
         let stats = Runs::default();
         let (sender, is_lost) = watch::channel(false);
         if let Some(fingerprint) = trust::expected_fingerprint(&self.remote.trust)? {

@@ -56,27 +56,27 @@ impl RestoreBackup {
         file_io::expect_empty(&self.out)?;
         let fingerprint = trust::expected_fingerprint(&self.trust)?;
         let verify_file = |file: &Path| verify(output, file, fingerprint);
-        let (backup, passed_over) = if self.file.is_dir() {
+        let (backup, skipped_backups) = if self.file.is_dir() {
             verify_best(&self.file, fingerprint, verify_file)?
         } else {
             (verify_file(&self.file)?, Vec::new())
         };
-        for unusable in &passed_over {
+        for unusable in &skipped_backups {
             warn(&format!("passed over a backup: {unusable}"));
         }
         // The log may have figures under an embargo.
         if self.out.exists() {
             file_io::make_private_folder(&self.out)?;
         }
-        let summary = file_io::write_folder(&self.out, Access::Owner, |hidden| {
-            backup.unpack(hidden)?;
-            let copy = open_copy(&self.trust, Some(hidden))?;
+        let summary = file_io::write_folder(&self.out, Access::Owner, |staging_folder| {
+            backup.unpack(staging_folder)?;
+            let copy = open_copy(&self.trust, Some(staging_folder))?;
             self.evidence.summarize(&copy, output)
         })?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: BackupSummary::new(&backup.file, &backup.inventory),
-            passed_over,
+            passed_over: skipped_backups,
             summary,
         };
         output.result("tally.backup-restored/v1", &restored, || {

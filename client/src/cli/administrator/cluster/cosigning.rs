@@ -96,7 +96,9 @@ impl SigningNode {
             (Reach::UnreachableFrom(other), None) => {
                 ("does not respond: ", format!("{other} cannot reach it"))
             }
-            (Reach::NotAsked, None) => ("was not asked: ", "its address was not given".to_owned()),
+            (Reach::NotContacted, None) => {
+                ("was not asked: ", "its address was not given".to_owned())
+            }
         };
         let has_failed = matches!(contact.reach, Reach::Fails(_));
         let id = contact.id.filter(|_| !has_failed);

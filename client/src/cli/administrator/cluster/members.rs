@@ -83,9 +83,13 @@ impl OrderSession {
         })
     }
 
-    async fn print_result(&self, did: &str, nodes: &[String], phrase: &str) -> CliResult {
+    async fn print_result(&self, action: &str, nodes: &[String], phrase: &str) -> CliResult {
         let voters = &self.describe_voters().await;
-        let json = OrderJson { did, nodes, voters };
+        let json = OrderJson {
+            did: action,
+            nodes,
+            voters,
+        };
         self.output.result("tally.cluster-order/v1", &json, || {
             format!("{} {phrase}\n  {voters}", nodes.join(", "))
         })
@@ -212,11 +216,11 @@ impl NodeOrder {
             Order::Transfer => controls.transfer_lead(node).await.map(|()| None)?,
             Order::Drain(guard) => {
                 guard.check(&session, Loss::Stop, nodes).await?;
-                let obeyed = controls.drain(node).await?;
+                let response = controls.drain(node).await?;
                 if !guard.force {
                     undo_drain_if_unsafe(output, &controls, node).await?;
                 }
-                obeyed.unconfirmed_seconds
+                response.unconfirmed_seconds
             }
             Order::Resume => controls.resume(node).await?.unconfirmed_seconds,
             Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
@@ -301,13 +305,13 @@ impl ReplaceMember {
         let clock = SystemClock::start();
         let mut version = 0;
         let controls = session.controls()?;
-        let replacing = controls.replace(&replacement, &session.keys, |step| {
+        let replace_future = controls.replace(&replacement, &session.keys, |step| {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
             output.say(&describe_step(step, &replacement));
         });
-        let outcome = replacing.await;
+        let outcome = replace_future.await;
         outcome.map_err(|error| replacement_failure(error, &replacement, version))?;
         let old_node = replacement.old_node;
         let spare = replacement.spare;

@@ -89,7 +89,7 @@ impl RestartNodes {
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = session.controls()?;
-        let restarting = controls.restart(&plan, |step| match step {
+        let restart_future = controls.restart(&plan, |step| match step {
             RestartStep::Drained(node) => output.say(&format!("{node} is drained")),
             RestartStep::Restarted(node) => output.say(&format!(
                 "{node}: the command has ended; waiting until the node is healthy"
@@ -109,7 +109,7 @@ impl RestartNodes {
                 });
             }
         });
-        restarting.await?;
+        restart_future.await?;
         let took_ms = clock.monotonic().as_millis();
         let json = RestartedJson { nodes, took_ms };
         output.result("tally.cluster-restarted/v1", &json, || {

@@ -95,7 +95,7 @@ impl MemberRow {
         let mut members = health::members(view).iter();
         let member = members.find(|member| Some(member.name.as_str()) == contact.id);
         let (role, problem) = match contact.reach {
-            Reach::NotAsked => ("not asked", "was not asked"),
+            Reach::NotContacted => ("not asked", "was not asked"),
             Reach::Responds(_) | Reach::Fails(_) | Reach::UnreachableFrom(_) => {
                 ("silent", "does not respond")
             }
@@ -238,19 +238,23 @@ impl ClusterSummary {
 impl RuleLevel {
     /// Whether the previous release can be installed again. `None` without a leader.
     fn text(&self) -> Option<String> {
-        let RuleLevel { level, known, .. } = self;
-        if *known == 0 {
+        let RuleLevel {
+            level,
+            known: highest_level,
+            ..
+        } = self;
+        if *highest_level == 0 {
             return None;
         }
         Some(match self.way_back_seconds {
-            _ if level >= known => format!(
+            _ if level >= highest_level => format!(
                 "rule level {level}; a release that lacks this level cannot be installed again"
             ),
             Some(seconds) => format!(
-                "rule level {level}; level {known} starts in {seconds} s, and the previous release can be installed again until then"
+                "rule level {level}; level {highest_level} starts in {seconds} s, and the previous release can be installed again until then"
             ),
             None => format!(
-                "rule level {level}; level {known} starts once every node knows it and one build is frozen; the release \
+                "rule level {level}; level {highest_level} starts once every node knows it and one build is frozen; the release \
                  before can be installed again until then"
             ),
         })
@@ -335,12 +339,12 @@ mod tests {
         assert!(summary.is_healthy, "{:?}", summary.problems);
         assert_eq!(summary.members[1].behind, Some(1));
         assert_eq!(summary.members[3].status.role, "waiting");
-        let emptied = NodeStatus {
+        let emptied_node = NodeStatus {
             members: Vec::new(),
             ready: false,
             ..status(3, "uninitialized")
         };
-        nodes[2].1 = Ok(emptied);
+        nodes[2].1 = Ok(emptied_node);
         let summary = summary_of(nodes.clone());
         assert!(summary.text().contains("to be replaced"));
         let advice = "`tally cluster replace n3 --by SPARE`";

@@ -92,10 +92,10 @@ fn county_table(counties: &[CountyChairs]) -> Vec<String> {
     });
     let header = ["county", "chairs", "opened", "practised", "more needed"];
     let table = table(header, rows);
-    let more = lagging.len().saturating_sub(MAX_COUNTIES);
-    let more =
-        (more > 0).then(|| format!("and {more} more; --json and the supervisor's page list all"));
-    table.lines().map(str::to_owned).chain(more).collect()
+    let remainder = lagging.len().saturating_sub(MAX_COUNTIES);
+    let remainder = (remainder > 0)
+        .then(|| format!("and {remainder} more; --json and the supervisor's page list all"));
+    table.lines().map(str::to_owned).chain(remainder).collect()
 }
 
 fn verdict_line(list: &Readiness) -> String {

@@ -85,8 +85,8 @@ impl InstallNode {
     pub(super) fn run(self, output: Output) -> CliResult {
         let etc = EtcFolder::open(&self.root)?;
         etc.require_absent(self.id.as_str())?;
-        let opened = trust::open_bundle(&self.trust)?;
-        let election = &opened.election;
+        let verified_election = trust::open_bundle(&self.trust)?;
+        let election = &verified_election.election;
         let opens = election.latest().manifest().opens;
         let node = NodeSettings {
             id: &self.id,

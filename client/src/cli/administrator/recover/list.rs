@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use admin::recovery::{CopySummary, HandedIn, LogCopy};
+use admin::recovery::{CopySummary, LogCopy, SurvivingData};
 use clap::Args;
 
 use crate::cli::shared::{BundleFlags, CliResult, Output};
@@ -53,10 +53,10 @@ impl ListMissing {
 
 impl EvidenceFlags {
     pub(crate) fn summarize(&self, copy: &LogCopy, output: Output) -> CliResult<CopySummary> {
-        let handed_in = HandedIn {
+        let surviving_data = SurvivingData {
             receipts: self.receipts.clone(),
             logs: self.logs.clone(),
         };
-        copy.summarize(&handed_in, &self.witnesses, output)
+        copy.summarize(&surviving_data, &self.witnesses, output)
     }
 }

@@ -97,7 +97,8 @@ impl WriteManifest {
             let keys = self.passphrases.signers(output, &key_files)?;
             nodes.write(&self.out, &copy, &draft, &keys)?
         } else {
-            let write = |hidden: &Path| write_unsigned(hidden, manifest, &draft.policies);
+            let write =
+                |staging_folder: &Path| write_unsigned(staging_folder, manifest, &draft.policies);
             file_io::write_folder(&self.out, Access::Everyone, write)?;
             Vec::new()
         };

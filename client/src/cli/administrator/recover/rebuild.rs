@@ -30,8 +30,8 @@ pub(crate) struct RebuildLog {
 impl RebuildLog {
     pub(super) fn run(self, output: Output) -> CliResult {
         file_io::expect_empty(&self.out)?;
-        let beginning = super::open_copy(&self.trust, None)?;
-        let rebuilt = recovery::rebuild(&beginning, &self.receipts, &self.out, output)?;
+        let log_copy = super::open_copy(&self.trust, None)?;
+        let rebuilt = recovery::rebuild(&log_copy, &self.receipts, &self.out, output)?;
         output.result("tally.recover-rebuilt/v1", &rebuilt, || {
             let mut lines = vec![format!(
                 "{} entries were rebuilt in `{}`; a majority of the nodes has signed them",

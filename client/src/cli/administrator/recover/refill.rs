@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use admin::recovery::{HandedIn, ParsedNote, Refill, Refilled, certifies, describe};
+use admin::recovery::{ParsedNote, Refill, RefillSummary, SurvivingData, certifies, describe};
 use caucus::Roster;
 use clap::Args;
 use cluster_client::Client;
@@ -60,30 +60,38 @@ pub(super) struct NoteSources {
 impl ResendLost {
     pub(super) async fn run(self, output: Output) -> CliResult {
         file_io::make_folder(&self.out)?;
-        let (opened, connections, _) =
+        let (verified_election, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections.ok_or_else(|| {
             CliError::usage("no nodes were given").advise("give --nodes and --ca")
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let connections = connections.with_patience(self.retry.schedule().budget);
-        let client = Client::new(connections, Arc::clone(&opened.election))
+        let client = Client::new(connections, Arc::clone(&verified_election.election))
             .with_schedule(self.retry.schedule());
         let refill = Refill::begin(client)
             .await
             .map_err(|error| trust::no_answer("check whether the results are certified", &error))?;
         let NoteSources { receipts, logs } = self.sources;
-        let handed_in = HandedIn { receipts, logs };
-        let name = |note: &ParsedNote| note_name(note, opened.election.latest().roster(), output);
-        let refilling = refill.run(&opened.bundle, &handed_in, &self.out, output, name);
-        let refilled = refilling.await?;
-        output.result("tally.refilled/v1", &refilled, || refilled.to_string())?;
-        Ok(exit(&refilled))
+        let surviving_data = SurvivingData { receipts, logs };
+        let name = |note: &ParsedNote| {
+            note_name(note, verified_election.election.latest().roster(), output)
+        };
+        let refill_future = refill.run(
+            &verified_election.bundle,
+            &surviving_data,
+            &self.out,
+            output,
+            name,
+        );
+        let summary = refill_future.await?;
+        output.result("tally.refilled/v1", &summary, || summary.to_string())?;
+        Ok(exit(&summary))
     }
 }
 
-pub(super) fn exit(refilled: &Refilled) -> Exit {
-    Exit::Refused.or_done_if(refilled.is_complete())
+pub(super) fn exit(summary: &RefillSummary) -> Exit {
+    Exit::Refused.or_done_if(summary.is_complete())
 }
 
 /// JSON names a note by its leaf and ids; people get the names that they know.

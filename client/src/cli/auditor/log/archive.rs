@@ -75,10 +75,10 @@ impl Archive {
         }
         let has_page = write_page(archive.folder(), fingerprint);
         drop(progress);
-        let mut replaced = archive.repaired_files();
+        let mut replaced_files = archive.repaired_files();
         // After a failure the old page is still there.
-        replaced.retain(|file| has_page.is_ok() || !results_page::has_file(file));
-        warn_of_replaced(&replaced);
+        replaced_files.retain(|file| has_page.is_ok() || !results_page::has_file(file));
+        warn_of_replaced(&replaced_files);
         let has_page = has_page?;
         if is_embargoed {
             warn(
@@ -94,7 +94,7 @@ impl Archive {
             new: archive.new_leaves(),
             results_page: has_page,
             root: tree.root_at(tree.size()).map_or_default(|it| it.to_hex()),
-            replaced,
+            replaced: replaced_files,
         };
         output.result("tally.log-archived/v1", &archived, || {
             let folder = &archived.folder;
@@ -128,10 +128,10 @@ fn write_page(folder: &Folder, fingerprint: receipt::Fingerprint) -> CliResult<b
 }
 
 fn warn_of_replaced(files: &[String]) {
-    let named = files.iter().take(MAX_NAMED_FILES);
-    let mut names: Vec<String> = named.map(|file| format!("`{file}`")).collect();
-    let more = files.len().saturating_sub(MAX_NAMED_FILES);
-    names.extend((more > 0).then(|| format!("{more} more")));
+    let first_files = files.iter().take(MAX_NAMED_FILES);
+    let mut names: Vec<String> = first_files.map(|file| format!("`{file}`")).collect();
+    let unlisted_count = files.len().saturating_sub(MAX_NAMED_FILES);
+    names.extend((unlisted_count > 0).then(|| format!("{unlisted_count} more")));
     if !names.is_empty() {
         let names = caucus::listed(&names, "and");
         warn(&format!(

@@ -75,7 +75,7 @@ impl Monitor {
             file_io::restrict_folder(&self.folder)?;
         }
         let archive = Archive::open(Folder::at(&self.folder))?;
-        let watched = MonitorTarget {
+        let target = MonitorTarget {
             sources,
             witnesses,
             unit_filter: UnitFilter {
@@ -83,7 +83,7 @@ impl Monitor {
                 counties: self.county.iter().cloned().collect(),
             },
         };
-        let mut watch = Watch::open(archive, bundle, election, watched)?;
+        let mut watch = Watch::open(archive, bundle, election, target)?;
         let clock = SystemClock::start();
         let mut last_events = BTreeMap::new();
         loop {

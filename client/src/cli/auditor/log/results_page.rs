@@ -59,13 +59,13 @@ pub(super) enum PageError {
 /// The new documents. They replace the archive's old ones when all are written.
 struct Documents<'f> {
     archive: &'f Folder,
-    hidden: &'f Path,
+    staging_folder: &'f Path,
 }
 
 impl Documents<'_> {
     fn write(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let file = format!("{RESULTS}/{name}");
-        let [old, new] = [self.archive.path(), self.hidden].map(|it| it.join(&file));
+        let [old, new] = [self.archive.path(), self.staging_folder].map(|it| it.join(&file));
         // An unchanged document needs no room, and keeps its time for caches and for programs that upload.
         if !self.archive.record_change(&file, bytes) {
             std::fs::create_dir_all(whole::folder_of(&new))?;
@@ -91,7 +91,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     let page = Unfinished::folder(folder.path(), Access::Everyone)?;
     let documents = Documents {
         archive: folder,
-        hidden: page.path(),
+        staging_folder: page.path(),
     };
     let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
     let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
@@ -248,15 +248,15 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
 }
 
 /// The files name neither the publisher nor the day.
-fn publication_info(generated: Moment) -> PublicationInfo {
+fn publication_info(generated_at: Moment) -> PublicationInfo {
     PublicationInfo {
         issuer: Issuer {
             name: String::new(),
             abbreviation: String::new(),
             state: String::new(),
         },
-        day: generated.day(),
-        generated,
+        day: generated_at.day(),
+        generated: generated_at,
         build: String::new(),
     }
 }

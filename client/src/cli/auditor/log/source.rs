@@ -57,8 +57,8 @@ pub(in crate::cli) fn expected_fingerprint(
             .why("neither a fingerprint nor a bundle was given")
             .advise("give --fingerprint CODE, as it was published before the night"));
     };
-    let opened = trust::open_at(&bundle_folder, None)?;
-    Ok(Fingerprint::of(*opened.election.genesis()))
+    let verified_election = trust::open_at(&bundle_folder, None)?;
+    Ok(Fingerprint::of(*verified_election.election.genesis()))
 }
 
 /// Shows that a `step` with the whole log, such as `verifying`, is still running.

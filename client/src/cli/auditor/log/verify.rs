@@ -122,7 +122,7 @@ impl LogSource {
                 .advise("give a folder that `tally log archive` wrote")?,
             None => self.fetch(output).await?,
         };
-        let opened = if folder.has_folder(BUNDLE) || trust.bundle.is_none() {
+        let open_result = if folder.has_folder(BUNDLE) || trust.bundle.is_none() {
             folder_bundle::open(&folder, trust::expected_fingerprint(trust)?)
         } else {
             let saved = trust::open_bundle(trust)?;
@@ -130,7 +130,8 @@ impl LogSource {
             folder_bundle::open_with(&folder, &saved.bundle, fingerprint)
                 .map(|election| (saved.bundle, election))
         };
-        let (bundle, election) = opened.map_err(|error| verify_failure(folder.path(), &error))?;
+        let (bundle, election) =
+            open_result.map_err(|error| verify_failure(folder.path(), &error))?;
         Ok((folder, bundle, election))
     }
 

@@ -9,11 +9,11 @@ use crate::cli::shared::{Joined, Wording, findings};
 pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
     let line = |event: &v1::StoryEvent| {
         let time = wording.time(UnixSeconds::new(event.time));
-        let ending = match event.reason.as_str() {
+        let suffix = match event.reason.as_str() {
             "" => ".".to_owned(),
             reason => format!(": \"{reason}\""),
         };
-        format!("{time}: {}{ending}", sentence(event, wording))
+        format!("{time}: {}{suffix}", sentence(event, wording))
     };
     let closing_line = match story.certification.as_str() {
         "none" if !story.events.is_empty() => Some("The result is not certified yet."),

@@ -68,17 +68,19 @@ impl ImportOptions {
         let names = list.names;
         let old_method = old_rules.only_contest().map_or_default(|it| it.method());
         let old = WinningRule::of_method(old_method);
-        let doubt = list.seats_doubt.as_deref();
-        let new = self.winning.merge(None, list.winning_rule, doubt)?;
+        let seats_ambiguity = list.seats_doubt.as_deref();
+        let new = self
+            .winning
+            .merge(None, list.winning_rule, seats_ambiguity)?;
         let keeps_seats = new.seats.or(new.marks).is_none();
-        let winning = WinningRule {
+        let winning_rule = WinningRule {
             threshold: new.threshold.or(old.threshold),
             ..if keeps_seats { old } else { new }
         };
         let kinds = self
             .lines
             .choose(template, names.iter(), Some(old_rules), dialogue)?;
-        let rules = rules_of_one_contest(template, &names, (ballot, &kinds), winning, warn)?;
+        let rules = rules_of_one_contest(template, &names, (ballot, &kinds), winning_rule, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(list.delegates)]))
     }
 

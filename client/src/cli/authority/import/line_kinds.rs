@@ -39,7 +39,7 @@ impl LineOptions {
         }
         let mut kinds = LineKinds::new();
         for name in names {
-            let proposed = guess_line_kind(name);
+            let proposed_kind = guess_line_kind(name);
             let line_flag = self.lines.iter().rfind(|(it, _)| is_same(it, name));
             let known_kind = line_flag
                 .map(|(_, kind)| *kind)
@@ -47,8 +47,8 @@ impl LineOptions {
                 .or_else(|| kinds.get(name).copied());
             let kind = match known_kind {
                 Some(kind) => kind,
-                None if proposed == LineKind::Candidate => continue,
-                None => ask_kind(name, proposed, dialogue)?,
+                None if proposed_kind == LineKind::Candidate => continue,
+                None => ask_kind(name, proposed_kind, dialogue)?,
             };
             kinds.insert(name.clone(), kind);
         }
@@ -63,13 +63,13 @@ fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
     })
 }
 
-fn ask_kind(name: &str, proposed: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
-    let default = LineKind::ALL.iter().position(|it| *it == proposed);
+fn ask_kind(name: &str, proposed_kind: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
+    let default = LineKind::ALL.iter().position(|it| *it == proposed_kind);
     let meanings = LineKind::ALL.map(line_meaning);
     let question = format!("The line `{name}`");
     let index = dialogue.select(&question, &meanings, default.unwrap_or(0))?;
-    let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed);
-    if kind == proposed {
+    let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed_kind);
+    if kind == proposed_kind {
         let option = cluster_client::shell::word(&format!("{name}=candidate"));
         warn(&format!(
             "`{name}` {}; if it can win like a candidate, give --line {option}",

@@ -47,9 +47,9 @@ impl ImportOptions {
         let old_roster = keep_ids.map(earlier_roster).transpose()?;
         let selection = (options.sheet.as_deref(), options.columns.as_slice());
         let mut list = PrecinctFile::open(file, selection, template, contests, warn)?;
-        while let Some(doubt) = list.doubt() {
-            let kind = doubt.kind;
-            let choices = doubt.columns.into_iter().map(|column| {
+        while let Some(ambiguity) = list.doubt() {
+            let kind = ambiguity.kind;
+            let choices = ambiguity.columns.into_iter().map(|column| {
                 let label = column.label.as_deref().map_or_default(shell::word);
                 Alternative {
                     value: column.index,

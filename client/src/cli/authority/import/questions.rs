@@ -159,14 +159,14 @@ pub(super) fn show_summary(
         ));
     }
     if !parsed_list.sum_lines.is_empty() {
-        let listed = parsed_list.sum_lines.iter().take(MAX_LISTED);
-        let lines = listed.map(sum_line_text).joined(", ");
-        let more = match parsed_list.sum_lines.len().saturating_sub(MAX_LISTED) {
+        let first_lines = parsed_list.sum_lines.iter().take(MAX_LISTED);
+        let lines = first_lines.map(sum_line_text).joined(", ");
+        let remainder = match parsed_list.sum_lines.len().saturating_sub(MAX_LISTED) {
             0 => String::new(),
-            more => format!(" and {more} more"),
+            remainder => format!(" and {remainder} more"),
         };
         output.say(&format!(
-            "left out, because they are sums of other lines: {lines}{more}"
+            "left out, because they are sums of other lines: {lines}{remainder}"
         ));
     }
     warn_of_unclear_lines(output, parsed_list);

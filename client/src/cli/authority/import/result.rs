@@ -27,10 +27,10 @@ const STAFF_FILE: &str = "staff.csv";
 impl ImportResult {
     pub(crate) fn write(&self, folder: &Path) -> CliResult<()> {
         let staff = staff_template(self.parsed_list.precincts.len());
-        file_io::write_folder(folder, Access::Everyone, |hidden| {
-            file_io::write_inside(&hidden.join(ROSTER_FILE), self.roster.to_string())?;
-            file_io::write_inside(&hidden.join(RULES_FILE), self.rules.to_string())?;
-            file_io::write_inside(&hidden.join(STAFF_FILE), staff)
+        file_io::write_folder(folder, Access::Everyone, |staging_folder| {
+            file_io::write_inside(&staging_folder.join(ROSTER_FILE), self.roster.to_string())?;
+            file_io::write_inside(&staging_folder.join(RULES_FILE), self.rules.to_string())?;
+            file_io::write_inside(&staging_folder.join(STAFF_FILE), staff)
         })
     }
 

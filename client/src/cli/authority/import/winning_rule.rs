@@ -30,13 +30,13 @@ impl WinningOptions {
         }
     }
 
-    /// The options together with what the title and the file of candidates say. `file_doubt` says why that file may
+    /// The options together with what the title and the file of candidates say. `file_ambiguity` says why that file may
     /// mean several seats.
     pub(super) fn merge(
         &self,
         title: Option<&str>,
         from_file: WinningRule,
-        file_doubt: Option<&str>,
+        file_ambiguity: Option<&str>,
     ) -> CliResult<WinningRule> {
         if let Some(warning) = title.and_then(unsupported_method_warning) {
             warn(&warning);
@@ -46,15 +46,15 @@ impl WinningOptions {
         let merged = merged.and_then(|it| it.merge(from_file));
         let what = "options, title and candidates disagree about the contest";
         let merged = merged.map_err(|why| CliError::usage(what).why(why))?;
-        let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
+        let title_ambiguity = seats_warning(title.map(|it| (it, merged)).into_iter());
         if !merged.has_seats_or_marks()
-            && let Some(doubt) = file_doubt.or(title_doubt.as_deref())
+            && let Some(ambiguity) = file_ambiguity.or(title_ambiguity.as_deref())
         {
             let failure = CliError::usage("the number of seats is not clear; nothing was written");
             let advice = "give --seats NUMBER, also if it is 1";
-            return Err(failure.why(doubt).advise(advice));
+            return Err(failure.why(ambiguity).advise(advice));
         }
-        title_doubt.inspect(|warning| warn(warning));
+        title_ambiguity.inspect(|warning| warn(warning));
         Ok(merged)
     }
 }
@@ -65,13 +65,13 @@ pub(super) fn ask_thresholds(contests: &mut [Contest], dialogue: Dialogue) -> Cl
 }
 
 pub(super) fn ask_threshold(
-    winning: &mut WinningRule,
+    winning_rule: &mut WinningRule,
     name: &str,
     dialogue: Dialogue,
 ) -> CliResult<()> {
-    if winning.threshold.is_none() {
+    if winning_rule.threshold.is_none() {
         let question = format!("What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)");
-        winning.threshold =
+        winning_rule.threshold =
             Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);
     }
     Ok(())

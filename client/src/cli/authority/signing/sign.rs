@@ -124,9 +124,9 @@ impl SignManifest {
             .with("signers", signer_names(&note))
             .with("needed", governing_version.authority.threshold);
         let signers = signer_names(&note).join(" and ");
-        let needed = governing_version.authority.threshold;
+        let threshold = governing_version.authority.threshold;
         let file = out.display();
-        let text = || format!("signed by {signers}; {needed} must sign\n  note  {file}");
+        let text = || format!("signed by {signers}; {threshold} must sign\n  note  {file}");
         output.result("tally.manifest-signed/v1", &facts, text)?;
         Ok(())
     }

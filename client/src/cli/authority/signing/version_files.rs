@@ -38,7 +38,8 @@ impl VersionFiles {
             return Ok(None);
         };
         let versions = self.bundle.manifests.iter();
-        let mut copies = versions.filter(|bundled| bundled.note.text_hash() == previous);
+        let mut copies =
+            versions.filter(|bundled_manifest| bundled_manifest.note.text_hash() == previous);
         let signed = copies.find_map(manifest_in);
         // While the signatures of a version are being collected, its text is among the files.
         let leaf = || Leaf::parse_text(self.text(&previous)?).ok();
@@ -72,7 +73,7 @@ impl VersionFiles {
     pub(super) fn add(&mut self, note: &SignedNote) -> CliResult<()> {
         let hash = note.text_hash();
         let manifests = &mut self.bundle.manifests;
-        manifests.retain(|bundled| bundled.note.text_hash() != hash);
+        manifests.retain(|version| version.note.text_hash() != hash);
         manifests.push(BundledManifest {
             note: note.clone(),
             leaf: None,
@@ -86,8 +87,8 @@ impl VersionFiles {
             CliError::new(Exit::CannotVerify, "version 1 is missing")
                 .advise("give the folder of the bundle with --bundle DIR")
         })?;
-        let opened = Election::open(&self.bundle, fingerprint).map(drop);
-        opened.or_fail(Exit::Invalid, "the signed manifest is not valid")
+        let open_result = Election::open(&self.bundle, fingerprint).map(drop);
+        open_result.or_fail(Exit::Invalid, "the signed manifest is not valid")
     }
 
     pub(super) fn into_bundle(mut self) -> CliResult<Bundle> {
@@ -102,6 +103,6 @@ impl VersionFiles {
     }
 }
 
-fn manifest_in(bundled: &BundledManifest) -> Option<Manifest> {
-    Leaf::parse(&bundled.note).ok()?.manifest().cloned()
+fn manifest_in(version: &BundledManifest) -> Option<Manifest> {
+    Leaf::parse(&version.note).ok()?.manifest().cloned()
 }

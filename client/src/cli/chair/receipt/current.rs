@@ -80,7 +80,7 @@ impl Current {
         let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verification = unverified.verify(election);
         let loss = verification.receipt().and_then(Receipt::lost_in_recovery);
-        let lost = loss.is_some() || current_index != Some(index);
+        let is_lost = loss.is_some() || current_index != Some(index);
         let report = match current_report::find(&connections, unit).await {
             Err(_) if current_index.is_none() => None,
             found => found?,
@@ -95,7 +95,7 @@ impl Current {
             unit: unit.to_string(),
             leaf_index: index,
             current_leaf_index: current_index,
-            lost,
+            lost: is_lost,
             is_current,
             unit_state: current.map(|current| current.state.clone()),
             head_leaf_index: current.map(|current| current.leaf_index),

@@ -66,18 +66,18 @@ impl MissingSignatures {
             ids.partition(|id| signers.contains(id));
         let witness_ids = manifest.witnesses.iter().map(|line| line.id.to_string());
         let mut witnesses: Vec<String> = witness_ids.collect();
-        let (needed, needs_witness) = match level {
+        let (required_count, needs_witness) = match level {
             ReceiptLevel::Receipt => (manifest.receipt_quorum(), false),
             ReceiptLevel::Final => (manifest.final_quorum(), true),
         };
-        if signed.len() >= needed {
+        if signed.len() >= required_count {
             nodes.clear();
         }
         if !needs_witness || witnesses.iter().any(|id| signers.contains(id)) {
             witnesses.clear();
         }
         MissingSignatures {
-            needed,
+            needed: required_count,
             no_answer,
             nodes,
             signed,

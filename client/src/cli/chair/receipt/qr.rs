@@ -55,11 +55,11 @@ const CORRECTION_LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
 
 impl Qr {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let opened = trust::open_bundle(&self.trust)?;
+        let verified_election = trust::open_bundle(&self.trust)?;
         let receipt = super::read_whole_receipt(&self.file)?;
-        let (text, qr) = encode(&receipt, &opened.election)?;
+        let (text, qr) = encode(&receipt, &verified_election.election)?;
         if let Some(file) = &self.svg {
-            file_io::write_figures(file, to_svg(&qr).as_bytes(), &opened.election)?;
+            file_io::write_figures(file, to_svg(&qr).as_bytes(), &verified_election.election)?;
         }
         let will_draw = self.svg.is_none() && !self.text && !output.json;
         let qr = match terminal_columns().filter(|_| will_draw) {
@@ -166,10 +166,10 @@ mod tests {
             fit_to_terminal(&text, qr, columns)
         };
         for (columns, widest) in [(89, 89), (88, 69), (69, 69)] {
-            let drawn = draw_on_terminal(&fit_to_terminal(columns).unwrap());
+            let drawing = draw_on_terminal(&fit_to_terminal(columns).unwrap());
             assert!(
-                drawn.lines().all(|line| line.chars().count() == widest),
-                "{drawn}"
+                drawing.lines().all(|line| line.chars().count() == widest),
+                "{drawing}"
             );
         }
         let refused = fit_to_terminal(68).err().unwrap().to_string();

@@ -28,25 +28,28 @@ impl Rehearse {
         folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports);
         ports.expect_free()?;
-        let requested = self.requested_opening()?;
-        let opens = requested.unwrap_or_else(|| SystemClock::start().unix());
+        let requested_opening = self.requested_opening()?;
+        let opens = requested_opening.unwrap_or_else(|| SystemClock::start().unix());
         let imported = self.import_precinct_list(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
-        folder.fill(|hidden| {
-            let inputs = Folder::at(hidden.path(INPUTS));
+        folder.fill(|staging_folder| {
+            let inputs = Folder::at(staging_folder.path(INPUTS));
             imported.write(inputs.root())?;
             Step::new("election new --election rehearsal")
-                .option("--development", hidden.root())
+                .option("--development", staging_folder.root())
                 .option("--roster", inputs.path("roster.txt"))
                 .option("--rules", inputs.path("rules.txt"))
                 .protection_flags(&imported.rules)
-                .options("--opens", requested.map(|opens| opens.get().to_string()))
+                .options(
+                    "--opens",
+                    requested_opening.map(|opens| opens.get().to_string()),
+                )
                 .run(output)?;
             let list_hash = self.list_file().map(file_io::hash).transpose()?;
             let settings = Settings::new(list_hash, ports, &inputs.path("staff.csv"))?;
-            hidden.write_toml(SETTINGS_FILE, &settings)?;
-            hidden.remove(INPUTS)
+            staging_folder.write_toml(SETTINGS_FILE, &settings)?;
+            staging_folder.remove(INPUTS)
         })
     }
 

@@ -16,7 +16,7 @@ pub(super) fn prepare(
     output: Output,
     rehearsal: &Rehearsal,
     minutes: u16,
-    publishes: bool,
+    should_publish: bool,
 ) -> CliResult<()> {
     let cluster = cluster(rehearsal);
     let folder = Folder::at(rehearsal.folder.path(DRILL_FOLDER));
@@ -30,7 +30,7 @@ pub(super) fn prepare(
         }))?;
     }
     folder.run_if_changed("publish", "", || {
-        if !publishes {
+        if !should_publish {
             return Ok(());
         }
         cluster

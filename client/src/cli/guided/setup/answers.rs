@@ -97,17 +97,20 @@ impl Answers {
     }
 }
 
-/// The own address of a machine that none of the `taken` addresses names, with their port. Every machine has a
+/// The own address of a machine that none of `used_addresses` names, with their port. Every machine has a
 /// certificate for its own name.
-pub(super) fn unused_machine_url(machines: &[String], taken: &[&String]) -> Option<String> {
-    let mut address = reqwest::Url::parse(taken.first()?).ok()?;
+pub(super) fn unused_machine_url(
+    machines: &[String],
+    used_addresses: &[&String],
+) -> Option<String> {
+    let mut address = reqwest::Url::parse(used_addresses.first()?).ok()?;
     // A party's own names usually point to the first machines.
     let mut hosts = machines
         .iter()
         .cycle()
-        .skip(taken.len())
+        .skip(used_addresses.len())
         .take(machines.len());
-    let host = hosts.find(|host| !taken.iter().any(|it| is_address_of(it, host)))?;
+    let host = hosts.find(|host| !used_addresses.iter().any(|it| is_address_of(it, host)))?;
     address.set_host(Some(&bracket_ipv6(host))).ok()?;
     Some(address.origin().ascii_serialization())
 }
@@ -201,8 +204,8 @@ pub(super) fn check_machines(hosts: &[String]) -> Result<(), String> {
 }
 
 fn first_duplicate<'n>(mut names: impl Iterator<Item = &'n String>) -> Option<&'n String> {
-    let mut seen = BTreeSet::new();
-    names.find(|name| !seen.insert(name.to_lowercase()))
+    let mut unique_items = BTreeSet::new();
+    names.find(|name| !unique_items.insert(name.to_lowercase()))
 }
 
 #[cfg(test)]

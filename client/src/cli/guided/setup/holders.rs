@@ -88,12 +88,12 @@ impl SetupRun<'_> {
         Ok(Some(format!("key reader {key}")))
     }
 
-    fn missing_keys_step(&self, absent: &[&Holder]) -> NextStep {
+    fn missing_keys_step(&self, absent_holders: &[&Holder]) -> NextStep {
         let mut instructions = vec![
             "Run this again when they are here:".to_owned(),
             format!("  {}", self.resume_command()),
         ];
-        for Holder { name, id, .. } in absent {
+        for Holder { name, id, .. } in absent_holders {
             let folder = self.folder.quoted_path(&format!("holders/{id}"));
             instructions.extend([
                 format!("Or send {name} the folder {folder}. On that computer:"),
@@ -101,12 +101,12 @@ impl SetupRun<'_> {
             ]);
         }
         instructions.extend(self.hand_in_instructions());
-        let count = absent.len();
+        let count = absent_holders.len();
         let total = self.answers.holders.len();
         NextStep {
             state: vec![format!("{count} of {total} key holders have no keys yet.")],
             stage: Stage::HolderKeys,
-            who: join_names(absent, " and "),
+            who: join_names(absent_holders, " and "),
             location: THIS_OR_OWN_COMPUTER.to_owned(),
             instructions,
         }
@@ -294,13 +294,13 @@ impl HolderMarker {
                 "{name} chooses a passphrase of 8 or more characters. Nobody can recover it."
             ));
             let passphrase = options.new_passphrase(output, id)?;
-            let sealed = missing.into_iter().map(|role| {
+            let sealed_keys = missing.into_iter().map(|role| {
                 let key = SecretKey::Signer(new_key(&self.key_name(*role))?);
                 let text = secrets::seal(&key, &passphrase)?;
                 Ok((key_file(*role), text, Access::Owner))
             });
             // An interruption between two keys could leave them with different passphrases.
-            file_io::add_files(dir.root(), sealed.collect::<CliResult<Vec<_>>>()?)?;
+            file_io::add_files(dir.root(), sealed_keys.collect::<CliResult<Vec<_>>>()?)?;
         }
         let read_public_key = |role: &Role| {
             let key = secrets::read(&dir.path(&key_file(*role)))?;

@@ -96,9 +96,9 @@ impl SetupRun<'_> {
             CliError::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
-        let mut trusted = file_io::read(&cluster.ca)?;
-        trusted.extend(file_io::read(system_cas.as_ref())?);
-        self.folder.write(TRUSTED_CA_FILE, trusted)?;
+        let mut ca_pem = file_io::read(&cluster.ca)?;
+        ca_pem.extend(file_io::read(system_cas.as_ref())?);
+        self.folder.write(TRUSTED_CA_FILE, ca_pem)?;
         let ca = self.folder.path(TRUSTED_CA_FILE);
         let cluster = Cluster { ca, ..cluster };
         let cluster_of = |nodes: Vec<String>| Cluster {
@@ -185,8 +185,11 @@ impl HostedRun<'_> {
             format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
         };
         let labels = |is_wanted: fn(&Server) -> bool| {
-            let wanted = servers.iter().filter(|it| is_wanted(it));
-            wanted.map(|it| it.label()).collect::<Vec<_>>().join(", ")
+            let selected_servers = servers.iter().filter(|it| is_wanted(it));
+            selected_servers
+                .map(|it| it.label())
+                .collect::<Vec<_>>()
+                .join(", ")
         };
         let drill_machines = labels(|it| it.has_other_election);
         if !drill_machines.is_empty() {

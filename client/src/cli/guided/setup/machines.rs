@@ -131,8 +131,8 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
     let fingerprint = &machine.fingerprint;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
-    let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(id));
-    if public_key(&installed, "cosigner.key") != Ok(public_key(dir, "cosigner.key")?) {
+    let node_folder = Folder::at(EtcFolder::open(Path::new("/"))?.path(id));
+    if public_key(&node_folder, "cosigner.key") != Ok(public_key(dir, "cosigner.key")?) {
         let passphrases = options.require_passphrase_source(output, MACHINES)?;
         let keys = tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")?;
         file_io::make_private_folder(keys.path())?;

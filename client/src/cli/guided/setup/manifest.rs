@@ -99,7 +99,7 @@ impl SetupRun<'_> {
         let authority = self.holders_of(Role::Authority).into_iter();
         let (mut signers, non_signers): (Vec<_>, Vec<_>) =
             authority.partition(|it| unsigned_versions(&self.folder, it).is_empty());
-        let mut absent = Vec::new();
+        let mut absent_holders = Vec::new();
         for holder in non_signers {
             if signers.len() >= MIN_SIGNERS {
                 break;
@@ -115,11 +115,13 @@ impl SetupRun<'_> {
                     .map_err(|it| self.with_correction_hint(it))?;
                 signers.push(holder);
             } else {
-                absent.push(holder);
+                absent_holders.push(holder);
             }
         }
         if signers.len() < MIN_SIGNERS {
-            return Ok(Some(self.missing_signatures_step(signers.len(), &absent)));
+            return Ok(Some(
+                self.missing_signatures_step(signers.len(), &absent_holders),
+            ));
         }
         self.assemble_bundle(&signers).map(|()| None)
     }
@@ -148,13 +150,13 @@ impl SetupRun<'_> {
         step.run(self.output)
     }
 
-    fn missing_signatures_step(&self, count: usize, absent: &[&Holder]) -> NextStep {
+    fn missing_signatures_step(&self, count: usize, absent_holders: &[&Holder]) -> NextStep {
         let mut instructions = self.in_person_instructions().to_vec();
         instructions.push(format!(
             "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
             self.folder.quoted_path(CEREMONY_DIR)
         ));
-        for holder in absent {
+        for holder in absent_holders {
             instructions.push(format!("  tally election setup {}", holder.id));
         }
         instructions.extend(self.hand_in_instructions());
@@ -163,7 +165,7 @@ impl SetupRun<'_> {
         NextStep {
             state: vec![state],
             stage: Stage::Signatures,
-            who: format!("{missing} of {}", join_names(absent, ", ")),
+            who: format!("{missing} of {}", join_names(absent_holders, ", ")),
             location: THIS_OR_OWN_COMPUTER.to_owned(),
             instructions,
         }

@@ -317,12 +317,12 @@ fn parse_address(text: &str) -> Result<String, String> {
     Ok(address.origin().ascii_serialization())
 }
 
-fn parse_extra_address(text: &str, taken: &[&String]) -> Result<Option<String>, String> {
+fn parse_extra_address(text: &str, used_addresses: &[&String]) -> Result<Option<String>, String> {
     let address = (!text.is_empty())
         .then(|| parse_address(text))
         .transpose()?;
     let host = address.as_deref().and_then(host_of);
-    if taken.iter().any(|it| host_of(it) == host) {
+    if used_addresses.iter().any(|it| host_of(it) == host) {
         return Err("each address needs a name of its own".to_owned());
     }
     Ok(address)

@@ -73,8 +73,8 @@ impl AddedUnitCards {
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
-        let drawn = self.layout.draw(&cards)?;
-        let mut files = vec![file_io::begin(pdf, &drawn, Access::Owner)?];
+        let drawing = self.layout.draw(&cards)?;
+        let mut files = vec![file_io::begin(pdf, &drawing, Access::Owner)?];
         for (file, note) in note_files.iter().zip(&notes) {
             files.push(file_io::begin(file, note.bytes(), Access::Everyone)?);
         }

@@ -10,13 +10,13 @@ use caucus::ElectionRules;
 struct Script {
     numbers: Vec<(&'static str, i64)>,
     choices: VecDeque<usize>,
-    asked: Vec<String>,
-    said: Vec<String>,
+    asked_questions: Vec<String>,
+    messages: Vec<String>,
 }
 
 impl Prompter for Script {
     fn number(&mut self, question: &str, before: Option<i64>) -> CliResult<i64> {
-        self.asked.push(question.to_owned());
+        self.asked_questions.push(question.to_owned());
         let scripted = self
             .numbers
             .iter()
@@ -32,14 +32,15 @@ impl Prompter for Script {
     }
 
     fn choose(&mut self, question: &str, choices: &[String]) -> CliResult<usize> {
-        self.asked.push(format!("{question} {}", choices.join("/")));
+        self.asked_questions
+            .push(format!("{question} {}", choices.join("/")));
         self.choices
             .pop_front()
             .ok_or_else(|| CliError::new(Exit::Interrupted, "stopped"))
     }
 
     fn say(&mut self, text: &str) {
-        self.said.push(text.to_owned());
+        self.messages.push(text.to_owned());
     }
 }
 
@@ -63,10 +64,13 @@ fn tied_script() -> Script {
     }
 }
 
-fn ask(script: &mut Script, typed: RawWorksheet) -> (CliResult<RawWorksheet>, Vec<RawWorksheet>) {
+fn ask(
+    script: &mut Script,
+    typed_sheet: RawWorksheet,
+) -> (CliResult<RawWorksheet>, Vec<RawWorksheet>) {
     let mut saves = Vec::new();
     let rules = ElectionRules::iowa_2020();
-    let sheet = ask_sheet(script, &unit(5), &rules, typed, |raw| {
+    let sheet = ask_sheet(script, &unit(5), &rules, typed_sheet, |raw| {
         saves.push(raw.clone());
         Ok(())
     });
@@ -90,7 +94,7 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
     let worksheet = sheet.check(&unit(5), &ElectionRules::iowa_2020()).unwrap();
     let award = caucus::award(&ElectionRules::iowa_2020(), &unit(5), &worksheet);
     assert!(matches!(award, Award::Settled { .. }), "{award:?}");
-    let transcript = script.said.join("\n");
+    let transcript = script.messages.join("\n");
     assert!(
         transcript.contains("a game of chance is due"),
         "{transcript}"
@@ -122,7 +126,7 @@ fn no_game_is_asked_for_where_none_is_due() {
     assert_eq!(sheet.unwrap().ties, []);
     assert!(
         !script
-            .asked
+            .asked_questions
             .iter()
             .any(|question| question.contains("settled"))
     );
@@ -145,25 +149,25 @@ fn every_answer_is_kept_before_the_next_question() {
 fn prompts_offer_earlier_answers_again() {
     let mut first = tied_script();
     first.choices = VecDeque::from([0, 1]);
-    let (typed, _) = ask(&mut first, RawWorksheet::default());
-    let typed = typed.unwrap();
+    let (typed_sheet, _) = ask(&mut first, RawWorksheet::default());
+    let typed_sheet = typed_sheet.unwrap();
     // The second run accepts every default, and the game is not asked for again.
     let mut second = Script::default();
-    let (again, _) = ask(&mut second, typed.clone());
-    assert_eq!(again.unwrap(), typed);
+    let (resumed_sheet, _) = ask(&mut second, typed_sheet.clone());
+    assert_eq!(resumed_sheet.unwrap(), typed_sheet);
 }
 
 #[test]
 fn a_game_of_other_counts_is_asked_for_anew() {
     let mut first = tied_script();
     first.choices = VecDeque::from([0, 1]);
-    let (typed, _) = ask(&mut first, RawWorksheet::default());
+    let (typed_sheet, _) = ask(&mut first, RawWorksheet::default());
     let mut second = Script {
         numbers: vec![("final alignment, Elizabeth Warren", 20)],
         ..Script::default()
     };
-    let (again, _) = ask(&mut second, typed.unwrap());
-    assert_eq!(again.unwrap().ties, []);
+    let (resumed_sheet, _) = ask(&mut second, typed_sheet.unwrap());
+    assert_eq!(resumed_sheet.unwrap().ties, []);
 }
 
 #[test]
@@ -175,7 +179,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
     let sheet = ask_second_entry(&mut script, &unit(5), &ElectionRules::iowa_2020()).unwrap();
     assert_eq!(sheet.room["attendees"], Cell::Unreadable);
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
-    assert_eq!(script.said.len(), 1);
+    assert_eq!(script.messages.len(), 1);
 }
 
 #[test]
@@ -211,8 +215,8 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
         "Votes, Yes",
         "Blank, Dues",
     ];
-    assert_eq!(first.asked, questions);
-    assert_eq!(second.asked, questions);
+    assert_eq!(first.asked_questions, questions);
+    assert_eq!(second.asked_questions, questions);
     assert_eq!(entry.as_worksheet().as_ref(), Some(&report));
     let summary = describe::summary(&rules, &unit, &report);
     assert_eq!(

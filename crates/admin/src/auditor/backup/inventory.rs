@@ -201,8 +201,12 @@ mod tests {
         let mut reversed = inventory();
         reversed.files.reverse();
         assert_eq!(Inventory::parse(&reversed.text()), None);
-        let mut twice = inventory();
-        twice.files = [twice.files[0].clone(), twice.files[0].clone()].to_vec();
-        assert_eq!(Inventory::parse(&twice.text()), None);
+        let mut duplicate_inventory = inventory();
+        duplicate_inventory.files = [
+            duplicate_inventory.files[0].clone(),
+            duplicate_inventory.files[0].clone(),
+        ]
+        .to_vec();
+        assert_eq!(Inventory::parse(&duplicate_inventory.text()), None);
     }
 }

@@ -18,14 +18,14 @@ use crate::auditor::log::source::LogLocation;
 use crate::exposition::{Runs, gauge};
 
 #[derive(Debug)]
-pub struct Keeper {
+pub struct BackupKeeper {
     folder: PathBuf,
     copies: usize,
     /// The backups that this run has saved, in order.
     saved_names: Vec<String>,
 }
 
-impl Keeper {
+impl BackupKeeper {
     /// Creates the folder.
     pub fn new(folder: &Path, copies: u64) -> CliResult<Self> {
         let what = format!("cannot write to `{}`", folder.display());
@@ -68,8 +68,8 @@ fn backup_name(now: UnixSeconds) -> String {
 pub fn unused_name(folder: &Path, now: UnixSeconds) -> String {
     let times = (0..3_600).map(|seconds| UnixSeconds::new(now.get().saturating_add(seconds)));
     let mut names = times.map(backup_name);
-    let unused = names.find(|name| !folder.join(name).exists());
-    unused.unwrap_or_else(|| backup_name(now))
+    let unused_name = names.find(|name| !folder.join(name).exists());
+    unused_name.unwrap_or_else(|| backup_name(now))
 }
 
 /// Removes the oldest backups that the newest one covers, and keeps `copies`. Any other backup may have the last copy of
@@ -82,17 +82,17 @@ fn remove_oldest(
 ) -> io::Result<()> {
     let names =
         fs::read_dir(folder)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    let ranked = names
+    let ranked_names = names
         .filter(|name| is_backup_name(name))
         .filter_map(|name| {
             let inventory = read_inventory(&folder.join(&name)).ok()?;
             let index = saved_names.iter().position(|saved| *saved == name);
             is_covered(&inventory).then_some((inventory.size, index, name))
         });
-    let mut ranked: Vec<_> = ranked.collect();
-    ranked.sort_unstable();
-    let excess = ranked.len().saturating_sub(copies);
-    for (_, _, name) in ranked.iter().take(excess) {
+    let mut ranked_names: Vec<_> = ranked_names.collect();
+    ranked_names.sort_unstable();
+    let excess = ranked_names.len().saturating_sub(copies);
+    for (_, _, name) in ranked_names.iter().take(excess) {
         fs::remove_file(folder.join(name))?;
     }
     Ok(())
@@ -161,7 +161,7 @@ mod tests {
 
     /// Saves backups one after the other, each given as its time and its number of leaves. Returns which of them are
     /// left at the end.
-    fn which_are_kept(copies: usize, saved: &[(u64, u64)]) -> Vec<bool> {
+    fn surviving_backups(copies: usize, saved: &[(u64, u64)]) -> Vec<bool> {
         let folder = tempfile::tempdir().unwrap();
         let mut saved_names = Vec::new();
         for (time, leaves) in saved {
@@ -192,14 +192,17 @@ mod tests {
             (12 * HOUR, 7),
             (13 * HOUR, 8),
         ];
-        assert_eq!(which_are_kept(2, &by_the_clock), newest_two_kept);
+        assert_eq!(surviving_backups(2, &by_the_clock), newest_two_kept);
         let six_hours_behind = [(10 * HOUR, 5), (11 * HOUR, 6), (6 * HOUR, 7), (7 * HOUR, 8)];
-        assert_eq!(which_are_kept(2, &six_hours_behind), newest_two_kept);
+        assert_eq!(surviving_backups(2, &six_hours_behind), newest_two_kept);
         // Before the caucuses begin, the log does not grow.
         let nothing_new = [(10 * HOUR, 5), (11 * HOUR, 5), (6 * HOUR, 5), (7 * HOUR, 5)];
-        assert_eq!(which_are_kept(2, &nothing_new), newest_two_kept);
+        assert_eq!(surviving_backups(2, &nothing_new), newest_two_kept);
         let set_back_to_the_second = [(10 * HOUR, 5), (10 * HOUR, 6), (10 * HOUR, 7), (HOUR, 8)];
-        assert_eq!(which_are_kept(2, &set_back_to_the_second), newest_two_kept);
+        assert_eq!(
+            surviving_backups(2, &set_back_to_the_second),
+            newest_two_kept
+        );
     }
 
     #[test]

@@ -124,7 +124,7 @@ impl Reader {
     fn header(&mut self, name: &str, size: Option<u64>) -> Result<u64, ReadError> {
         let block = self.read_bytes(name, BLOCK)?;
         tar::parse_size(&block, name)
-            .filter(|stored| size.is_none_or(|size| size == *stored))
+            .filter(|stored_size| size.is_none_or(|size| size == *stored_size))
             .ok_or_else(|| damaged(name, Damage::Header))
     }
 

@@ -32,14 +32,14 @@ pub async fn recorded_leaves(connections: &Connections) -> u64 {
         let view = View::fetch(connections).await;
         view.statuses().map(size).max().unwrap_or(0)
     };
-    let recorded = max_size(|node| node.tree_size).await;
+    let tree_size = max_size(|node| node.tree_size).await;
     let is_covered = async || {
-        let checkpointed = max_size(|node| node.checkpoint_size).await;
-        (checkpointed >= recorded).then_some(()).ok_or(())
+        let checkpoint_size = max_size(|node| node.checkpoint_size).await;
+        (checkpoint_size >= tree_size).then_some(()).ok_or(())
     };
     // If none comes, the backup is saved without these leaves.
     let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
-    recorded
+    tree_size
 }
 
 /// Saves the longest log of these sources in a new file. Also returns that log.
@@ -82,8 +82,8 @@ fn describe(
     taken_at: UnixSeconds,
 ) -> Result<(Inventory, Access), VerifyError> {
     let (_, election) = folder_bundle::open(folder, Some(fingerprint))?;
-    let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
-    let cosignatures = verify_checkpoint(&signed, &election)?;
+    let signed_checkpoint = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
+    let cosignatures = verify_checkpoint(&signed_checkpoint, &election)?;
     let mut files = Vec::new();
     for path in folder.names_in_memory("") {
         let bytes = folder.read(&path)?;
@@ -93,7 +93,7 @@ fn describe(
             path,
         });
     }
-    let checkpoint = signed.checkpoint();
+    let checkpoint = signed_checkpoint.checkpoint();
     let inventory = Inventory {
         election: election.id().clone(),
         kind: election.kind(),

@@ -288,17 +288,17 @@ impl Archive {
             return Ok(());
         };
         let mut copy = bundle.clone();
-        for bundled in &mut copy.manifests {
-            let version = election.version_of(&bundled.note.text_hash());
+        for bundled_manifest in &mut copy.manifests {
+            let version = election.version_of(&bundled_manifest.note.text_hash());
             let leaf = version.and_then(receipt::Version::leaf);
             let Some(leaf) = leaf.filter(|leaf| leaf.get() < self.tree.size().get()) else {
                 continue;
             };
-            if leaf.get() > 0 && self.has_receipt_of_log(bundled.receipt.as_deref()) {
+            if leaf.get() > 0 && self.has_receipt_of_log(bundled_manifest.receipt.as_deref()) {
                 continue;
             }
-            let note = bundled.note.bytes().to_vec();
-            bundled.receipt = Some(self.receipt(note, leaf, signed)?);
+            let note = bundled_manifest.note.bytes().to_vec();
+            bundled_manifest.receipt = Some(self.receipt(note, leaf, signed)?);
         }
         copy.files
             .retain(|_, file| Bundle::amendment_in(file).is_none());

@@ -117,11 +117,11 @@ pub async fn download_longest(
     proof: ActivationProof,
 ) -> CliResult<Archive> {
     let ranks = join_all(sources.iter().map(|source| rank(source, election))).await;
-    let mut ranked: Vec<_> = sources.iter().zip(ranks).collect();
-    ranked.sort_by_key(|(_, rank)| Reverse(*rank));
+    let mut ranked_sources: Vec<_> = sources.iter().zip(ranks).collect();
+    ranked_sources.sort_by_key(|(_, rank)| Reverse(*rank));
     let fingerprint = Fingerprint::of(*election.genesis());
     let mut failures: Vec<CliError> = Vec::new();
-    for (source, _) in ranked {
+    for (source, _) in ranked_sources {
         let folder = Folder::in_memory(source.name());
         let source = std::slice::from_ref(source);
         // Its own bundle has every manifest version among its leaves.
@@ -160,7 +160,7 @@ fn archive_failure(folder: &Folder, source: &str, error: &ArchiveError) -> CliEr
         ArchiveError::Source(NodeFailure::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
             CliError::invalid(what).caused_by(error)
         }
-        ArchiveError::Source(trouble) => match trouble.embargo_notice() {
+        ArchiveError::Source(source_failure) => match source_failure.embargo_notice() {
             Some(notice) => embargo_failure("fetch the log", notice),
             None => CliError::new(Exit::NoAnswer, what).caused_by(error),
         },

@@ -19,8 +19,10 @@ pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
 pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
-    let saved = archive.folder().checkpoint_in(FILE)?;
-    let checkpoints = saved.into_iter().chain(archive.checkpoint().cloned());
+    let saved_checkpoint = archive.folder().checkpoint_in(FILE)?;
+    let checkpoints = saved_checkpoint
+        .into_iter()
+        .chain(archive.checkpoint().cloned());
     Ok(checkpoints.max_by_key(|signed| signed.checkpoint().size))
 }
 
@@ -31,15 +33,15 @@ pub(super) async fn follow(
     sources: &[LogLocation],
     election: &Election,
 ) -> Result<ArchiveUpdate, ArchiveError> {
-    let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
+    let Some((bytes, their_checkpoint)) = valid_checkpoint(source, election).await? else {
         return Ok(ArchiveUpdate::NoCheckpoint);
     };
-    let ours = newest(archive)?;
-    let size = theirs.checkpoint().size;
-    if let Some(ours) = &ours {
-        compare(archive.folder(), ours, &theirs, sources).await?;
+    let our_checkpoint = newest(archive)?;
+    let size = their_checkpoint.checkpoint().size;
+    if let Some(our_checkpoint) = &our_checkpoint {
+        compare(archive.folder(), our_checkpoint, &their_checkpoint, sources).await?;
     }
-    if ours.is_none_or(|ours| ours.checkpoint().size < size) {
+    if our_checkpoint.is_none_or(|our_checkpoint| our_checkpoint.checkpoint().size < size) {
         archive.folder().write(FILE, &bytes)?;
     }
     Ok(ArchiveUpdate::Same { size })
@@ -49,29 +51,32 @@ pub(super) async fn follow(
 /// make up another, so that is no evidence of a fork.
 pub(super) async fn compare(
     folder: &Folder,
-    ours: &SignedCheckpoint,
-    theirs: &SignedCheckpoint,
+    our_checkpoint: &SignedCheckpoint,
+    their_checkpoint: &SignedCheckpoint,
     sources: &[LogLocation],
 ) -> Result<(), ArchiveError> {
-    let mut checkpoints = [ours.checkpoint(), theirs.checkpoint()];
+    let mut checkpoints = [our_checkpoint.checkpoint(), their_checkpoint.checkpoint()];
     let origins = checkpoints.map(|it| it.origin.clone());
     checkpoints.sort_by_key(|it| it.size);
     let [old, new] = checkpoints;
     if old.origin != new.origin {
-        let [ours, theirs] = origins;
-        return Err(ArchiveError::Recovered { ours, theirs });
+        let [our_checkpoint, their_checkpoint] = origins;
+        return Err(ArchiveError::Recovered {
+            ours: our_checkpoint,
+            theirs: their_checkpoint,
+        });
     }
     let fork = |own_root| {
         ArchiveError::Forked(Box::new(Fork {
-            ours: ours.clone(),
-            theirs: theirs.clone(),
+            ours: our_checkpoint.clone(),
+            theirs: their_checkpoint.clone(),
             own_root,
         }))
     };
     if old.size == new.size {
         return (old.root == new.root)
             .then_some(())
-            .ok_or_else(|| fork(Some(ours.checkpoint().root)));
+            .ok_or_else(|| fork(Some(our_checkpoint.checkpoint().root)));
     }
     for source in sources {
         if let Some(root) = proven_root(source, old, new).await {
@@ -79,9 +84,9 @@ pub(super) async fn compare(
         }
     }
     // There is one file for each checkpoint of the folder, so a source that never sends a proof cannot fill the disk.
-    let name = format!("unproven-{}.txt", ours.checkpoint().size);
+    let name = format!("unproven-{}.txt", our_checkpoint.checkpoint().size);
     let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.");
-    let file = write_evidence(folder, &name, &heading, [ours, theirs])?;
+    let file = write_evidence(folder, &name, &heading, [our_checkpoint, their_checkpoint])?;
     Err(ArchiveError::Source(NodeFailure::Unavailable(format!(
         "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
         old.size,

@@ -32,15 +32,19 @@ pub(super) fn examine_in_order<E: From<FileError> + Send>(
             .map(|file| examine_file(file, folder, tree, keys))
             .collect()
     };
-    let mut examined = examine(batches.next());
-    while !examined.is_empty() {
+    let mut examined_notes = examine(batches.next());
+    while !examined_notes.is_empty() {
         let batch = batches.next();
         let (result, next) = rayon::join(
-            || examined.into_iter().try_for_each(|leaves| apply(leaves?)),
+            || {
+                examined_notes
+                    .into_iter()
+                    .try_for_each(|leaves| apply(leaves?))
+            },
             || examine(batch),
         );
         result?;
-        examined = next;
+        examined_notes = next;
     }
     Ok(())
 }
@@ -53,8 +57,8 @@ fn examine_file(
 ) -> Result<Vec<ExaminedNote>, FileError> {
     let entries = folder.entries(file)?;
     // A thread that is done with its own files helps with this one.
-    let examined = entries.par_iter().map(|it| ExaminedNote::of(it, keys));
-    let examined: Vec<ExaminedNote> = examined.collect();
+    let examined_notes = entries.par_iter().map(|it| ExaminedNote::of(it, keys));
+    let examined_notes: Vec<ExaminedNote> = examined_notes.collect();
     let check = |(index, leaf): (u64, ExaminedNote)| {
         if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {
             return Ok(leaf);
@@ -62,7 +66,7 @@ fn examine_file(
         let what = format!("leaf {index} is not the one that the checkpoint covers");
         Err(FileError::invalid(file.path(), what))
     };
-    file.leaves().zip(examined).map(check).collect()
+    file.leaves().zip(examined_notes).map(check).collect()
 }
 
 /// The keys of every version, people's and the roll's, examined on all threads.

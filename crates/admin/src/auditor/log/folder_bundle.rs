@@ -84,16 +84,20 @@ fn read_signed_tree(
 fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
     let mut copy = bundle.clone();
     let mut by_leaf_hash = BTreeMap::new();
-    for bundled in &mut copy.manifests {
-        by_leaf_hash.insert(*bundled.note.leaf_hash().as_hash(), bundled);
+    for bundled_manifest in &mut copy.manifests {
+        by_leaf_hash.insert(
+            *bundled_manifest.note.leaf_hash().as_hash(),
+            bundled_manifest,
+        );
     }
     for index in 0..tree.size().get() {
         if by_leaf_hash.is_empty() {
             break;
         }
-        if let Some(bundled) = tree.leaf(index).and_then(|leaf| by_leaf_hash.remove(&leaf)) {
-            bundled.leaf = Some(LeafIndex::new(index));
-            bundled.receipt = None;
+        if let Some(bundled_manifest) = tree.leaf(index).and_then(|leaf| by_leaf_hash.remove(&leaf))
+        {
+            bundled_manifest.leaf = Some(LeafIndex::new(index));
+            bundled_manifest.receipt = None;
         }
     }
     copy

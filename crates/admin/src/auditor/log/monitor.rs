@@ -130,13 +130,13 @@ impl Monitor {
         archive: Archive,
         bundle: Bundle,
         election: Election,
-        watched: MonitorTarget,
+        target: MonitorTarget,
     ) -> Result<Self, FileError> {
         let mut monitor = Self {
             archive,
             bundle,
             election,
-            watched,
+            watched: target,
             is_closed: false,
             is_embargoed: false,
         };
@@ -166,16 +166,18 @@ impl Monitor {
 
     /// Checks that the released leaves are those that were cosigned during the embargo.
     fn compare_with_embargoed(&self) -> CliResult<Option<Event>> {
-        let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
-        let (Some(saved), Some(ours)) = (saved, self.archive.checkpoint()) else {
+        let saved_checkpoint = self.archive.folder().checkpoint_in(embargo::FILE)?;
+        let (Some(saved_checkpoint), Some(archive_checkpoint)) =
+            (saved_checkpoint, self.archive.checkpoint())
+        else {
             return Ok(None);
         };
         let source = embargo::FILE.to_owned();
-        let size = saved.checkpoint().size.get();
-        if size > ours.checkpoint().size.get() {
+        let size = saved_checkpoint.checkpoint().size.get();
+        if size > archive_checkpoint.checkpoint().size.get() {
             return Ok((!self.is_embargoed).then_some(Event::LeavesMissing { source, size }));
         }
-        let error = self.archive.compare(&saved).err();
+        let error = self.archive.compare(&saved_checkpoint).err();
         error.map(|it| self.error_event(source, it)).transpose()
     }
 
@@ -236,11 +238,11 @@ impl Monitor {
     }
 
     async fn poll_witness(&self, witness: &WebSource) -> CliResult<Option<Event>> {
-        let Some(ours) = embargo::newest(&self.archive)? else {
+        let Some(our_checkpoint) = embargo::newest(&self.archive)? else {
             return Ok(None);
         };
         let source = witness.base.clone();
-        let origin_hash = sha256(ours.checkpoint().origin.as_str().as_bytes());
+        let origin_hash = sha256(our_checkpoint.checkpoint().origin.as_str().as_bytes());
         let file = format!("{}/{CHECKPOINT}", origin_hash.to_hex());
         let answer = match witness.get(&file).await {
             Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
@@ -250,17 +252,24 @@ impl Monitor {
         let signed = match answer {
             Ok(signed) if self.is_signed_by_log(&signed) => signed,
             unusable => {
-                let unsigned = || "no node of this log has signed its checkpoint".to_owned();
-                let what = unusable.err().unwrap_or_else(unsigned);
+                let unsigned_message =
+                    || "no node of this log has signed its checkpoint".to_owned();
+                let what = unusable.err().unwrap_or_else(unsigned_message);
                 return Ok(Some(Event::Trouble { source, what }));
             }
         };
         let size = signed.checkpoint().size.get();
-        if size > ours.checkpoint().size.get() {
+        if size > our_checkpoint.checkpoint().size.get() {
             return Ok(Some(Event::LeavesMissing { source, size }));
         }
         let result = if size > self.archive.tree().size().get() {
-            embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
+            embargo::compare(
+                self.archive.folder(),
+                &our_checkpoint,
+                &signed,
+                &self.watched.sources,
+            )
+            .await
         } else {
             self.archive.compare(&signed)
         };
@@ -336,8 +345,8 @@ impl Monitor {
             return true;
         }
         let roster = self.election.latest().roster();
-        let listed = unit.and_then(|id| roster.unit(id));
-        let is_in = |county| listed.is_some_and(|it| roster.is_in_county(it, county));
+        let roster_unit = unit.and_then(|id| roster.unit(id));
+        let is_in = |county| roster_unit.is_some_and(|it| roster.is_in_county(it, county));
         unit.is_some_and(|id| units.contains(id)) || counties.iter().any(is_in)
     }
 }

@@ -199,13 +199,13 @@ impl WebSource {
     /// A file; none if the server does not have it. Many hosts then send their start page.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
         let url = format!("{}/{file}", self.base);
-        let trouble = |error: reqwest::Error| {
+        let to_failure = |error: reqwest::Error| {
             if error.is_timeout() {
                 return NodeFailure::TimedOut;
             }
             NodeFailure::Unreachable(cause::root_cause(&error))
         };
-        let mut answer = self.client.get(url).send().await.map_err(trouble)?;
+        let mut answer = self.client.get(url).send().await.map_err(to_failure)?;
         if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
             return Err(NodeFailure::Unavailable(notice.to_string()));
         }
@@ -215,7 +215,7 @@ impl WebSource {
             status => return Err(NodeFailure::Unavailable(format!("`{file}`: {status}"))),
         }
         let mut bytes = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
+        while let Some(chunk) = answer.chunk().await.map_err(to_failure)? {
             bytes.extend_from_slice(&chunk);
             if u64::try_from(bytes.len()).unwrap_or(u64::MAX) > LARGEST_FILE {
                 return Err(NodeFailure::Misbehaved(format!("`{file}` is too large")));
@@ -249,10 +249,10 @@ impl WebSource {
 
     /// The bundle as a node serves it: versions by number, files by hash.
     async fn fetch_node_bundle(&self, list: &[u8]) -> Result<Bundle, NodeFailure> {
-        let listed: Vec<ListedVersion> = serde_json::from_slice(list)
+        let versions: Vec<ListedVersion> = serde_json::from_slice(list)
             .map_err(|error| NodeFailure::Misbehaved(format!("`v1/manifests`: {error}")))?;
         let mut bundle = Bundle::default();
-        for ListedVersion { version } in listed {
+        for ListedVersion { version } in versions {
             let note = self.require(&format!("v1/manifests/{version}")).await?;
             let note = manifest_note(&note)?;
             for (_, hash) in named_files(&note) {

@@ -117,10 +117,10 @@ mod tests {
     #[test]
     fn a_row_of_another_form_is_given_back() {
         let mut ids = SubmissionIds::default();
-        let mut odd = row(b"desk\0aaaa", 1, Some(1));
-        odd.value = Some(vec![1].into());
-        assert_eq!(ids.put(odd.clone()), Some(odd.clone()));
-        odd.key.truncate(ID_BYTES - 1);
-        assert_eq!(ids.put(odd.clone()), Some(odd));
+        let mut odd_row = row(b"desk\0aaaa", 1, Some(1));
+        odd_row.value = Some(vec![1].into());
+        assert_eq!(ids.put(odd_row.clone()), Some(odd_row.clone()));
+        odd_row.key.truncate(ID_BYTES - 1);
+        assert_eq!(ids.put(odd_row.clone()), Some(odd_row));
     }
 }

@@ -112,7 +112,7 @@ pub fn verify(
     } else {
         History::Dropped
     };
-    verify_with(folder, bundle, election, history, |verified, _| verified)
+    verify_with(folder, bundle, election, history, |valid_log, _| valid_log)
 }
 
 /// Verifies the folder, and lets `read` look at the state that its leaves give. That state has the histories of all
@@ -134,7 +134,7 @@ pub fn verify_with_certified(
     election: &Election,
 ) -> Result<(Memory, Option<Memory>), VerifyError> {
     let (tree, _) = cosigned_tree(folder, bundle, election)?;
-    let mut certified = None;
+    let mut certification = None;
     let empty = Replay::new(&bundle.files, Memory::new());
     let state = replay(folder, election, &tree, empty, |replay, leaves| {
         for leaf in leaves {
@@ -145,13 +145,13 @@ pub fn verify_with_certified(
                 let size = view.tree_size()?;
                 // The totals follow the close that derives them.
                 if view.is_certification(LeafIndex::new(size.get().saturating_sub(2)))? {
-                    certified = (size < tree.size()).then(|| replay.state().clone());
+                    certification = (size < tree.size()).then(|| replay.state().clone());
                 }
             }
         }
         Ok(())
     })?;
-    Ok((state, certified))
+    Ok((state, certification))
 }
 
 fn verify_with<R>(
@@ -176,7 +176,7 @@ fn verify_with<R>(
     let view = View::new(&state);
     let counts = view.unit_counts()?;
     let results = view.results_for_readers(Basis::Reported)?;
-    let verified = ValidLog {
+    let valid_log = ValidLog {
         size: tree.size(),
         root: view.root()?,
         level: cosignatures.level,
@@ -187,7 +187,7 @@ fn verify_with<R>(
         edits: view.edits()?,
         statewide: results.map_or_default(|results| results.statewide),
     };
-    Ok(read(verified, &state))
+    Ok(read(valid_log, &state))
 }
 
 /// The folder's tree, checked against its checkpoint, and who has cosigned that.
@@ -237,8 +237,8 @@ pub fn verify_checkpoint(
     let receipt_check = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
     let final_check = final_policy.map(|policy| policy.evaluate(signed));
-    let failing = final_check.iter().flat_map(|it| &it.failing);
-    if let Some(line) = receipt_check.failing.iter().chain(failing).next() {
+    let failing_checks = final_check.iter().flat_map(|it| &it.failing);
+    if let Some(line) = receipt_check.failing.iter().chain(failing_checks).next() {
         let what = format!("the signature of `{}` does not verify", line.name);
         return Err(invalid(what));
     }
@@ -343,8 +343,8 @@ fn replay<'b, S: Absorb + Send>(
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
         ReplayError::Leaf { index, .. } => {
             let file = entry_bundle_of(index, tree.size()).path();
-            let outdated = outdated_error(folder, election, tree, index);
-            outdated.unwrap_or(VerifyError::RulesBroken { file, source })
+            let outdated_program_error = outdated_error(folder, election, tree, index);
+            outdated_program_error.unwrap_or(VerifyError::RulesBroken { file, source })
         }
     };
     let keys = examine::known_keys(election);

@@ -16,16 +16,18 @@ pub(super) fn refusals_row(observation: &Observation, diagnosis: &mut Diagnosis)
         return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
     };
     let counts = answers.refusals.values().copied();
-    let refused = counts.fold(0, u64::saturating_add);
-    let total = refused.saturating_add(answers.receipts);
+    let refusal_count = counts.fold(0, u64::saturating_add);
+    let total = refusal_count.saturating_add(answers.receipts);
     let message = format!(
         "{} of {} in the last minute",
-        with_commas(&refused),
+        with_commas(&refusal_count),
         counted(total, "answer")
     );
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
-        Some((code, _)) if refused >= limits::REFUSALS_TO_WARN && refused > answers.receipts => {
+        Some((code, _))
+            if refusal_count >= limits::REFUSALS_TO_WARN && refusal_count > answers.receipts =>
+        {
             let problem = format!("{message} were refusals, most with the code \"{code}\"");
             diagnosis.add(checks::REPORTS_REFUSED, problem);
             State::Failed.badge("Too many").row(NAME, message)
@@ -41,7 +43,7 @@ pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) 
         let activities = observation.activities();
         activities.filter_map(|(_, it)| it.last_minute.as_ref())
     };
-    let failing = minutes().filter(|it| it.unanswered > it.receipts);
+    let failing_minutes = minutes().filter(|it| it.unanswered > it.receipts);
     let Some(answers) = observation.answer_counts() else {
         return;
     };
@@ -52,7 +54,7 @@ pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) 
     if diagnosis.impact >= Impact::NoReceipts {
         return;
     }
-    if mostly_fail && failing.count() > minutes().count() / 2 {
+    if mostly_fail && failing_minutes.count() > minutes().count() / 2 {
         let times = counted(answers.unanswered, "time");
         let message = format!("in the last minute the nodes could not take a report {times}");
         diagnosis.add(checks::REPORTS_UNANSWERED, message);

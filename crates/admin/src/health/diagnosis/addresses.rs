@@ -20,18 +20,18 @@ pub(super) fn diagnose(observation: &Observation, diagnosis: &mut Diagnosis) -> 
         }
     });
     let rows = rows.collect();
-    let configured = || external.card_sites.iter().flatten();
-    let serves_page = configured().flat_map(machines).any(|it| it.fault.is_none());
-    if configured().count() > 0 && !serves_page {
+    let card_sites = || external.card_sites.iter().flatten();
+    let serves_page = card_sites().flat_map(machines).any(|it| it.fault.is_none());
+    if card_sites().count() > 0 && !serves_page {
         diagnosis.raise_impact(Impact::NoPage);
     }
     if let [Some(first), Some(second)] = &external.card_sites {
         let is_shared =
             |it: &&MachineProbe| machines(second).any(|other| other.address == it.address);
-        for shared in machines(first).filter(is_shared) {
+        for shared_machine in machines(first).filter(is_shared) {
             let message = format!(
                 "both addresses of the cards lead to {}, so its failure would block both",
-                machine_name(shared, shared.node.as_deref())
+                machine_name(shared_machine, shared_machine.node.as_deref())
             );
             diagnosis.add(checks::SHARED_MACHINE, message);
         }

@@ -136,8 +136,8 @@ fn check_majority(observation: &Observation, unseen_count: usize, diagnosis: &mu
     let total = Some(health::voters(view).len()).filter(|it| *it > 0);
     let total = total.unwrap_or(contacts.len());
     let needed = total / 2 + 1;
-    let signing = statuses().filter(|it| !signing::refuses_to_sign(it));
-    let ready = statuses().filter(|it| it.ready).count();
+    let signing_nodes = statuses().filter(|it| !signing::refuses_to_sign(it));
+    let ready_count = statuses().filter(|it| it.ready).count();
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let why_leaderless = health::why_leaderless(view);
@@ -146,10 +146,10 @@ fn check_majority(observation: &Observation, unseen_count: usize, diagnosis: &mu
         let message = format!("{leader} leads and has a majority");
         diagnosis.pass(CheckName::Leader, message);
     }
-    if ready == 0 {
+    if ready_count == 0 {
         // The nodes that answer may be cut off from a majority that works.
-        let asked = contacts.iter().filter(|it| it.was_asked()).count();
-        let is_unknown = total.saturating_sub(asked) >= needed;
+        let contacted_count = contacts.iter().filter(|it| it.was_contacted()).count();
+        let is_unknown = total.saturating_sub(contacted_count) >= needed;
         match why_leaderless {
             Some(why) if is_unknown => diagnosis.add(checks::NO_LEADER_SEEN, why),
             None if is_unknown => diagnosis.raise_impact(Impact::Unknown),
@@ -157,11 +157,11 @@ fn check_majority(observation: &Observation, unseen_count: usize, diagnosis: &mu
             Some(why) => diagnosis.add(checks::NO_LEADER, why),
             None => diagnosis.add(checks::CANNOT_RECORD, "no node can record reports"),
         }
-    } else if signing.count() + unseen_count < needed || statuses().any(is_waiting) {
+    } else if signing_nodes.count() + unseen_count < needed || statuses().any(is_waiting) {
         let message = "reports are recorded, but too few nodes sign their receipts";
         diagnosis.add(checks::NO_RECEIPTS, message);
     } else {
-        let healthy = Voters::of(view).map_or(ready, |it| it.healthy.len().min(ready));
+        let healthy = Voters::of(view).map_or(ready_count, |it| it.healthy.len().min(ready_count));
         check_margin(view, healthy + unseen_count, total, diagnosis);
     }
 }
@@ -174,12 +174,12 @@ fn check_margin(view: &View, healthy: usize, total: usize, diagnosis: &mut Diagn
     }
     // A drain is planned, and the node still votes.
     let is_drained = |it: &&NodeStatus| it.draining && nodes::may_vote(view, it);
-    let voting = total.min(healthy + view.statuses().filter(is_drained).count());
-    let count = format!("{voting} of {total} voters work, and {needed} are needed");
+    let voter_count = total.min(healthy + view.statuses().filter(is_drained).count());
+    let count = format!("{voter_count} of {total} voters work, and {needed} are needed");
     if view.leader().is_err() {
         let message = "no leader answers, so it is unknown whether one more node may fail";
         diagnosis.add(checks::MARGIN_UNKNOWN, message);
-    } else if voting <= needed {
+    } else if voter_count <= needed {
         let message = format!("{count}: one more failure may stop reporting");
         diagnosis.add(checks::NO_MARGIN, message);
     }
@@ -197,14 +197,14 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
             );
             diagnosis.add(checks::MEMBERSHIP, message);
         }
-        let drained = format!("{node} is drained, and takes no reports");
+        let drained_message = format!("{node} is drained, and takes no reports");
         if status.draining {
-            diagnosis.add_for_node(Some(node), checks::DRAINED, &drained);
+            diagnosis.add_for_node(Some(node), checks::DRAINED, &drained_message);
         }
         if !nodes::may_vote(view, status) {
             diagnosis.add(checks::NO_VOTE, format!("{node} is {role} and has no vote"));
         } else if status.draining {
-            diagnosis.add(checks::MEMBERSHIP, drained);
+            diagnosis.add(checks::MEMBERSHIP, drained_message);
         }
     }
     if diagnosis.impact == Impact::NoMargin && diagnosis.problems().is_empty() {
@@ -215,8 +215,8 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
     };
     let should_vote = |member: &Member| member.line == "node";
     if leader.joint || leader.members.iter().any(|it| it.voter != should_vote(it)) {
-        let due = leader.members.iter().filter(|it| should_vote(it));
-        let ids: Vec<&str> = due.map(|member| member.name.as_str()).collect();
+        let planned_voters = leader.members.iter().filter(|it| should_vote(it));
+        let ids: Vec<&str> = planned_voters.map(|member| member.name.as_str()).collect();
         let message = format!(
             "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",
             leader.manifest_version,

@@ -85,16 +85,16 @@ fn check_versions(view: &View, scope: &str, diagnosis: &mut Diagnosis) {
     }
     diagnosis.pass(CheckName::Versions, format!("{scope} runs version {names}"));
     for status in view.statuses().filter(|it| !it.installed_build.is_empty()) {
-        let installed = &status.installed_build;
+        let installed_build = &status.installed_build;
         let is_frozen =
-            !status.allowed_builds.is_empty() && !status.allowed_builds.contains(installed);
+            !status.allowed_builds.is_empty() && !status.allowed_builds.contains(installed_build);
         let build = if is_frozen {
             "the frozen build"
         } else {
             "build"
         };
         let message = format!(
-            "{} runs {build} {}; {installed} is installed",
+            "{} runs {build} {}; {installed_build} is installed",
             status.node, status.version
         );
         diagnosis.add(checks::UPGRADE_WAITS, message);

@@ -51,7 +51,7 @@ pub(super) fn check_answers(
                 diagnosis.add_for_node(contact.id, checks::NODE_DOWN, message);
                 unreachable_panel(name, observation, history)
             }
-            Reach::NotAsked => {
+            Reach::NotContacted => {
                 unseen_count += 1;
                 let message = format!("{name} was not asked, because its address was not given");
                 diagnosis.add(checks::NOT_ASKED, &message);
@@ -75,19 +75,19 @@ pub(super) fn self_test_row(view: &View) -> Row {
         let names: Vec<&str> = nodes.map(|it| it.node.as_str()).collect();
         names.join(", ")
     };
-    let failed = nodes_with(false);
-    let passed = nodes_with(true);
-    let untested = health::untested_nodes(view).join(", ");
-    if !failed.is_empty() {
+    let failed_nodes = nodes_with(false);
+    let passed_nodes = nodes_with(true);
+    let untested_nodes = health::untested_nodes(view).join(", ");
+    if !failed_nodes.is_empty() {
         State::Failed
             .badge("Fails")
-            .row(NAME, format!("on {failed}"))
-    } else if !untested.is_empty() {
-        Badge::NOT_CHECKED.row(NAME, format!("{untested} did not test it"))
-    } else if passed.is_empty() {
+            .row(NAME, format!("on {failed_nodes}"))
+    } else if !untested_nodes.is_empty() {
+        Badge::NOT_CHECKED.row(NAME, format!("{untested_nodes} did not test it"))
+    } else if passed_nodes.is_empty() {
         Badge::NOT_CHECKED.row(NAME, "no node has tested it")
     } else {
-        Badge::GOOD.row(NAME, format!("tested on {passed}"))
+        Badge::GOOD.row(NAME, format!("tested on {passed_nodes}"))
     }
 }
 
@@ -111,7 +111,7 @@ fn responding_panel(
     let microseconds = last_answer.and_then(|it| it.flush_microseconds);
     let flush = microseconds.map(|it| format!("Disk flushes in {} ms", it.div_ceil(1_000)));
     let flush = flush.or_else(|| Some("Disk's speed not checked".to_owned()));
-    let free = status.free_bytes.map(|bytes| match bytes >> 30 {
+    let free_space = status.free_bytes.map(|bytes| match bytes >> 30 {
         0 => format!("{} MiB free", bytes >> 20),
         gibibytes => format!("{gibibytes} GiB free"),
     });
@@ -123,7 +123,7 @@ fn responding_panel(
     let version = Some(format!("version {}", status.version));
     let line =
         |parts: [Option<String>; 2]| parts.into_iter().flatten().collect::<Vec<_>>().join(" · ");
-    let lines = vec![line([flush, free]), line([certificate, version])];
+    let lines = vec![line([flush, free_space]), line([certificate, version])];
     badge.panel(&status.node, lines)
 }
 
@@ -138,8 +138,8 @@ fn works_for_peers(name: &str, observation: &Observation, history: &History) -> 
     if has_just_stopped(name, history) {
         return false;
     }
-    let mut ready = observation.view.statuses().filter(|it| it.ready);
-    ready.any(|status| {
+    let mut ready_nodes = observation.view.statuses().filter(|it| it.ready);
+    ready_nodes.any(|status| {
         let member = view::member_named(status, name);
         let answers_leader = |it| status.role == "leader" && view::is_responding(status, it);
         member
@@ -193,7 +193,7 @@ fn add_failure(
 
 fn unreachable_panel(name: &str, observation: &Observation, history: &History) -> NodePanel {
     let last_answer = history.last_answers.get(name);
-    let last_heard = last_answer.map(|it| {
+    let last_answer_text = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
         let time = format_time(it.unix_seconds, &history.zone(), "%-I:%M %p");
         format!("Last heard at {time}{role}")
@@ -201,8 +201,9 @@ fn unreachable_panel(name: &str, observation: &Observation, history: &History) -
     let leader = observation.view.leader().ok().filter(|it| it.status.ready);
     let new_leader = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
     let new_leader = new_leader.map(|it| format!("{} leads now", it.status.node));
-    let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
-    let lines = [last_heard].into_iter().chain(new_leader).collect();
+    let last_answer_text =
+        last_answer_text.unwrap_or_else(|| "Not heard since the checks began".to_owned());
+    let lines = [last_answer_text].into_iter().chain(new_leader).collect();
     State::Failed.badge("Not responding").panel(name, lines)
 }
 

@@ -153,19 +153,19 @@ pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis)
     };
     let rows = witnesses.iter().map(|witness| {
         let name = format!("Witness {}", witness.name);
-        let waited = duration_text(witness.waiting_seconds);
+        let wait_text = duration_text(witness.waiting_seconds);
         if witness.conflict {
             let problem = format!("{name} may have signed another history of the log");
             diagnosis.add(checks::WITNESS_CONFLICT, problem);
             State::Failed.badge("Conflict").row(name, "refuses the log")
         } else if witness.waiting_seconds > limits::WITNESS_LAG_SECONDS {
-            let problem = format!("{name} has signed nothing for {waited}");
+            let problem = format!("{name} has signed nothing for {wait_text}");
             diagnosis.add(checks::WITNESS_LAGS, problem);
             State::Warning
                 .badge("Overdue")
-                .row(name, format!("waits for {waited}"))
+                .row(name, format!("waits for {wait_text}"))
         } else {
-            Badge::GOOD.row(name, format!("{waited} behind"))
+            Badge::GOOD.row(name, format!("{wait_text} behind"))
         }
     });
     rows.collect()

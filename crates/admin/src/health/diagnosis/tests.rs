@@ -15,7 +15,7 @@ use crate::health::observation::{
 
 const NOW: u64 = 1_800_000_000;
 
-fn status(own: u64) -> NodeStatus {
+fn status(own_ordinal: u64) -> NodeStatus {
     let member = |ordinal| Member {
         ordinal,
         name: format!("n{ordinal}"),
@@ -26,9 +26,14 @@ fn status(own: u64) -> NodeStatus {
         ..Member::default()
     };
     NodeStatus {
-        node: format!("n{own}"),
-        ordinal: own,
-        role: if own == 1 { "leader" } else { "follower" }.to_owned(),
+        node: format!("n{own_ordinal}"),
+        ordinal: own_ordinal,
+        role: if own_ordinal == 1 {
+            "leader"
+        } else {
+            "follower"
+        }
+        .to_owned(),
         leader: 1,
         has_leader: Some(true),
         ready: true,
@@ -58,7 +63,7 @@ fn healthy() -> Observation {
         desks: Some(Desks::default()),
         ..NodeActivity::default()
     };
-    let answer = |own| (format!("h:{own}").parse().unwrap(), Ok(status(own)));
+    let answer = |ordinal| (format!("h:{ordinal}").parse().unwrap(), Ok(status(ordinal)));
     Observation {
         now: NOW,
         view: View {
@@ -196,7 +201,7 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
 
 #[test]
 fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
-    let alone = |it: &mut Observation| {
+    let kill_two_nodes = |it: &mut Observation| {
         it.kill(1);
         it.kill(2);
         it.fail(
@@ -205,7 +210,7 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
             "leader: no majority: nothing can be recorded",
         );
     };
-    check(alone, [NO_RECEIPTS, "TallyNodeDown", "n2"]);
+    check(kill_two_nodes, [NO_RECEIPTS, "TallyNodeDown", "n2"]);
     let unsigned =
         |it: &mut Observation| it.fail(&[1, 2], Cause::OtherRoot, "cosigning: its root differs");
     check(
@@ -216,9 +221,9 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
             "n2 fails its check \"cosigning\"",
         ],
     );
-    let stuck =
+    let stall_commits =
         |it: &mut Observation| it.fail(&[0, 1, 2], Cause::Uncommitted, "commits: 2 entries wait");
-    let health = check(stuck, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
+    let health = check(stall_commits, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
     assert_eq!(health.verdict.problems.len(), 2, "{health}");
 }
 
@@ -302,10 +307,10 @@ fn health_claims_no_outage_for_nodes_that_it_did_not_ask() {
 
 #[test]
 fn health_names_only_runbooks_that_exist() {
-    let here = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
+    let crate_folder = std::path::Path::new(env!("CARGO_MANIFEST_DIR"));
     let words = include_str!("../checks.rs").split('"');
     for name in words.filter(|it| it.starts_with("Tally")) {
-        let runbook = here.join(format!("../../ops/runbooks/{name}.md"));
+        let runbook = crate_folder.join(format!("../../ops/runbooks/{name}.md"));
         assert!(runbook.exists(), "{name}");
     }
 }

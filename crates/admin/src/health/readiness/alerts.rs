@@ -58,9 +58,10 @@ impl AlertCheck {
             |message: &str, remedy: &str| Ok(Check::missing(Topic::Alerts, message, remedy));
         let prometheus = &self.prometheus;
         let voters = node.members.iter().filter(|member| member.voter).count();
-        let watched = prometheus.watched_node_count(node).await?;
-        if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
-            let message = format!("Prometheus reads {watched} of this election's {voters} nodes");
+        let watched_count = prometheus.watched_node_count(node).await?;
+        if usize::try_from(watched_count).is_ok_and(|watched_count| watched_count < voters) {
+            let message =
+                format!("Prometheus reads {watched_count} of this election's {voters} nodes");
             let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
             return missing(&message, remedy);
         }

@@ -97,7 +97,9 @@ pub(super) async fn check_metrics(prometheus: &ApiClient, node: &NodeStatus) -> 
         }
         Ok((_, Some(0), _)) => Err("the backup service does not respond to Prometheus".to_owned()),
         Ok((_, _, None)) => Err("the backup service has saved nothing since its start".to_owned()),
-        Ok((_, _, Some(saved))) => age_if_recent("the service's last backup", saved, now),
+        Ok((_, _, Some(backup_time))) => {
+            age_if_recent("the service's last backup", backup_time, now)
+        }
     };
     match age {
         Ok(age) => Check::proven(

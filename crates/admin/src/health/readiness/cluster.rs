@@ -13,15 +13,15 @@ const PAGE_CHECKS: [CheckName; 2] = [CheckName::Phones, CheckName::Scripts];
 pub(super) fn check_nodes(checkup: &Checkup, view: &View) -> Check {
     let lines = checkup.checks.iter();
     let mut lines = lines.filter(|it| !PAGE_CHECKS.contains(&it.name));
-    let failed = lines.clone().filter(|it| it.severity >= Severity::Warning);
-    let failed: Vec<&CheckLine> = failed.collect();
+    let failed_lines = lines.clone().filter(|it| it.severity >= Severity::Warning);
+    let failed_lines: Vec<&CheckLine> = failed_lines.collect();
     let headline = checkup.verdict.headline;
     let mut faults = checkup.verdict.faults();
     if faults.is_empty() {
-        faults.extend(failed.iter().map(|it| format!("{}.", it.message)));
+        faults.extend(failed_lines.iter().map(|it| format!("{}.", it.message)));
     }
     if !faults.is_empty() {
-        let remedy = failed.first().and_then(|it| it.remedy.as_deref());
+        let remedy = failed_lines.first().and_then(|it| it.remedy.as_deref());
         let remedy = remedy.unwrap_or("run `tally status`, which names the runbook");
         let message = format!("{headline}: {}", faults.join(" "));
         return Check::missing(Topic::Nodes, message, remedy);

@@ -33,8 +33,8 @@ impl DelegateRule {
                      at large`, `2 party leaders`, `3 in each district` or `7 in district 1`"
                 )
             };
-            let folded = part.to_lowercase().replace("at-large", "at large");
-            let words = folded.split_whitespace();
+            let lowercase = part.to_lowercase().replace("at-large", "at large");
+            let words = lowercase.split_whitespace();
             let mut words = words.filter(|word| !FILLER_WORDS.contains(word));
             let seats = words.next().map(|word| word.trim_end_matches(".0"));
             let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;

@@ -78,8 +78,8 @@ impl From<v1::Refusal> for NodeRefusal {
 
 /// Whether most nodes run but cannot answer yet. That is so just after the leader has died, and on a busy machine.
 pub(super) fn may_answer_soon(failures: &[(NodeAddress, NodeFailure)]) -> bool {
-    let passing = failures.iter().filter(|(_, failure)| failure.may_pass());
-    passing.count() > failures.len() / 2
+    let transient_failures = failures.iter().filter(|(_, failure)| failure.may_pass());
+    transient_failures.count() > failures.len() / 2
 }
 
 #[cfg(test)]

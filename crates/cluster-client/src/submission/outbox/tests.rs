@@ -58,8 +58,8 @@ impl CrashingDisk {
             if *synced {
                 return (bytes.clone(), true);
             }
-            let kept = usize::from(random_byte()) * (bytes.len() + 1) / 256;
-            (bytes[..kept].to_vec(), true)
+            let surviving_bytes = usize::from(random_byte()) * (bytes.len() + 1) / 256;
+            (bytes[..surviving_bytes].to_vec(), true)
         });
         CrashingDisk {
             inodes: RefCell::new(inodes.collect()),
@@ -180,7 +180,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let disk = CrashingDisk::default();
     disk.calls_left.set(Some(crash_at));
     let outbox = Outbox::new(disk);
-    let mut kept = BTreeSet::new();
+    let mut stored_names = BTreeSet::new();
     let mut receipted = BTreeSet::new();
     let mut attempted = BTreeSet::new();
     for step in steps {
@@ -189,7 +189,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
         }
         match (run(&outbox, *step), step) {
             (Ok(()), Step::Store(number)) => {
-                kept.insert(*number);
+                stored_names.insert(*number);
             }
             (Ok(()), Step::Receipt(number)) => {
                 receipted.insert(*number);
@@ -203,7 +203,10 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let recovered = Outbox::new(outbox.disk.after_power_cut(&mut random));
     let entries = recovered.list().unwrap();
     let numbers: BTreeSet<u8> = entries.iter().map(number_of).collect();
-    assert!(kept.is_subset(&numbers), "kept {kept:?}, found {numbers:?}");
+    assert!(
+        stored_names.is_subset(&numbers),
+        "kept {stored_names:?}, found {numbers:?}"
+    );
     assert!(
         numbers.is_subset(&attempted),
         "asked {attempted:?}, found {numbers:?}"

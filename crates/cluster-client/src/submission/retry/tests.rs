@@ -316,11 +316,11 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
         vec![Behaviour::Hang],
     ];
     let (end, elapsed) = run_delivery(&Network::new(scripts));
-    let Delivery::NotYet(known) = end else {
+    let Delivery::NotYet(not_yet) = end else {
         panic!("{end:?}")
     };
     assert_eq!(elapsed, RetrySchedule::default().budget);
-    let message = known.failures[&0].to_string();
+    let message = not_yet.failures[&0].to_string();
     assert!(
         message.contains("`unknown_unit`") && message.contains("no such unit"),
         "{message}"
@@ -360,26 +360,26 @@ fn a_refusal_after_a_recording_does_not_end_it() {
 #[test]
 fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
     let (end, elapsed) = run_delivery(&three_nodes_with(vec![Behaviour::Down]));
-    let Delivery::NotYet(known) = end else {
+    let Delivery::NotYet(not_yet) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(known.failures.len(), 3);
-    assert_eq!(known.recorded, None);
+    assert_eq!(not_yet.failures.len(), 3);
+    assert_eq!(not_yet.recorded, None);
     assert_eq!(elapsed, RetrySchedule::default().budget);
     assert!(
-        known.attempts > 30 && known.attempts < 400,
+        not_yet.attempts > 30 && not_yet.attempts < 400,
         "{}",
-        known.attempts
+        not_yet.attempts
     );
 }
 
 #[test]
 fn recorded_without_a_receipt_says_which_leaf() {
     let (end, _) = run_delivery(&three_nodes_with(vec![Behaviour::Record]));
-    let Delivery::NotYet(known) = end else {
+    let Delivery::NotYet(not_yet) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(known.recorded, Some((Effect::Recorded, leaf())));
+    assert_eq!(not_yet.recorded, Some((Effect::Recorded, leaf())));
 }
 
 /// The receipt comes with the second answer, which does not repeat the effect that the first one

@@ -63,8 +63,8 @@ impl ScriptStage {
             },
         };
         submission.header = self.header(unit, words);
-        if let Some(of) = words.option("of") {
-            submission.supersedes = Some(self.leaf_of(unit, of));
+        if let Some(target) = words.option("of") {
+            submission.supersedes = Some(self.leaf_of(unit, target));
             submission.seq = 2;
         }
         if let Some(seq) = words.option("seq") {
@@ -192,12 +192,12 @@ impl ScriptStage {
             }
             "review" => (self.review(subject, header, words), "reviewer1".to_string()),
             "void" => {
-                let (unit, of) = self.target(subject, words);
+                let (unit, target) = self.target(subject, words);
                 let reason = reason();
                 let void = Void {
                     header,
                     unit,
-                    of,
+                    of: target,
                     reason,
                 };
                 (Leaf::Void(void), two_signers("registrar"))
@@ -231,10 +231,10 @@ impl ScriptStage {
 
     /// The unit and the record that an act is about. Without `of` this is a leaf that does not exist.
     fn target(&self, unit: &str, words: &Words<'_>) -> (UnitId, LeafHash) {
-        let of = words.option("of").map(|id| self.leaf_of(unit, id));
+        let target = words.option("of").map(|id| self.leaf_of(unit, id));
         (
             UnitId::parse(unit).unwrap(),
-            of.unwrap_or(LeafHash::from_bytes([1; 32])),
+            target.unwrap_or(LeafHash::from_bytes([1; 32])),
         )
     }
 
@@ -250,10 +250,10 @@ impl ScriptStage {
 
     /// `accept=<code,code>`, `take=<id>`, `ask` or `hold`.
     fn review(&self, unit: &str, header: Header, words: &Words<'_>) -> Leaf {
-        let (unit, of) = self.target(unit, words);
+        let (unit, target) = self.target(unit, words);
         let mut findings = Vec::new();
-        let decision = if let Some(taken) = words.option("take") {
-            Decision::Take(match taken {
+        let decision = if let Some(taken_id) = words.option("take") {
+            Decision::Take(match taken_id {
                 "nothing" => LeafHash::from_bytes([2; 32]),
                 id => self.leaf_of(unit.as_str(), id),
             })
@@ -270,7 +270,7 @@ impl ScriptStage {
         Leaf::Review(Review {
             header,
             unit,
-            of,
+            of: target,
             decision,
             findings,
             reason: reason(),
@@ -278,7 +278,7 @@ impl ScriptStage {
     }
 
     fn dispute(&self, unit: &str, header: Header, words: &Words<'_>) -> Leaf {
-        let (unit, of) = self.target(unit, words);
+        let (unit, target) = self.target(unit, words);
         let group = words.option("group").map(|id| GroupId::parse(id).unwrap());
         let cells = vec![ClaimedCell {
             cell: group.map_or(Cell::total(ColumnId::ATTENDEES), |group| {
@@ -289,7 +289,7 @@ impl ScriptStage {
         Leaf::Dispute(Dispute {
             header,
             unit,
-            of,
+            of: target,
             cells,
             reason: reason(),
         })

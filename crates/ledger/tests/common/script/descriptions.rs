@@ -100,7 +100,9 @@ impl ScriptStage {
         let findings = view.findings.iter().map(|finding| match finding.state {
             FindingState::Open => format!("{}!", finding.finding.code),
             FindingState::Noted => finding.finding.code.to_string(),
-            FindingState::Settled(by) => format!("{}={}", finding.finding.code, by.get()),
+            FindingState::Settled(settling_leaf) => {
+                format!("{}={}", finding.finding.code, settling_leaf.get())
+            }
         });
         other_records
             .chain(attests)
@@ -130,10 +132,10 @@ impl ScriptStage {
     pub(super) fn describe_own_leaves(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state);
-        let own = view
+        let own_trail = view
             .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();
-        let leaves = own.iter().map(|change| change.leaf.index.to_string());
+        let leaves = own_trail.iter().map(|change| change.leaf.index.to_string());
         let typed_report = view.operator_report(&unit).unwrap();
         let typed_report = typed_report.map(|(leaf, _)| format!("entered={}", leaf.index));
         leaves.chain(typed_report).collect::<Vec<_>>().join(" ")

@@ -129,17 +129,17 @@ pub(super) fn fit_text(fonts: &Fonts, mut size: f32, area: Rect, text: &str) -> 
         let width = area.width / size;
         let is_narrow = |line: &str| text_width(fonts, line) <= width;
         let mut lines = Vec::new();
-        let mut fits = true;
+        let mut all_fit = true;
         for paragraph in text.lines() {
             if is_narrow(paragraph) {
                 lines.push(paragraph.to_owned());
             } else {
                 let wrapped_lines = wrap_lines(fonts, &break_long_words(paragraph), width);
-                fits &= wrapped_lines.iter().all(|line| is_narrow(line));
+                all_fit &= wrapped_lines.iter().all(|line| is_narrow(line));
                 lines.extend(wrapped_lines);
             }
         }
-        if size < 1.0 || fits && f32::from(len_u16(&lines)) * size * LEADING <= area.height {
+        if size < 1.0 || all_fit && f32::from(len_u16(&lines)) * size * LEADING <= area.height {
             return (size, lines);
         }
         size -= 0.5;

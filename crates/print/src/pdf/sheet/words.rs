@@ -86,10 +86,10 @@ pub(super) fn printable_name(fonts: &Fonts, name: &str, id: &str) -> String {
 }
 
 pub(super) fn column_names(fonts: &Fonts, column: &Column) -> [String; 2] {
-    let known = COLUMNS
+    let translation = COLUMNS
         .into_iter()
         .find(|[english, _]| english.eq_ignore_ascii_case(&column.name));
-    let names = known.unwrap_or([column.name.as_str(); 2]);
+    let names = translation.unwrap_or([column.name.as_str(); 2]);
     names.map(|name| printable_name(fonts, name, column.id.as_str()))
 }
 

@@ -142,18 +142,19 @@ impl Layout {
     fn labelled_rows(&mut self, rows: &[LabelledRow]) {
         let label_width = self.width * 0.27;
         let body_width = self.width * 0.73;
-        let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
-            let lines = |(style, text): (Style, &String)| {
-                let lines = layout.wrap(style, width, text);
-                lines.into_iter().map(move |it| (style, it))
+        let styled_lines =
+            |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
+                let lines = |(style, text): (Style, &String)| {
+                    let lines = layout.wrap(style, width, text);
+                    lines.into_iter().map(move |it| (style, it))
+                };
+                parts.into_iter().flat_map(lines).collect()
             };
-            parts.into_iter().flat_map(lines).collect()
-        };
         for row in rows {
             let label = [(ROW_TEXT, &row.label), (SMALL_PRINT, &row.caption)];
             let body = [(ROW_TITLE, &row.title), (ROW_TEXT, &row.text)];
-            let left = styled(self, label_width - GAP, label);
-            let right = styled(self, body_width, body);
+            let left = styled_lines(self, label_width - GAP, label);
+            let right = styled_lines(self, body_width, body);
             let [left_height, right_height] =
                 [&left, &right].map(|lines| lines.iter().map(|it| it.0.height()).sum::<f32>());
             let prompt_height = if row.handwriting_prompt.is_empty() {
@@ -254,7 +255,7 @@ impl Layout {
 
     /// The width of a text, exact for numbers, so that their digits stand below each other.
     fn exact_width(&self, text: &str) -> f32 {
-        let widths = text.chars().map(|ch| match ch {
+        let widths = text.chars().map(|character| match character {
             '0'..='9' => Some(0.556),
             '.' | ',' => Some(0.278),
             '%' => Some(0.889),
@@ -325,8 +326,8 @@ impl Layout {
 
     fn printable(&self, text: &str) -> String {
         let missing = self.fonts.missing_letters(text).into_iter();
-        missing.fold(text.to_owned(), |text, ch| {
-            text.replace(ch, &format!("[U+{:04X}]", u32::from(ch)))
+        missing.fold(text.to_owned(), |text, character| {
+            text.replace(character, &format!("[U+{:04X}]", u32::from(character)))
         })
     }
 }

@@ -34,10 +34,10 @@ pub(super) fn validate(manifest: &Manifest, first_key_line: u32) -> Result<(), L
     let first_node_line = line_at(first_key_line, manifest.keys.len());
     let first_witness_line = line_at(first_node_line, manifest.nodes_and_spares().count());
     check_version(manifest)?;
-    let mut used = UsedNames::default();
-    check_people(manifest, first_key_line, &mut used)?;
-    check_machines(manifest, first_node_line, &mut used)?;
-    check_witnesses(manifest, first_witness_line, &mut used)?;
+    let mut used_names = UsedNames::default();
+    check_people(manifest, first_key_line, &mut used_names)?;
+    check_machines(manifest, first_node_line, &mut used_names)?;
+    check_witnesses(manifest, first_witness_line, &mut used_names)?;
     if manifest.opens > manifest.closes {
         let opens = line_at(first_witness_line, manifest.witnesses.len());
         let line = line_at(opens, 1);
@@ -65,9 +65,7 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
         return Err(LineError::new(VERSION_LINE, what));
     }
     let what = match &manifest.recovered_prefix {
-        Some(recovered) if recovered.origin == manifest.origin => {
-            "a recovered log needs a new origin"
-        }
+        Some(prefix) if prefix.origin == manifest.origin => "a recovered log needs a new origin",
         None if !manifest.lost_versions.is_empty() => "`lost` belongs to a recovered log",
         Some(_) | None => return Ok(()),
     };
@@ -77,7 +75,7 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
 fn check_people(
     manifest: &Manifest,
     first_line: u32,
-    used: &mut UsedNames,
+    used_names: &mut UsedNames,
 ) -> Result<(), LineError> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, person) in manifest.keys.iter().enumerate() {
@@ -86,8 +84,8 @@ fn check_people(
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(LineError::new(line, "a person's key has a node's name"));
         }
-        used.add_name(line, &person.key)?;
-        used.add_key(line, &person.key)?;
+        used_names.add_name(line, &person.key)?;
+        used_names.add_key(line, &person.key)?;
     }
     let names: BTreeSet<_> = manifest
         .keys_of(Role::Authority)
@@ -103,9 +101,9 @@ fn check_people(
         let what = "the threshold is above the number of names";
         return Err(LineError::new(authority_line, what));
     }
-    for (role, needed) in MIN_KEYS {
-        if manifest.keys_of(role).count() < needed {
-            let what = format!("role {role} needs at least {needed} keys");
+    for (role, min_keys) in MIN_KEYS {
+        if manifest.keys_of(role).count() < min_keys {
+            let what = format!("role {role} needs at least {min_keys} keys");
             return Err(LineError::new(first_line, what));
         }
     }
@@ -115,7 +113,7 @@ fn check_people(
 fn check_machines(
     manifest: &Manifest,
     first_line: u32,
-    used: &mut UsedNames,
+    used_names: &mut UsedNames,
 ) -> Result<(), LineError> {
     if manifest.nodes.is_empty() {
         return Err(LineError::new(first_line, "at least one node"));
@@ -131,10 +129,10 @@ fn check_machines(
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
-        used.add_key(first_line, key)?;
+        used_names.add_key(first_line, key)?;
     }
     for (offset, node) in manifest.nodes_and_spares().enumerate() {
-        check_machine(manifest, line_at(first_line, offset), node, used)?;
+        check_machine(manifest, line_at(first_line, offset), node, used_names)?;
     }
     Ok(())
 }
@@ -142,14 +140,14 @@ fn check_machines(
 fn check_witnesses(
     manifest: &Manifest,
     first_line: u32,
-    used: &mut UsedNames,
+    used_names: &mut UsedNames,
 ) -> Result<(), LineError> {
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, witness) in manifest.witnesses.iter().enumerate() {
         let line = line_at(first_line, offset);
-        used.add_id(line, &witness.id)?;
-        used.add_name(line, &witness.key)?;
-        used.add_key(line, &witness.key)?;
+        used_names.add_id(line, &witness.id)?;
+        used_names.add_name(line, &witness.key)?;
+        used_names.add_key(line, &witness.key)?;
         let name = witness.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(LineError::new(line, "an outside witness has a node's name"));
@@ -162,13 +160,13 @@ fn check_machine(
     manifest: &Manifest,
     line: u32,
     node: &NodeLine,
-    used: &mut UsedNames,
+    used_names: &mut UsedNames,
 ) -> Result<(), LineError> {
-    if !used.ordinals.insert(node.ordinal) {
+    if !used_names.ordinals.insert(node.ordinal) {
         let what = format!("ordinal {} is listed twice", node.ordinal);
         return Err(LineError::new(line, what));
     }
-    used.add_id(line, &node.id)?;
+    used_names.add_id(line, &node.id)?;
     if node.log_key.name() != manifest.origin.key_name() {
         let what = format!("the log key must be named `{}`", manifest.origin);
         return Err(LineError::new(line, what));
@@ -179,11 +177,11 @@ fn check_machine(
         return Err(LineError::new(line, what));
     }
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
-    used.add_name(line, &node.cosigner)?;
+    used_names.add_name(line, &node.cosigner)?;
     if manifest.log_key().is_none() {
-        used.add_key(line, &node.log_key)?;
+        used_names.add_key(line, &node.log_key)?;
     }
-    used.add_key(line, &node.cosigner)
+    used_names.add_key(line, &node.cosigner)
 }
 
 /// The ordinals, ids, names and keys of earlier lines.

@@ -31,8 +31,9 @@ impl Manifest {
         };
         let kind = lines.value("kind", "<live|rehearsal>", ElectionKind::parse)?;
         let origin = lines.value("origin", "<origin>", parse_origin)?;
-        let recovered = lines.optional("recovered", "<origin> <size> <root>", parse_recovered)?;
-        let lost = lines.sorted_list("lost", "<hash>", NO_LIMIT, |text| {
+        let recovered_prefix =
+            lines.optional("recovered", "<origin> <size> <root>", parse_recovered)?;
+        let lost_versions = lines.sorted_list("lost", "<hash>", NO_LIMIT, |text| {
             Some((text, b64::decode_hash(text)?))
         })?;
         let authority = lines.value("authority", AUTHORITY_SHAPE, parse_authority)?;
@@ -45,8 +46,8 @@ impl Manifest {
             takes_effect,
             kind,
             origin,
-            recovered_prefix: recovered,
-            lost_versions: lost,
+            recovered_prefix,
+            lost_versions,
             authority,
             keys: lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?,
             nodes: lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?,
@@ -80,8 +81,8 @@ impl Manifest {
         if let Some(RecoveredPrefix { origin, size, root }) = &self.recovered_prefix {
             writeln!(f, "recovered {origin} {size} {}", b64::encode_hash(root))?;
         }
-        for lost in &self.lost_versions {
-            writeln!(f, "lost {}", b64::encode_hash(lost))?;
+        for version_hash in &self.lost_versions {
+            writeln!(f, "lost {}", b64::encode_hash(version_hash))?;
         }
         write!(f, "authority {}", self.authority.threshold)?;
         for name in &self.authority.names {
@@ -138,9 +139,9 @@ fn parse_authority(text: &str) -> Option<Authority> {
         .split(' ')
         .map(|name| KeyName::parse(name).ok())
         .collect::<Option<Vec<_>>>()?;
-    let ascending = names.is_sorted_by(|before, after| before < after);
+    let is_ascending = names.is_sorted_by(|before, after| before < after);
     let threshold = lines::parse_positive(threshold)?;
-    ascending.then_some(Authority { threshold, names })
+    is_ascending.then_some(Authority { threshold, names })
 }
 
 fn parse_person(text: &str) -> Option<(&str, PersonKey)> {

@@ -41,16 +41,16 @@ fn commit(state: &RocksState, number: u8) {
 
 /// Everything that reads and scans show.
 fn visible_rows(tables: &impl Tables) -> Vec<String> {
-    let mut shown = Vec::new();
+    let mut visited_rows = Vec::new();
     for (table, key) in TABLES.map(|table| KEYS.map(|key| (table, key))).concat() {
-        shown.push(format!("{:?}", tables.read(table, key)));
+        visited_rows.push(format!("{:?}", tables.read(table, key)));
         let mut visit = |key: &[u8], value: &[u8]| {
-            shown.push(format!("{key:?} {value:?}"));
+            visited_rows.push(format!("{key:?} {value:?}"));
             ControlFlow::Continue(())
         };
         tables.scan(table, key, &mut visit).unwrap();
     }
-    shown
+    visited_rows
 }
 
 #[test]

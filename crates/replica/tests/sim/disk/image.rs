@@ -70,11 +70,11 @@ fn is_omitted_by_mutant(table: Table) -> bool {
 }
 
 fn take_length_prefixed(bytes: &mut Bytes) -> io::Result<Vec<u8>> {
-    let short = || io::Error::new(io::ErrorKind::UnexpectedEof, "a row cut short");
-    let length = bytes.first_chunk::<4>().ok_or_else(short)?;
+    let truncated_error = || io::Error::new(io::ErrorKind::UnexpectedEof, "a row cut short");
+    let length = bytes.first_chunk::<4>().ok_or_else(truncated_error)?;
     let end = 4 + u32::from_be_bytes(*length) as usize;
     if bytes.len() < end {
-        return Err(short());
+        return Err(truncated_error());
     }
     Ok(bytes.split_to(end)[4..].to_vec())
 }

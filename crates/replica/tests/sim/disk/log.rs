@@ -46,31 +46,31 @@ impl Shared {
                     data.failing
                 };
                 if fails {
-                    for (_, done) in group {
-                        done(Err(io::Error::other("the disk failed")));
+                    for (_, on_flushed) in group {
+                        on_flushed(Err(io::Error::other("the disk failed")));
                     }
                     continue;
                 }
                 self.disk.lock().flush();
-                for (_, done) in group {
-                    done(Ok(()));
+                for (_, on_flushed) in group {
+                    on_flushed(Ok(()));
                 }
             }
         }
     }
 
-    fn queue(&self, write: Write, done: FlushCallback) {
+    fn queue(&self, write: Write, on_flushed: FlushCallback) {
         self.view.lock().unwrap().apply(&write);
-        self.waiting.lock().unwrap().push_back((write, done));
+        self.waiting.lock().unwrap().push_back((write, on_flushed));
         self.work.notify_one();
     }
 
     async fn write_and_wait(&self, write: Write) -> io::Result<()> {
         let (sender, ended) = oneshot::channel();
-        let done = Box::new(move |result| {
+        let on_flushed = Box::new(move |result| {
             let _ = sender.send(result);
         });
-        self.queue(write, done);
+        self.queue(write, on_flushed);
         ended.await.map_err(io::Error::other)?
     }
 }
@@ -112,13 +112,13 @@ impl Log for SimLog {
         })
     }
 
-    fn append(&self, records: Vec<Record>, done: FlushCallback) {
+    fn append(&self, records: Vec<Record>, on_flushed: FlushCallback) {
         let write = Write::Append(records);
         if has_mutant("callback-before-fsync") {
             self.shared.queue(write, Box::new(|_| {}));
-            return done(Ok(()));
+            return on_flushed(Ok(()));
         }
-        self.shared.queue(write, done);
+        self.shared.queue(write, on_flushed);
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {

@@ -61,30 +61,36 @@ pub(super) fn check_ballots(
     problems: &mut Vec<Problem>,
 ) {
     let mut cells = Cells::new();
-    let mut rejected = Cells::new();
+    let mut rejected_ballots = Cells::new();
     for ballots in &election.ballot_counts {
         let count_type = (&*ballots.r#type, &*ballots.other_type);
         let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_deref());
         let key = (&*ballots.gp_unit_id, count_type, breakdown);
         if let Some(count) = ballots.ballots_rejected {
-            add_cell(&mut rejected, "BallotsRejected", key, count.get(), problems);
+            add_cell(
+                &mut rejected_ballots,
+                "BallotsRejected",
+                key,
+                count.get(),
+                problems,
+            );
         }
         if let Some(count) = ballots.ballots_cast {
             add_cell(&mut cells, "BallotCounts", key, count.get(), problems);
         }
     }
     check_sums(tree, "BallotCounts", None, &cells, problems);
-    check_sums(tree, "BallotsRejected", None, &rejected, problems);
+    check_sums(tree, "BallotsRejected", None, &rejected_ballots, problems);
     let attendees = cells.get(&("other", ATTENDEES));
     let attendees = attendees.and_then(|it| it.0.get(&Breakdown::default()));
     for unit in tree.units() {
-        let Some(participated) = unit.voters_participated else {
+        let Some(participant_count) = unit.voters_participated else {
             continue;
         };
         let cast = attendees.and_then(|it| it.get(unit.id.as_str())).copied();
-        if cast != Some(TenThousandths::from(participated) * 10_000) {
+        if cast != Some(TenThousandths::from(participant_count) * 10_000) {
             let what = format!(
-                "VotersParticipated is `{participated}`, but BallotCounts has no such {ATTENDEES}"
+                "VotersParticipated is `{participant_count}`, but BallotCounts has no such {ATTENDEES}"
             );
             problems.push(Problem::new(ProblemKind::Sum, &unit.id, what));
         }

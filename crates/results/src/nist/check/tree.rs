@@ -65,11 +65,11 @@ impl<'a> UnitTree<'a> {
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
     pub(super) fn leaf_units(&self, id: &str) -> Result<HashSet<&'a str>, String> {
         let mut leaves = HashSet::new();
-        let mut visited = HashSet::new();
+        let mut visited_ids = HashSet::new();
         let mut pending = vec![id];
         while let Some(id) = pending.pop() {
             let Some(unit) = self.unit(id) else { continue };
-            if !visited.insert(unit.id.as_str()) {
+            if !visited_ids.insert(unit.id.as_str()) {
                 return Err(format!("`{id}` is part of it twice, or of itself"));
             }
             if self.is_leaf(unit) {
@@ -99,8 +99,8 @@ impl<'a> UnitTree<'a> {
             let mut contest_units = HashSet::new();
             for contest in &election.contest {
                 let leaves = leaves_of(&contest.election_district_id);
-                let stated = (contest.sub_units_reported, contest.total_sub_units);
-                self.check_totals(&contest.id, stated, &leaves, problems);
+                let stated_counts = (contest.sub_units_reported, contest.total_sub_units);
+                self.check_totals(&contest.id, stated_counts, &leaves, problems);
                 contest_units.extend(leaves);
             }
             if !election.contest.is_empty() {
@@ -112,15 +112,15 @@ impl<'a> UnitTree<'a> {
 
     fn completed_count(&self, leaves: &HashSet<&str>) -> usize {
         let units = leaves.iter().filter_map(|id| self.unit(id));
-        let completed = units.filter(|unit| total_status(unit) == Some("completed"));
-        completed.count()
+        let completed_units = units.filter(|unit| total_status(unit) == Some("completed"));
+        completed_units.count()
     }
 
     fn check_unit(&self, unit: &GpUnit, leaves: &HashSet<&str>, problems: &mut Vec<Problem>) {
-        let stated = (unit.sub_units_reported, unit.total_sub_units);
+        let stated_counts = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
-            self.check_totals(&unit.id, stated, leaves, problems);
-        } else if stated.0.is_some() {
+            self.check_totals(&unit.id, stated_counts, leaves, problems);
+        } else if stated_counts.0.is_some() {
             let what = "SubUnitsReported is present without TotalSubUnits";
             problems.push(Problem::new(ProblemKind::SubUnits, &unit.id, what));
         }

@@ -59,8 +59,9 @@ const UNCLEAN_CODES: [FindingCode; 7] = [
 impl SnapshotChecks<'_> {
     pub(super) fn reproduced_awards(self, findings: &FindingsByCode) -> ReproducedAwards {
         let rules = self.rules;
-        let located = findings.values().flatten();
-        let unit_codes = located.filter_map(|it| Some((it.subject.unit()?, it.finding.code)));
+        let located_findings = findings.values().flatten();
+        let unit_codes =
+            located_findings.filter_map(|it| Some((it.subject.unit()?, it.finding.code)));
         let unit_codes: BTreeSet<_> = unit_codes.collect();
         let mut reproduction = ReproducedAwards::default();
         for (unit, _, sheet) in self.units() {
@@ -69,13 +70,13 @@ impl SnapshotChecks<'_> {
             if !has_both || !matches!(unit.kind, UnitKind::Precinct { .. }) {
                 continue;
             }
-            let has = |code| unit_codes.contains(&(&unit.id, code));
+            let has_code = |code| unit_codes.contains(&(&unit.id, code));
             let is_reproduced =
                 is_award_permitted(rules, unit, sheet, &alignments.reported_delegates)
-                    && !has(FindingCode::SingleDelegateNotTop);
+                    && !has_code(FindingCode::SingleDelegateNotTop);
             reproduction.all.record(is_reproduced);
             let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
-            if elects_several && !UNCLEAN_CODES.into_iter().any(has) {
+            if elects_several && !UNCLEAN_CODES.into_iter().any(has_code) {
                 reproduction.consistent.record(is_reproduced);
             }
         }
@@ -84,14 +85,14 @@ impl SnapshotChecks<'_> {
 
     pub(super) fn exact_sdes(self, totals: &Totals) -> ExactSdes {
         let mut exact_sdes = ExactSdes::default();
-        for (unit, published, sheet) in self.units() {
+        for (unit, published_unit, sheet) in self.units() {
             if sheet.total(self.rules.form().result_sum()) == 0 {
                 continue;
             }
             let sdes = unit_sdes(unit, sheet, totals, self.roster, self.rules);
-            let is_exact = published.cells.iter().all(|(group, cell)| {
-                let computed = sdes.get(group).map(|sde| sde.decimal(4));
-                computed == Some(cell.sde.to_string())
+            let is_exact = published_unit.cells.iter().all(|(group, cell)| {
+                let computed_sde = sdes.get(group).map(|sde| sde.decimal(4));
+                computed_sde == Some(cell.sde.to_string())
             });
             match unit.kind {
                 UnitKind::Precinct { .. } => exact_sdes.precincts.record(is_exact),

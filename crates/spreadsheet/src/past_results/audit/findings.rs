@@ -75,8 +75,8 @@ impl<'a> SnapshotChecks<'a> {
 
     pub(super) fn all_findings(self) -> FindingsByCode {
         let mut by_code = FindingsByCode::from(FindingCode::ALL.map(|code| (code, Vec::new())));
-        for (unit, published, sheet) in self.units() {
-            for finding in self.sheet_findings(unit, published, sheet) {
+        for (unit, published_unit, sheet) in self.units() {
+            for finding in self.sheet_findings(unit, published_unit, sheet) {
                 self.add_finding(&mut by_code, &unit.id, finding);
             }
         }
@@ -95,7 +95,7 @@ impl<'a> SnapshotChecks<'a> {
     pub(super) fn unanswerable_checks(self) -> BTreeMap<FindingCode, &'static str> {
         let reason = "a release does not show the events of the night";
         let mut unanswerable = BTreeMap::from(EVENT_CHECKS.map(|code| (code, reason)));
-        let has_attendance = |published: &PublishedUnit| published.attendees.is_some();
+        let has_attendance = |published_unit: &PublishedUnit| published_unit.attendees.is_some();
         if !self.snapshot.units.values().any(has_attendance) {
             let reason = "no attendance was published";
             unanswerable.extend(ATTENDANCE_CHECKS.map(|code| (code, reason)));
@@ -118,19 +118,19 @@ impl<'a> SnapshotChecks<'a> {
     fn sheet_findings(
         self,
         unit: &Unit,
-        published: &PublishedUnit,
+        published_unit: &PublishedUnit,
         sheet: &Worksheet,
     ) -> Vec<Finding> {
         let mut sheet_findings = findings(unit, self.rules, sheet);
-        if published.attendees.is_none() {
+        if published_unit.attendees.is_none() {
             sheet_findings.retain(|finding| !ATTENDANCE_CHECKS.contains(&finding.code));
         }
-        let has = |code| sheet_findings.iter().any(|finding| finding.code == code);
-        if !has(FindingCode::EmptySheet) {
-            sheet_findings.extend(empty_row_finding(&published.cells));
+        let has_code = |code| sheet_findings.iter().any(|finding| finding.code == code);
+        if !has_code(FindingCode::EmptySheet) {
+            sheet_findings.extend(empty_row_finding(&published_unit.cells));
         }
         if self.snapshot.equivalents == Equivalents::Absent {
-            sheet_findings.extend(totals_differ(published));
+            sheet_findings.extend(totals_differ(published_unit));
         }
         sheet_findings
     }
@@ -191,9 +191,9 @@ impl<'a> SnapshotChecks<'a> {
 
 /// Finds a different number of people in the two alignments. [`findings`] does not report this for a
 /// sheet without delegates, because it regards the sheet as incomplete.
-fn totals_differ(published: &PublishedUnit) -> Option<Finding> {
-    let first = published.first_total();
-    let last = published.final_total();
+fn totals_differ(published_unit: &PublishedUnit) -> Option<Finding> {
+    let first = published_unit.first_total();
+    let last = published_unit.final_total();
     let has_both = first > People::ZERO && last > People::ZERO;
     (has_both && first != last).then(|| Finding::totals_differ(first, last))
 }

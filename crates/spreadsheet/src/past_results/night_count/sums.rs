@@ -69,8 +69,11 @@ fn clear_sum_precinct(
     let has_votes = |it: &&ListedPrecinct<'_>| it.votes.values().any(|(_, votes)| *votes > 0);
     let precinct_count = area.iter().filter(has_votes).count();
     let is_half = |precinct: &&mut ListedPrecinct<'_>| {
-        let doubled = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
-        precinct_count > 1 && totals.iter().all(|(name, sum)| doubled(name) == Some(*sum))
+        let doubled_votes = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
+        precinct_count > 1
+            && totals
+                .iter()
+                .all(|(name, sum)| doubled_votes(name) == Some(*sum))
     };
     let halves = area.iter_mut().filter(is_half);
     let Some(sum) = halves.max_by_key(|it| is_named_as_area(it)) else {

@@ -13,7 +13,7 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
     let table = Table::read(file, &["county"])?;
     let name = stem_of(file);
     let index = PrecinctIndex::new(&votes.precincts);
-    let mut unmatched = Vec::new();
+    let mut unmatched_rows = Vec::new();
     let mut sum_lines = Vec::new();
     for row in table.rows() {
         let position = index.find(row, &votes.precincts);
@@ -24,12 +24,15 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
             }
             Some(precinct) => precinct.turnout = Some(parse_turnout(row)?),
             None if has_sum_label(row) => sum_lines.push(row.line()),
-            None => unmatched.push(row.line()),
+            None => unmatched_rows.push(row.line()),
         }
     }
     let precincts = votes.precincts.iter();
-    let unchecked = precincts.filter(|it| it.turnout.unwrap_or_default().attended.is_none());
-    let unchecked = unchecked.map(|precinct| precinct.row.line()).collect();
+    let unchecked_precincts =
+        precincts.filter(|it| it.turnout.unwrap_or_default().attended.is_none());
+    let unchecked_precincts = unchecked_precincts
+        .map(|precinct| precinct.row.line())
+        .collect();
     let no_match_text = format!(
         "not used, because no single precinct of `{}` has this county, id and name",
         votes.name
@@ -40,8 +43,12 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
     let warnings = &mut votes.warnings;
     warnings.extend(table.warnings());
     warnings.extend(line_warning(&name, sum_lines, "left out as totals"));
-    warnings.extend(line_warning(&name, unmatched, &no_match_text));
-    warnings.extend(line_warning(&votes.name, unchecked, &unchecked_text));
+    warnings.extend(line_warning(&name, unmatched_rows, &no_match_text));
+    warnings.extend(line_warning(
+        &votes.name,
+        unchecked_precincts,
+        &unchecked_text,
+    ));
     Ok(())
 }
 

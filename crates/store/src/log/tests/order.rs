@@ -216,11 +216,11 @@ fn a_log_may_be_dropped_by_its_own_last_completion() {
     dropped.recv().unwrap();
     // The writer's thread closes the database after its last completion. A process that ended
     // before that would abort. If the log can be opened again, the database was closed.
-    let again = (0..1_000).find_map(|_| {
+    let reopened = (0..1_000).find_map(|_| {
         thread::sleep(Duration::from_millis(5));
         open().ok()
     });
-    assert!(again.is_some(), "the database was never closed");
+    assert!(reopened.is_some(), "the database was never closed");
 }
 
 #[test]

@@ -74,12 +74,12 @@ impl Agreement {
                 .filter(|(_, (result, at))| *result == wanted && is_fresh(*at))
                 .count()
         };
-        let agreeing = count(Comparison::Agrees) + 1;
-        let differing = count(Comparison::Differs);
-        let unopposed = differing == 0 && !self.contradicted;
-        if unopposed || agreeing >= majority {
+        let agreeing_count = count(Comparison::Agrees) + 1;
+        let differing_count = count(Comparison::Differs);
+        let is_unopposed = differing_count == 0 && !self.contradicted;
+        if is_unopposed || agreeing_count >= majority {
             MajorityStatus::Sound
-        } else if differing >= majority {
+        } else if differing_count >= majority {
             MajorityStatus::Outvoted
         } else {
             MajorityStatus::InDoubt

@@ -54,13 +54,13 @@ impl Heads {
         }
     }
 
-    /// Takes in a head. `keys` are the log's and the cosigners' in force at its size. `own` is the
+    /// Takes in a head. `keys` are the log's and the cosigners' in force at its size. `own_head` is the
     /// node's own head of that size, signed, if its tree reaches so far. Returns `None`, and
     /// remembers nothing, if the head belongs to another log or none of the keys signed it.
     pub fn receive(
         &mut self,
         keys: &[VerifierKey],
-        own: Option<&SignedCheckpoint>,
+        own_head: Option<&SignedCheckpoint>,
         head: &SignedCheckpoint,
     ) -> Option<HeadComparison> {
         let checkpoint = head.checkpoint();
@@ -69,15 +69,15 @@ impl Heads {
         }
         let (signed, signers) = verify_lines(keys, head)?;
         let size = checkpoint.size;
-        let known = own.into_iter().chain(self.heads_at(size));
-        let contradiction = known
-            .filter_map(|known| Contradiction::between(keys, known, &signed))
+        let known_heads = own_head.into_iter().chain(self.heads_at(size));
+        let contradiction = known_heads
+            .filter_map(|it| Contradiction::between(keys, it, &signed))
             .max_by_key(|evidence| evidence.double_signers().len());
         if let Some(evidence) = &contradiction {
             self.record_contradiction(evidence);
         }
-        let comparison = own.map(|own| {
-            if own.checkpoint() == checkpoint {
+        let comparison = own_head.map(|own_head| {
+            if own_head.checkpoint() == checkpoint {
                 Comparison::Agrees
             } else {
                 Comparison::Differs
@@ -134,11 +134,11 @@ impl Heads {
         let heads = self.by_signer.entry(signer.clone()).or_default();
         let size = head.signed.checkpoint().size;
         match heads.get_mut(&size) {
-            Some(known) if known.signed.checkpoint() == head.signed.checkpoint() => {
-                if head.signed.lines().len() > known.signed.lines().len() {
-                    known.signed = head.signed;
+            Some(known_head) if known_head.signed.checkpoint() == head.signed.checkpoint() => {
+                if head.signed.lines().len() > known_head.signed.lines().len() {
+                    known_head.signed = head.signed;
                 }
-                known.comparison = head.comparison.or(known.comparison);
+                known_head.comparison = head.comparison.or(known_head.comparison);
             }
             Some(_) => {}
             None => {

@@ -57,25 +57,29 @@ impl StateMismatches {
             // Each digest covers the one before it, so equal digests here mean equal digests at every place before.
             mismatches.retain(|other, _| is_not_covered_by(*other, *position));
         }
-        let differing = || {
+        let differing_positions = || {
             let unequal = equal.iter().filter(|(_, equal)| !**equal);
             unequal.map(|(position, _)| *position)
         };
-        let confirmed = differing().find(|position| {
-            let since = mismatches.get(position);
-            since.is_some_and(|since| now.saturating_sub(*since) >= CONFIRMED_AFTER)
+        let confirmed_position = differing_positions().find(|position| {
+            let mismatch_since = mismatches.get(position);
+            mismatch_since.is_some_and(|mismatch_since| {
+                now.saturating_sub(*mismatch_since) >= CONFIRMED_AFTER
+            })
         });
-        for position in differing() {
+        for position in differing_positions() {
             mismatches.entry(position).or_insert(now);
         }
         while mismatches.len() > MAX_RECHECKS {
-            let oldest = mismatches.iter().min_by_key(|(_, since)| **since);
+            let oldest = mismatches
+                .iter()
+                .min_by_key(|(_, mismatch_since)| **mismatch_since);
             let Some(oldest) = oldest.map(|(position, _)| *position) else {
                 break;
             };
             mismatches.remove(&oldest);
         }
-        match (confirmed, differing().next()) {
+        match (confirmed_position, differing_positions().next()) {
             (Some(position), _) => StateComparison::Differs(position),
             (None, Some(position)) => StateComparison::Unconfirmed(position),
             (None, None) if equal.is_empty() => StateComparison::NotCompared,

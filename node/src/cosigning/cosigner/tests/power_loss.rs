@@ -43,9 +43,9 @@ impl SimulatedFile {
     }
 
     /// The power fails. A rename that was not synced may or may not have reached the disk.
-    fn power_cut(&self, rename_kept: bool) {
+    fn power_cut(&self, keeps_rename: bool) {
         let mut disk = self.0.borrow_mut();
-        if rename_kept {
+        if keeps_rename {
             disk.durable = disk.visible.clone();
         } else {
             disk.visible = disk.durable.clone();
@@ -140,11 +140,11 @@ fn contradicts_itself(seed: u64, order: WriteOrder) -> bool {
             root: root(size),
         };
         let now = UnixSeconds::new(1_000);
-        let own = |size| Ok(Some(root(size)));
+        let own_root = |size| Ok(Some(root(size)));
         let answer = node.sign_if_allowed(
             tree,
             size.max(TreeSize::new(8)),
-            own,
+            own_root,
             clocks(now, vec![now]),
             |_| {},
         );

@@ -17,7 +17,7 @@ use crate::cli::guided::step::Step;
 use crate::cli::shared::{CliResult, trust, warn};
 
 impl HostedRun<'_> {
-    pub(super) fn add_node(&mut self, host: &str, lost: Option<&str>) -> CliResult<NextStep> {
+    pub(super) fn add_node(&mut self, host: &str, lost_node: Option<&str>) -> CliResult<NextStep> {
         let setup = self.setup;
         let folder = &setup.folder;
         self.sync_members()?;
@@ -26,17 +26,22 @@ impl HostedRun<'_> {
         let manifest = election.latest().manifest();
         let id = self
             .installer
-            .add_node(manifest, host, lost, || setup.unlock_machines_ca())?;
+            .add_node(manifest, host, lost_node, || setup.unlock_machines_ca())?;
         let state = format!("The node {id} on {host} has its keys, and its line in machines.txt.");
-        let Some(lost) = lost else {
+        let Some(lost_node) = lost_node else {
             let mut next = signing_step(state, "Replace a lost node");
             next.instructions
                 .push("If it replaces a lost node, run this again with --replaces ID.".to_owned());
             return Ok(next);
         };
-        if self.cluster.wait_for_view(|_| true)?.node(lost).is_ok() {
+        if self
+            .cluster
+            .wait_for_view(|_| true)?
+            .node(lost_node)
+            .is_ok()
+        {
             warn(&format!(
-                "{lost} still responds; if another node is lost, run this again with that node's id"
+                "{lost_node} still responds; if another node is lost, run this again with that node's id"
             ));
         }
         let version = format!("with-{id}");
@@ -56,7 +61,7 @@ impl HostedRun<'_> {
         })?;
         let mut next = signing_step(state, "Afterwards");
         next.state.push(format!(
-            "{} has the version in which it replaces {lost}. Two key holders must sign it.",
+            "{} has the version in which it replaces {lost_node}. Two key holders must sign it.",
             folder.quoted_path(&version)
         ));
         let advice = "Run these commands one by one. Any two key holders can sign; correct the paths to their keys.";

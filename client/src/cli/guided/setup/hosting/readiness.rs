@@ -241,9 +241,11 @@ pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String>
     } else {
         "NOT READY"
     };
-    let proven = readiness.count(State::Proven);
+    let proven_count = readiness.count(State::Proven);
     let total = readiness.checks.len();
-    let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
+    let mut lines = vec![format!(
+        "{verdict}: {proven_count} of {total} items are proven."
+    )];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);
     let checks = readiness.checks.iter();

@@ -55,8 +55,8 @@ fn checkup_lets_no_other_node_restart_while_one_is_down() {
 #[test]
 fn checkup_counts_a_node_with_two_addresses_once() {
     let checkup = checkup(&ask(&healthy(), &[0, 0, 1]));
-    let not_asked = (CheckName::Nodes, Severity::NotChecked);
-    assert_eq!(problems(&checkup), [not_asked]);
+    let nodes_not_checked = (CheckName::Nodes, Severity::NotChecked);
+    assert_eq!(problems(&checkup), [nodes_not_checked]);
     assert!(checkup.checks[0].message.starts_with("n3 was not asked"));
     assert!(checkup.healthy && checkup.not_checked.contains(&"n3".to_owned()));
     assert!(checkup.restartable.is_empty());
