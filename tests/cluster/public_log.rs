@@ -225,10 +225,9 @@ async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash
         }
     }
     let path = format!("/v1/consistency?from=1&to={size}");
-    let exact_checkpoint = client.get(&path).await;
-    let exact_checkpoint =
-        AddCheckpoint::parse(&exact_checkpoint.expect_ok(TEXT, "no-cache")).unwrap();
-    assert_eq!(exact_checkpoint.checkpoint.checkpoint().size, size);
+    let response = client.get(&path).await;
+    let body = AddCheckpoint::parse(&response.expect_ok(TEXT, "no-cache")).unwrap();
+    assert_eq!(body.checkpoint.checkpoint().size, size);
     let size_beyond_log = size.get() + 1;
     for (query, status, words) in [
         ("", StatusCode::BAD_REQUEST, "`from` is missing".to_owned()),

@@ -3,9 +3,9 @@
 use std::fmt;
 use std::time::Duration;
 
+use ::tests::process::ChildProcess;
 use comfy_table::{Table, presets};
 use serde_json::{Value, json};
-use tests::process::ChildProcess;
 
 use super::timed::peak_kib;
 
