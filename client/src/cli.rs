@@ -168,7 +168,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     match dispatch(cli.command, output) {
         Ok(exit) => exit.into(),
         Err(failure) => {
-            output.failure(&failure);
+            output.print_failure(&failure);
             failure.exit.into()
         }
     }
@@ -203,7 +203,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
             hides_progress: true,
             is_nested_command: false,
         };
-        output.failure(&CliError::usage(what).advise("see `tally --help`"));
+        output.print_failure(&CliError::usage(what).advise("see `tally --help`"));
         Exit::Usage.into()
     } else if error.use_stderr() {
         let _ = write!(anstream::stderr().lock(), "{}", error.render().ansi());

@@ -10,7 +10,7 @@ mod spellings;
 mod tables;
 
 use caucus::{ElectionRules, Roster, SheetRules, UnitId, Worksheet};
-use import::comparison::{Choices, ClaimedFigures, Headings, Layout, PublishedSheets};
+use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices, PublishedSheets};
 use proto::v1::{GroupResult, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.
@@ -24,9 +24,9 @@ fn read(
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(rules);
     let table = headings.read_table(file.path(), None, &[]).unwrap();
-    let choices = Choices {
+    let choices = LayoutChoices {
         sheet_column: sheet_column.map(str::to_owned),
-        ..Choices::default()
+        ..LayoutChoices::default()
     };
     let layout = Layout::of(&table, &headings, rules, &choices)?;
     Ok((

@@ -29,7 +29,8 @@ impl Ledger {
     /// Records the night's reports.
     fn of(night: Night) -> Self {
         let fixture = Fixture::new(night, 3, 1);
-        let memory = ledger::replay([fixture.manifest.bytes()], &fixture.bundle().files).unwrap();
+        let memory =
+            ledger::replay([fixture.manifest_note.bytes()], &fixture.bundle().files).unwrap();
         let publish = Leaf::Publish(Gate {
             header: fixture.header("show"),
             scope: Scope::All,
@@ -55,7 +56,7 @@ impl Ledger {
         let seq = head.map_or(1, |(seq, _)| seq + 1);
         let note = self
             .fixture
-            .report(unit, sheet, seq, head.map(|(_, hash)| hash));
+            .report_note(unit, sheet, seq, head.map(|(_, hash)| hash));
         let outcome = self.apply(&note);
         if outcome.leaf().is_some() {
             self.heads.insert(unit.clone(), (seq, note.leaf_hash()));
@@ -97,8 +98,8 @@ fn export_file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
             abbreviation,
             state,
         },
-        day: generated.day(),
-        generated,
+        day: generated.utc_day(),
+        generated_at: generated,
         build,
     };
     let publication = Publication::of(view, info).unwrap().unwrap();

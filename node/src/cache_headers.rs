@@ -16,7 +16,8 @@ use crate::front::freshness::is_current;
 use crate::front::response::SHARED_CACHE;
 
 /// The time since a leader last confirmed this node's state, in milliseconds.
-pub(crate) const CONFIRMED_AGO: HeaderName = HeaderName::from_static("tally-leader-heard-ms-ago");
+pub(crate) const STATE_AGE_HEADER: HeaderName =
+    HeaderName::from_static("tally-leader-heard-ms-ago");
 
 /// When that was, in Unix seconds. A cache keeps this header, so a page can tell how old its figures are.
 const AS_OF: HeaderName = HeaderName::from_static("tally-as-of");
@@ -74,7 +75,7 @@ impl IntoResponseParts for ResultsCacheHeaders {
 
     fn into_response_parts(self, mut parts: ResponseParts) -> Result<ResponseParts, Infallible> {
         let headers = parts.headers_mut();
-        headers.insert(CONFIRMED_AGO, self.age_ms.into());
+        headers.insert(STATE_AGE_HEADER, self.age_ms.into());
         headers.insert(AS_OF, self.as_of_seconds.into());
         if let Some(value) = self.cache_control {
             headers.insert(header::CACHE_CONTROL, HeaderValue::from_static(value));

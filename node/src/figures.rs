@@ -54,4 +54,4 @@ impl CompressedBytes {
 pub(crate) const CACHED_SNAPSHOTS: usize = 2 * caucus::MAX_CONTESTS;
 
 /// Decimals of a state delegate equivalent, as in the party's published results.
-pub(crate) const DECIMALS: u8 = 4;
+pub(crate) const SDE_DECIMALS: u8 = 4;

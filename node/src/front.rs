@@ -54,7 +54,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 pub(crate) use self::middleware::is_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
-use self::policy::{CallPolicy, Class, IMAGE_PART, SMALL_BODY};
+use self::policy::{CallPolicy, Class, IMAGE_PART_BYTES, SMALL_BODY_BYTES};
 use self::reputation::Reputation;
 use crate::config::Limits;
 use crate::front::rate::{RateLimit, quota};
@@ -101,7 +101,7 @@ pub(crate) enum CallError {
     /// The request is larger than its kind allows, or was interrupted.
     TooLarge,
     /// Another web site's page made a browser send the request.
-    ForeignPage,
+    CrossSiteRequest,
     /// The caller may not read these figures yet.
     Embargoed(Box<EmbargoNotice>),
     /// The state cannot be read, so it is unknown whether there is an embargo.
@@ -223,9 +223,9 @@ impl Admission {
         max_bytes: usize,
         source: CallerNetwork,
     ) -> Result<Permit, RejectReason> {
-        let permits = if max_bytes > IMAGE_PART {
+        let permits = if max_bytes > IMAGE_PART_BYTES {
             &self.large_bodies
-        } else if max_bytes > SMALL_BODY {
+        } else if max_bytes > SMALL_BODY_BYTES {
             &self.image_bodies
         } else {
             &self.small_bodies
@@ -233,7 +233,12 @@ impl Admission {
         self.count_rejection(Lane::Read, permits.take(source))
     }
 
-    pub(crate) fn caller(&self, class: Class, source: CallerNetwork, claim: Claim) -> Caller {
+    pub(crate) fn classify_caller(
+        &self,
+        class: Class,
+        source: CallerNetwork,
+        claim: Claim,
+    ) -> Caller {
         let is_known = match claim {
             Claim::Nothing => false,
             Claim::Key(key) => !self.reputation.is_suspect(source, key, Instant::now()),
@@ -268,7 +273,7 @@ impl Admission {
         policy: &CallPolicy,
         caller: Caller,
     ) -> Result<Permit, RejectReason> {
-        let rejection = self.write_rejection().filter(|_| policy.writes);
+        let rejection = self.write_rejection().filter(|_| policy.writes_to_log);
         let permit = rejection.map_or_else(|| self.take_permit(policy, caller), Err);
         self.count_rejection(caller.lane, permit)
     }
@@ -287,7 +292,7 @@ impl Admission {
             }
             Class::Desk if caller.lane == Lane::Desk => self.take_known(&self.desks, caller),
             Class::Desk => {
-                if policy.writes && !self.anonymous_desk_rate.allows(source) {
+                if policy.writes_to_log && !self.anonymous_desk_rate.allows(source) {
                     return Err(RejectReason::Rate);
                 }
                 self.anonymous_desks.take(source)
@@ -364,7 +369,9 @@ impl Admission {
     }
 
     pub(crate) fn stream_count(&self) -> usize {
-        self.limits.watchers.saturating_sub(self.streams.free())
+        self.limits
+            .watchers
+            .saturating_sub(self.streams.free_count())
     }
 
     /// Rejects all notes from now on.

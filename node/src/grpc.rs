@@ -39,7 +39,7 @@ use tonic_health::server::HealthReporter;
 
 use crate::Core;
 use crate::figures::response_cache::ResponseCache;
-use crate::front::policy::LARGE_BODY;
+use crate::front::policy::LARGE_BODY_BYTES;
 
 type Reply<T> = Result<tonic::Response<T>, tonic::Status>;
 
@@ -80,8 +80,10 @@ pub(crate) fn routes(
         .add_service(EffectsServer::from_arc(service()))
         .add_service(TraceServer::from_arc(service()))
         .add_service(TransparencyServer::from_arc(service()))
-        .add_service(ElectionServer::from_arc(service()).max_decoding_message_size(LARGE_BODY))
-        .add_service(ClusterServer::from_arc(service()).max_decoding_message_size(LARGE_BODY))
+        .add_service(
+            ElectionServer::from_arc(service()).max_decoding_message_size(LARGE_BODY_BYTES),
+        )
+        .add_service(ClusterServer::from_arc(service()).max_decoding_message_size(LARGE_BODY_BYTES))
         .add_service(ActivityServer::from_arc(service()))
         .add_service(StatusServer::from_arc(service()));
     Ok((routes, reporter))

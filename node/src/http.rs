@@ -64,7 +64,7 @@ pub(crate) struct ApiState {
 
 impl ApiState {
     /// The state of every unit's paper, at least as new as `view`, which must show recorded leaves only, not a preview.
-    pub(crate) fn papers<T: Tables>(
+    pub(crate) fn paper_states<T: Tables>(
         &self,
         view: &View<'_, T>,
     ) -> Result<MutexGuard<'_, PaperStates>, Fault> {

@@ -108,7 +108,7 @@ pub(crate) struct Core {
     pub(crate) evidence: Evidence,
     pub(crate) manifests: ActiveManifests,
     pub(crate) snapshot_check: SnapshotCheck,
-    pub(crate) peers: PeerCalls,
+    pub(crate) peer_calls: PeerCalls,
     /// What the other nodes have signed and stored, to detect an old copy of a data directory.
     pub(crate) peer_records: PeerRecords,
     /// When this process started, in Unix milliseconds: tells its runs apart.
@@ -128,7 +128,7 @@ pub(crate) struct Core {
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
     pub(crate) shutdown: CancellationToken,
     /// The error that ends the node, set once.
-    pub(crate) fatal: Arc<FatalError>,
+    pub(crate) fatal_error: Arc<FatalError>,
     /// Whether other members expect an earlier data directory of this node.
     pub(crate) has_lost_directory: Arc<AtomicBool>,
     /// Lets one request to cosign at a time wait for the disk.
@@ -204,7 +204,7 @@ impl Core {
             replica,
             evidence,
             manifests: ActiveManifests::default(),
-            peers,
+            peer_calls: peers,
             peer_records: PeerRecords::default(),
             latency_factor: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms)
                 .max(1),
@@ -216,7 +216,7 @@ impl Core {
             self_tester: SelfTester::default(),
             bundle_throttle: Throttle::new(),
             shutdown: CancellationToken::new(),
-            fatal: Arc::clone(&disk.fatal),
+            fatal_error: Arc::clone(&disk.fatal_error),
             has_lost_directory: Arc::default(),
             disk,
             signing_permit: DiskPermits::new(1),
@@ -235,11 +235,11 @@ impl Core {
     /// Ends the node because a small file could not be made durable. After a failed fsync, the kernel does not say
     /// what it did with the pages. A failure of the log also ends the node.
     pub(crate) fn fail_on_disk_error(&self, error: &dyn std::error::Error) {
-        self.fatal.set(NodeError::Disk(error_chain(error)));
+        self.fatal_error.set(NodeError::Disk(error_chain(error)));
     }
 
     /// Why consensus has stopped. A disk failure is reported as such, because the operator must act on it.
-    pub(crate) fn stop_reason(&self, error: &replica::Error) -> NodeError {
+    pub(crate) fn consensus_stop_reason(&self, error: &replica::Error) -> NodeError {
         if let Some(reason) = self.disk.log.stop_reason() {
             return NodeError::Disk(reason);
         }
@@ -252,7 +252,7 @@ impl Core {
     /// Returns once consensus, the state machine and the database have each answered.
     pub(crate) async fn ping(self: &Arc<Self>) -> Result<(), NodeError> {
         let result = self.replica.ping().await;
-        result.map_err(|error| self.stop_reason(&error))?;
+        result.map_err(|error| self.consensus_stop_reason(&error))?;
         let read = self.read(|_, view| view.tree_size()).await;
         read.map(drop)
             .map_err(|error| NodeError::Replica(error.to_string()))
@@ -322,14 +322,17 @@ impl Core {
     ) -> Result<T, Fault> {
         let state = self.replica.state();
         let read = state.read_snapshot(|tables| work(self, tables));
-        read.inspect_err(|fault| self.fatal.set(NodeError::UnreadableState(fault.clone())))
+        read.inspect_err(|fault| {
+            self.fatal_error
+                .set(NodeError::UnreadableState(fault.clone()));
+        })
     }
 
     pub(crate) async fn active_manifest(
         self: &Arc<Self>,
         size: TreeSize,
     ) -> Result<Option<Arc<ActiveManifest>>, ReadError> {
-        self.read(move |core, view| core.manifests.at(view, size))
+        self.read(move |core, view| core.manifests.at_size(view, size))
             .await
     }
 
@@ -379,7 +382,7 @@ impl Core {
     }
 
     /// For how long the disk has finished no write although the log or a signature waits for one.
-    pub(crate) fn disk_stall(&self) -> Duration {
+    pub(crate) fn disk_stall_time(&self) -> Duration {
         let accepted_end = self.replica.last_log_index();
         let accepted_end = accepted_end.map_or(0, |index| index.saturating_add(1));
         let flushed_end = self.disk.log.flushed_end();
@@ -445,7 +448,7 @@ impl Core {
     /// The current time on the peers heard lately, estimated from their last messages.
     pub(crate) fn peer_clocks(&self) -> Vec<UnixSeconds> {
         let observations = self.observations();
-        let times = observations.clocks.times(self.uptime());
+        let times = observations.clocks.current_times(self.uptime());
         times.map(|time| UnixSeconds::new(time.as_secs())).collect()
     }
 

@@ -34,7 +34,7 @@ use crate::cosigning::witness::WitnessClient;
 use crate::cosigning::{gossip, publish, rounds};
 use crate::directory::open::{self, Disk};
 use crate::directory::{deleted_files, membership};
-use crate::front::listeners::{Listeners, Port, sweep};
+use crate::front::listeners::{Listeners, Port, sweep_connections};
 use crate::front::policy::RoutePolicies;
 use crate::grpc::peer_service;
 use crate::headquarters::{erase, images};
@@ -165,7 +165,7 @@ impl RunningNode {
     ) -> Result<Self, NodeError> {
         let (routes, health) =
             grpc::routes(&core).map_err(|error| NodeError::system("describe the API", error))?;
-        let tasks = Tasks::new(&core.fatal);
+        let tasks = Tasks::new(&core.fatal_error);
         spawn_tasks(&tasks, &core, &health);
         tasks.spawn("credentials", Arc::clone(&credentials).watch());
         let (pages, policies) = http::router(&core, credentials.api_identity.clone());
@@ -192,9 +192,9 @@ impl RunningNode {
     pub fn wait_for_failure(&self) -> BoxFuture<'_, NodeError> {
         Box::pin(async {
             tokio::select! {
-                error = self.core.replica.wait_for_failure() => self.core.stop_reason(&error),
-                () = self.core.fatal.wait() => {
-                    self.core.fatal.take().unwrap_or(NodeError::Panicked)
+                error = self.core.replica.wait_for_failure() => self.core.consensus_stop_reason(&error),
+                () = self.core.fatal_error.wait() => {
+                    self.core.fatal_error.take().unwrap_or(NodeError::Panicked)
                 }
             }
         })
@@ -240,7 +240,7 @@ impl RunningNode {
         let (api, server_future) = ports.api;
         api.graceful_shutdown(Some(DRAIN_TIMEOUT));
         let _ended = server_future.await;
-        self.tasks.finish().await;
+        self.tasks.stop_all().await;
         ports.stop_peers.cancel();
         ports.secondary.graceful_shutdown(Some(CLOSE_TIMEOUT));
         core.replica.shutdown().await;
@@ -286,7 +286,8 @@ impl Ports {
         }
         let ports = secondary_ports.iter();
         let connections = ports.map(|(_, port, _)| port.connections()).collect();
-        let sweep_loop = sweep(api.connections(), connections, Arc::clone(&core.metrics));
+        let sweep_loop =
+            sweep_connections(api.connections(), connections, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweep_loop);
 
         let api_handle = Handle::new();
@@ -385,7 +386,7 @@ async fn start_core(
     let state = Arc::clone(&disk.state);
     let start_future = open::start_replica(&consensus.handle, settings, log, state, &transport);
     let replica = Box::pin(start_future).await?;
-    let peers = PeerCalls::new(transport, replica.watch());
+    let peers = PeerCalls::new(transport, replica.status_watch());
     let core = Core::new(whoami, config, clock, metrics, disk, replica, peers);
     Ok(Arc::new(core))
 }
@@ -406,7 +407,7 @@ fn replica_config(
     settings.append_stall_timeout = settings.heartbeat_period.saturating_mul(8);
     settings.probe_period = settings.probe_period.max(settings.election_min);
     settings.vote_deadline = settings.vote_deadline.max(settings.election_max);
-    settings.snapshot_every = config.raft.keep_entries;
+    settings.entries_per_snapshot = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
     if crate::has_test_mutant("told-late") {
         settings.announce_delay = Duration::from_millis(20);
@@ -434,7 +435,7 @@ fn open_trace(
 fn peer_guard(core: &Core) -> PeerGuard {
     let whoami = &core.whoami;
     let check_name = certificate_check(&whoami.election);
-    let lookup = incarnations::incarnation_lookup(core.replica.watch());
+    let lookup = incarnations::incarnation_lookup(core.replica.status_watch());
     PeerGuard::new(
         tlog::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,

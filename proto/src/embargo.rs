@@ -21,7 +21,7 @@ pub const HEADERS: [&str; 5] = [
 const NO_TIME: &str = "unplanned";
 
 /// How the sentence of a notice begins.
-pub const EMBARGOED: &str = "embargoed: ";
+pub const NOTICE_PREFIX: &str = "embargoed: ";
 
 /// Tells a caller when the figures are expected, and all that a [`receipt::ReadRequest`] needs.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub struct EmbargoNotice {
     /// The node's clock. Those of phones are often wrong.
     pub node_time: UnixSeconds,
     /// The leaf whose receipt was requested.
-    pub leaf: Option<LeafIndex>,
+    pub requested_leaf: Option<LeafIndex>,
 }
 
 impl EmbargoNotice {
@@ -46,7 +46,7 @@ impl EmbargoNotice {
             election: election?.to_owned(),
             genesis: b64::decode_hash(genesis?)?,
             node_time: UnixSeconds::new(parse_decimal(time?)?),
-            leaf: leaf.and_then(parse_decimal).map(LeafIndex::new),
+            requested_leaf: leaf.and_then(parse_decimal).map(LeafIndex::new),
         })
     }
 
@@ -57,7 +57,7 @@ impl EmbargoNotice {
             Some(self.election.clone()),
             Some(b64::encode_hash(&self.genesis)),
             Some(self.node_time.to_string()),
-            self.leaf.map(|leaf| leaf.get().to_string()),
+            self.requested_leaf.map(|leaf| leaf.get().to_string()),
         ];
         let pairs = HEADERS.map(HeaderName::from_static).into_iter().zip(values);
         pairs
@@ -74,8 +74,8 @@ impl EmbargoNotice {
 
 impl fmt::Display for EmbargoNotice {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(EMBARGOED)?;
-        if let Some(leaf) = self.leaf {
+        f.write_str(NOTICE_PREFIX)?;
+        if let Some(leaf) = self.requested_leaf {
             write!(f, "the node has this entry, as leaf {}; ", leaf.get())?;
         }
         match &self.figures_expected_at {

@@ -36,9 +36,9 @@ caucus::words! {
         /// The other members expect an earlier data directory.
         DirectoryLost "directory_lost",
         /// The node lacks entries of the log.
-        Behind "behind",
+        LogBehind "behind",
         /// The node does not vote.
-        NoVote "no_vote",
+        NotVoting "no_vote",
         /// The node has stopped cosigning until an operator acts.
         CosigningStopped "cosigning_stopped",
         /// Another node has another tree or state, and no majority agrees with this one.
@@ -46,7 +46,7 @@ caucus::words! {
         /// The node signs nothing, because its clock is ahead.
         ClockAhead "clock_ahead",
         /// The leader asks for signatures of another tree. Either node may be the wrong one.
-        OtherRoot "other_root",
+        LeaderRootDiffers "other_root",
         /// Entries reach the disk too late to be signed.
         SignsLate "signs_late",
         /// The node's clock differs from the others'.
@@ -56,11 +56,11 @@ caucus::words! {
         /// The node's address differs from the member list.
         AddressChanged "address_changed",
         /// The other nodes answer this one, but do not reach it.
-        Unreachable "unreachable",
+        UnreachableByPeers "unreachable",
         /// Probes to or from another node fail.
         LinkBroken "link_broken",
         /// Entries wait, and no majority stores them.
-        Uncommitted "uncommitted",
+        EntriesUncommitted "uncommitted",
         /// Recorded reports wait for a majority of cosignatures.
         ReceiptsPending "receipts_pending",
         /// A freeze excludes the node's build.
@@ -74,7 +74,7 @@ caucus::words! {
         /// No leader has shown that a majority follows it.
         NoLeader "no_leader",
         /// No leader confirms that the node's state is current.
-        Unconfirmed "unconfirmed",
+        ReadUnconfirmed "unconfirmed",
         /// A certificate of the node has expired.
         CertificateExpired "certificate_expired",
         /// The leader has not recorded the node's test entry.

@@ -48,7 +48,7 @@ pub fn is_caught_up(leader: &NodeStatus, member: &Member) -> bool {
         && entries_behind(leader, member).is_some_and(|entries| entries <= MAX_LAG_ENTRIES)
 }
 
-pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
+pub fn is_majority_responding(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
     let members = leader.members.iter();
     let responding_voters =
         members.filter(|it| voters.contains(&it.ordinal) && is_responding(leader, it));
@@ -70,7 +70,8 @@ pub fn next_voters(leader: &NodeStatus, nodes: &BTreeSet<u64>) -> Option<BTreeSe
     let next = leader.members.iter().filter(may_vote);
     let next: BTreeSet<u64> = next.map(|member| member.ordinal).collect();
     let is_due = leader.joint || next != current;
-    let is_safe = majority_answers(leader, &next) && next.len() >= current.len().min(nodes.len());
+    let is_safe =
+        is_majority_responding(leader, &next) && next.len() >= current.len().min(nodes.len());
     (is_due && is_safe).then_some(next)
 }
 

@@ -160,7 +160,7 @@ codes! {
 }
 
 impl crate::v1::Warning {
-    pub fn is(&self, code: Code) -> bool {
+    pub fn has_code(&self, code: Code) -> bool {
         self.code == code.as_str()
     }
 

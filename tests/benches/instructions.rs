@@ -109,7 +109,7 @@ impl Step {
         let fixture = Fixture::new(self.night(), 3, 7);
         let night = &fixture.night;
         let report = night.reports.first().unwrap();
-        let note = fixture.submission(report);
+        let note = fixture.first_report_note(report);
         match self {
             Self::CheckSheet => repeat(rounds, || {
                 let unit = night.unit(report);
@@ -140,7 +140,7 @@ impl Step {
                 let state = state_after(&fixture, &night.reports);
                 let sheet = corrected(&night.rules, &report.worksheet);
                 let head = note.leaf_hash();
-                let correction = fixture.report(&report.unit, sheet, 2, Some(head));
+                let correction = fixture.report_note(&report.unit, sheet, 2, Some(head));
                 let command = Command::note(UnixMillis::default(), correction.bytes().to_vec());
                 repeat(rounds, || {
                     let (outcome, changes) = apply(&state, &command).unwrap();
@@ -171,7 +171,7 @@ fn write_receipts(fixture: &Fixture, rounds: u64) {
     let checkpoint = fixture.checkpoint(size, root, &[1, 2]).to_bytes();
     repeat(rounds, || {
         let entry = view.leaf(index).unwrap().unwrap();
-        let proof = view.inclusion(index, size).unwrap();
+        let proof = view.inclusion_proof(index, size).unwrap();
         UnverifiedReceipt::encode_file(&entry, index, &proof, &checkpoint)
     });
 }
@@ -212,8 +212,8 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
         reports: reports.collect(),
         rules,
         roster,
-        corrections: Vec::new(),
-        remarks: Vec::new(),
+        correction_batches: Vec::new(),
+        unsupported_events: Vec::new(),
         published_units: BTreeMap::new(),
     }
 }
@@ -273,7 +273,7 @@ fn state_after<'r>(
     reports: impl IntoIterator<Item = &'r Report>,
 ) -> TrustingTables {
     let at = UnixMillis::default();
-    let manifest = fixture.manifest.bytes().to_vec();
+    let manifest = fixture.manifest_note.bytes().to_vec();
     let founding = Command::manifest(at, manifest, fixture.files.clone());
     let mut state = TrustingTables {
         memory: Memory::new(),
@@ -281,7 +281,7 @@ fn state_after<'r>(
     };
     state.apply(&founding);
     for report in reports {
-        let note = fixture.submission(report);
+        let note = fixture.first_report_note(report);
         state.apply(&Command::note(at, note.bytes().to_vec()));
     }
     state

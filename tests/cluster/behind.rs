@@ -43,7 +43,7 @@ impl<'s> Reader<'s> {
         Self {
             stage,
             client: client.build().unwrap(),
-            base_url: format!("https://{}", node.api),
+            base_url: format!("https://{}", node.api_address),
         }
     }
 
@@ -52,7 +52,7 @@ impl<'s> Reader<'s> {
     }
 
     fn call(&self, route: &str, is_local: bool) -> RequestBuilder {
-        let unit = self.stage.unit(0).unwrap().0.to_string();
+        let unit = self.stage.unit_id(0).unwrap().to_string();
         if !route.starts_with("/tally.") {
             let path = route.replace("{unit}", &unit).replace("{format}", "press");
             return self.get(&format!("{path}?local={is_local}"));
@@ -188,7 +188,7 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
     let cluster = &stage.cluster;
     stage.send_report(0).await.unwrap();
     cluster.kill(1).await.unwrap();
-    let folder = cluster.folder(1).unwrap();
+    let folder = cluster.node_folder(1).unwrap();
     std::fs::remove_dir_all(folder.join("data")).unwrap();
     let stranger = Reader::of(&other_election, 1);
     stranger.wait_for("/readyz", StatusCode::OK).await;

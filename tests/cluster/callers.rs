@@ -11,7 +11,7 @@ use proto::v1::election_client::ElectionClient;
 use tests::stage::Stage;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use super::ports::{get, send_to_node};
+use super::ports::{get_status_code, send_to_node};
 use super::wiped::refusal_code;
 
 /// The parts of `google.protobuf.FileDescriptorSet` that name methods.
@@ -118,7 +118,7 @@ async fn no_method_writes_without_credentials() {
     let before = protected_states(&stage, 2).await;
     let http = http(&stage);
     let mut unsigned = Vec::new();
-    let note = stage.note(1).unwrap();
+    let note = stage.first_report_note(1).unwrap();
     let text = String::from_utf8(note.text().as_bytes().to_vec()).unwrap();
     let note = format!("{text}\n\u{2014} nobody AAAAAAAA\n");
     v1::SubmitRequest {
@@ -135,7 +135,7 @@ async fn no_method_writes_without_credentials() {
                 let length = u32::try_from(message.len()).unwrap().to_be_bytes();
                 let framed = [&[0], length.as_slice(), message].concat();
                 let answer = http
-                    .post(format!("https://{}/{method}", node.api))
+                    .post(format!("https://{}/{method}", node.api_address))
                     .header("content-type", "application/grpc")
                     .header("te", "trailers")
                     .body(framed)
@@ -152,7 +152,7 @@ async fn no_method_writes_without_credentials() {
             ("POST", "/livez"),
         ] {
             let method = reqwest::Method::from_bytes(method.as_bytes()).unwrap();
-            let url = format!("https://{}{path}", node.api);
+            let url = format!("https://{}{path}", node.api_address);
             let answer = http.request(method, url).body("x").send().await.unwrap();
             assert!(answer.status().is_client_error(), "{path}: {answer:?}");
         }
@@ -167,7 +167,7 @@ async fn no_method_writes_without_credentials() {
                 .send();
             assert_eq!(answer.await.unwrap().status(), 405, "{path}");
         }
-        assert_eq!(get(operations, "/readyz").await.unwrap().0, 200);
+        assert_eq!(get_status_code(operations, "/readyz").await.unwrap(), 200);
     }
     stage.send_report(1).await.unwrap();
 }
@@ -178,7 +178,7 @@ pub(crate) fn election_client(stage: &Stage, ordinal: u64) -> ElectionClient<Cha
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(&authority));
     let mut plans = stage.cluster.keyed_election.plan.nodes.iter();
     let plan = plans.find(|plan| plan.ordinal == ordinal).unwrap();
-    let endpoint = Endpoint::from_shared(format!("https://{}", plan.api)).unwrap();
+    let endpoint = Endpoint::from_shared(format!("https://{}", plan.api_address)).unwrap();
     let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
     ElectionClient::new(channel).max_decoding_message_size(16 << 20)
 }
@@ -231,13 +231,13 @@ async fn the_public_bundle_is_no_credential() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn below_the_disk_floor_a_node_only_answers_reads() {
     let mut stage = Stage::prepare(2, 1).unwrap();
-    let config = stage.cluster.folder(1).unwrap().join("node.toml");
+    let config = stage.cluster.node_folder(1).unwrap().join("node.toml");
     let text = std::fs::read_to_string(&config).unwrap();
     let floor = "\n[limits]\nfree_bytes_floor = 9000000000000000000\n";
     std::fs::write(&config, format!("{text}{floor}")).unwrap();
     start(&mut stage, 1);
-    stage.cluster.initialize().await.unwrap();
-    let note = stage.note(0).unwrap();
+    stage.cluster.open_log().await.unwrap();
+    let note = stage.first_report_note(0).unwrap();
     let busy = async || match send_to_node(&stage, 0, note.bytes()).await {
         Err(NodeFailure::Busy(pause)) => Some(pause),
         _ => None,
@@ -247,7 +247,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
         .wait("the floor", Duration::from_secs(5), busy);
     assert!(pause.await.unwrap() >= Duration::from_secs(1));
     let http = http(&stage);
-    let api = stage.cluster.keyed_election.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api_address;
     let posted = http
         .post(format!("https://{api}/v1/submissions"))
         .body(note.bytes().to_vec())

@@ -37,7 +37,7 @@ async fn is_signed_by(stage: &Stage, ca: &str) -> bool {
         .tls_certs_only([ca])
         .build()
         .unwrap();
-    let api = stage.cluster.keyed_election.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api_address;
     http.get(format!("https://{api}/livez"))
         .send()
         .await
@@ -49,11 +49,11 @@ async fn is_signed_by(stage: &Stage, ca: &str) -> bool {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
     let stage = Stage::open(4).await.unwrap();
-    let folder = stage.cluster.folder(1).unwrap();
+    let folder = stage.cluster.node_folder(1).unwrap();
     let election = stage.cluster.keyed_election.plan.election.clone();
     let old_ca = std::fs::read_to_string(&stage.cluster.paths.ca_file).unwrap();
     let authority = CertificateAuthority::new(&election, now()).unwrap();
-    let new_ca = authority.pair().certificate.clone();
+    let new_ca = authority.certificate_and_key().certificate.clone();
     let hosts = ["127.0.0.1".to_owned()];
     let pair = authority
         .issue_api(&node_name(&election, 1, "n1"), &hosts, now())
@@ -98,12 +98,12 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
 async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     let mut stage = Stage::open(4).await.unwrap();
     let election = stage.cluster.keyed_election.plan.election.clone();
-    let old_ca = std::fs::read_to_string(stage.cluster.folder(1).unwrap().join("ca.crt")).unwrap();
     let authority = CertificateAuthority::new(&election, now()).unwrap();
-    let new_ca = authority.pair().certificate.clone();
+    let new_ca = authority.certificate_and_key().certificate.clone();
     let folders: Vec<_> = (1..=3)
-        .map(|ordinal| stage.cluster.folder(ordinal).unwrap())
+        .map(|ordinal| stage.cluster.node_folder(ordinal).unwrap())
         .collect();
+    let old_ca = std::fs::read_to_string(folders[0].join("ca.crt")).unwrap();
     let wait_for_reloads = async |stage: &Stage, times: usize| {
         let have_all_reloaded = async || {
             let logs = folders.iter().map(|folder| folder.join("node.log"));
@@ -166,9 +166,13 @@ async fn expired_certificate_in_a_chain_is_named() {
     let mut stage = Stage::open(2).await.unwrap();
     let election = &stage.cluster.keyed_election.plan.election;
     let expired = CertificateAuthority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
-    let file = stage.cluster.folder(2).unwrap().join("api.crt");
+    let file = stage.cluster.node_folder(2).unwrap().join("api.crt");
     let own_pem = std::fs::read_to_string(&file).unwrap();
-    std::fs::write(file, format!("{own_pem}{}", expired.pair().certificate)).unwrap();
+    std::fs::write(
+        file,
+        format!("{own_pem}{}", expired.certificate_and_key().certificate),
+    )
+    .unwrap();
     // A running node would keep its last certificate.
     restart(&mut stage, 2).await;
     let expiry_check = async || {

@@ -8,7 +8,7 @@ use tests::figures::{self, TestMeasurements};
 use tests::load::Load;
 use tests::stage::Stage;
 
-use super::failover::nothing_is_lost;
+use super::failover::assert_nothing_lost;
 use super::ports::get;
 
 /// After this many receipts, reporting counts as resumed.
@@ -39,7 +39,7 @@ async fn run_with_wrong_clock(
         let prefix = if node == ordinal { prefix } else { &[] };
         stage.cluster.start_with_prefix(node, prefix).unwrap();
     }
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     let ((), measurements) = Load::steady()
         .during(&stage, async |progress| {
             let before = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -58,7 +58,7 @@ async fn run_with_wrong_clock(
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of(scenario)
         .count("receipts", measurements.receipt_times.len())
         .print();

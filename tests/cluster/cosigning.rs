@@ -43,7 +43,7 @@ async fn cosigning_status(stage: &Stage, ordinal: u64) -> (i32, Value) {
 /// Restarts a node that has stopped cosigning for this reason.
 async fn restart_without_cosigning(stage: &Stage, ordinal: u64, reason: &str) {
     stage.cluster.stop(ordinal).await.unwrap();
-    let folder = stage.cluster.folder(ordinal).unwrap();
+    let folder = stage.cluster.node_folder(ordinal).unwrap();
     let file = store::DurableFile::new(folder.join("data/cosigning.stopped"));
     file.replace_checksummed(reason).unwrap();
     stage.cluster.start_node(ordinal).unwrap();
@@ -83,7 +83,7 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
 
 /// Sends the first report of unit `n` to one node, once.
 async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitResult {
-    let note = stage.note(n).unwrap().bytes().to_vec().into();
+    let note = stage.first_report_note(n).unwrap().bytes().to_vec().into();
     let request = v1::SubmitRequest { note, wait_ms };
     let index = usize::try_from(ordinal).unwrap() - 1;
     let answer = stage
@@ -156,7 +156,7 @@ async fn a_stop_for_any_other_reason_stays() {
 fn apply_an_hour_later(data: &Path) {
     let directory = store::DataDir::lock(data).unwrap();
     let state = RocksState::open(&directory).unwrap();
-    let last = View::new(&state).last_time().unwrap().get();
+    let last = View::new(&state).latest_command_time().unwrap().get();
     let empty_note = LedgerCommand::note(UnixMillis::new(last + 3_600_000), Vec::new());
     let (_, changes) = ledger::apply(&state, &empty_note).unwrap();
     let applied = state.applied().unwrap().unwrap();
@@ -171,7 +171,7 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     let stage = Stage::open(4).await.unwrap();
     stage.send_report(0).await.unwrap();
     stage.cluster.stop(3).await.unwrap();
-    apply_an_hour_later(&stage.cluster.folder(3).unwrap().join("data"));
+    apply_an_hour_later(&stage.cluster.node_folder(3).unwrap().join("data"));
     stage.cluster.start_node(3).unwrap();
     let wait = stage.cluster.wait("the node to stop", TIMEOUT, async || {
         let (_, node) = cosigning_status(&stage, 3).await;

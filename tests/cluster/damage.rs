@@ -99,7 +99,7 @@ impl DamageRig {
     async fn set_up_with(lines: &str) -> DamageRig {
         const REPORTS: u64 = 12;
         let stage = Stage::prepare(2 * REPORTS, 3).unwrap();
-        stage.configure(lines).unwrap();
+        stage.append_config(lines).unwrap();
         let stage = stage.start().await.unwrap();
         for n in 0..12 {
             stage.send_report(n).await.unwrap();
@@ -107,7 +107,7 @@ impl DamageRig {
         let size = REPORTS + 1;
         stage.cluster.wait_for_same_tree(size).await.unwrap();
         stage.cluster.stop(1).await.unwrap();
-        let folder = stage.cluster.folder(1).unwrap();
+        let folder = stage.cluster.node_folder(1).unwrap();
         DamageRig {
             stage,
             folder,

@@ -68,7 +68,7 @@ fn addresses(stage: &Stage, only_ordinal: Option<u64>) -> String {
         .iter()
         .filter(|node| only_ordinal.is_none_or(|only_ordinal| only_ordinal == node.ordinal));
     selected_nodes
-        .map(|node| node.api.to_string())
+        .map(|node| node.api_address.to_string())
         .collect::<Vec<_>>()
         .join(",")
 }
@@ -76,7 +76,7 @@ fn addresses(stage: &Stage, only_ordinal: Option<u64>) -> String {
 /// Kills a node and deletes its data.
 async fn lose_disk(stage: &Stage, ordinal: u64) {
     stage.cluster.kill(ordinal).await.unwrap();
-    let data = stage.cluster.folder(ordinal).unwrap().join("data");
+    let data = stage.cluster.node_folder(ordinal).unwrap().join("data");
     std::fs::remove_dir_all(data).unwrap();
 }
 
@@ -111,7 +111,7 @@ async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
     let written = command.run_ok().await;
     let binary = programs::path("tally-node").unwrap();
     let nodes = written
-        .list("node_configs")
+        .json_list("node_configs")
         .iter()
         .map(|config| {
             let config = Path::new(config.as_str().unwrap());
@@ -222,12 +222,12 @@ async fn save_while(stage: &Stage, file: &Path, reports: Range<usize>) -> (u64, 
         }
     };
     let (saved, ()) = tokio::join!(save, report_future);
-    (saved.number("leaves"), elapsed_ms(save_started))
+    (saved.json_number("leaves"), elapsed_ms(save_started))
 }
 
 /// Keeps a signed report in the outbox without sending it.
 fn keep_unsent(stage: &Stage, n: usize) {
-    let unsent = stage.note(n).unwrap();
+    let unsent = stage.first_report_note(n).unwrap();
     let leaf = Leaf::parse(&unsent).unwrap();
     let name = EntryName::new(leaf.unit().unwrap().as_str(), &leaf.header().unwrap().id);
     stage.client.outbox.store(&name, unsent.bytes()).unwrap();
@@ -258,12 +258,12 @@ async fn verified_leaves(stage: &Stage, copy: &Path) -> u64 {
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
-    output.number("leaves")
+    output.json_number("leaves")
 }
 
 /// The notes of the first `count` units, byte for byte.
 fn notes(stage: &Stage, count: usize) -> Vec<Vec<u8>> {
-    let note = |n| stage.note(n).unwrap().bytes().to_vec();
+    let note = |n| stage.first_report_note(n).unwrap().bytes().to_vec();
     (0..count).map(note).collect()
 }
 
@@ -293,7 +293,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     // The cluster no longer exists, and the backup can still be verified.
     let verify = TallyCall::of("backup verify").file(&file);
     let verified = verify.with_fingerprint(&stage.cluster).run_ok().await;
-    assert_eq!(verified.number("leaves"), backup_leaves);
+    assert_eq!(verified.json_number("leaves"), backup_leaves);
     let restore_started = Instant::now();
     let copy = stage.folder().join("copy");
     let outbox = stage.client.outbox.disk().path().to_owned();
@@ -307,18 +307,18 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     // The command names every leaf that came after the backup.
     let leaf_count = u64::try_from(REPORTS).unwrap() + 1;
     let missing: Vec<u64> = restored
-        .list("missing")
+        .json_list("missing")
         .iter()
         .map(|leaf| leaf["leaf_index"].as_u64().unwrap())
         .collect();
     assert_eq!(missing, (backup_leaves..leaf_count).collect::<Vec<_>>());
-    assert_eq!(restored.number("unaccounted"), 0);
-    assert_eq!(restored.list("waiting").len(), 1);
+    assert_eq!(restored.json_number("unaccounted"), 0);
+    assert_eq!(restored.json_list("waiting").len(), 1);
 
     let recovered = recover_from(&stage, &copy).await;
     let refilled = recovered.refill(&stage).await;
     let restore_ms = elapsed_ms(restore_started);
-    let sent_count = refilled.number("sent");
+    let sent_count = refilled.json_number("sent");
     assert_eq!(sent_count, leaf_count - backup_leaves + 1);
     let notes = notes(&stage, REPORTS + 1);
     let leaves = recovered.expect_each_once(&notes).await;
@@ -366,8 +366,8 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
-    assert_eq!(rebuilt.number("leaves"), GAP);
-    assert_eq!(rebuilt.list("gaps"), [json!(GAP)]);
+    assert_eq!(rebuilt.json_number("leaves"), GAP);
+    assert_eq!(rebuilt.json_list("gaps"), [json!(GAP)]);
     assert_eq!(verified_leaves(&stage, &copy).await, GAP);
     let listing = TallyCall::of("recover list")
         .with("--from", &copy)
@@ -378,19 +378,19 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         .await;
     let after_gap = u64::try_from(REPORTS).unwrap() - GAP;
     assert_eq!(
-        listing.list("missing").len(),
+        listing.json_list("missing").len(),
         usize::try_from(after_gap).unwrap()
     );
-    assert_eq!(listing.number("unaccounted"), 1);
+    assert_eq!(listing.json_number("unaccounted"), 1);
     assert_eq!(
-        listing.list("waiting").len(),
+        listing.json_list("waiting").len(),
         1,
         "the chair still has the note"
     );
 
     let recovered = recover_from(&stage, &copy).await;
     let refilled = recovered.refill(&stage).await;
-    assert_eq!(refilled.number("sent"), after_gap + 1);
+    assert_eq!(refilled.json_number("sent"), after_gap + 1);
     let notes = notes(&stage, REPORTS);
     recovered.expect_each_once(&notes).await;
     expect_valid_receipts(&stage, &recovered.bundle, REPORTS - 1);
@@ -435,7 +435,7 @@ async fn two_of_three_disks_are_lost() {
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
-    assert_eq!(saved.number("leaves"), leaf_count);
+    assert_eq!(saved.json_number("leaves"), leaf_count);
     let copy = stage.folder().join("copy");
     TallyCall::of("backup restore")
         .file(&file)
@@ -446,14 +446,14 @@ async fn two_of_three_disks_are_lost() {
         .await;
     let recovered = recover_from(&stage, &copy).await;
     let refilled = recovered.refill(&stage).await;
-    assert_eq!(refilled.number("sent"), 0, "nothing was lost");
+    assert_eq!(refilled.json_number("sent"), 0, "nothing was lost");
     let retired = TallyCall::of("recover retire")
         .with_nodes(&stage.cluster, &survivor)
         .with("--bundle", &recovered.bundle)
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
-    assert_eq!(retired.list("retired").len(), 1);
+    assert_eq!(retired.json_list("retired").len(), 1);
     let notes = notes(&stage, REPORTS);
     recovered.expect_each_once(&notes).await;
     expect_valid_receipts(&stage, &recovered.bundle, REPORTS);

@@ -155,19 +155,19 @@ struct SeparateDiskCluster {
 impl SeparateDiskCluster {
     async fn set_up(units: u64) -> SeparateDiskCluster {
         let stage = Stage::prepare(units, 3).unwrap();
-        let data = stage.cluster.folder(1).unwrap().join("data");
+        let data = stage.cluster.node_folder(1).unwrap().join("data");
         let volume = Volume::open(&stage.folder().join("disk"), &data, 192).unwrap();
         let rig = SeparateDiskCluster { stage, volume };
         rig.start();
         for ordinal in [2, 3] {
             rig.stage.cluster.start_node(ordinal).unwrap();
         }
-        rig.stage.cluster.initialize().await.unwrap();
+        rig.stage.cluster.open_log().await.unwrap();
         rig
     }
 
     fn start(&self) {
-        let prefix = self.volume.prefix();
+        let prefix = self.volume.command_prefix();
         let words: Vec<&str> = prefix.iter().map(String::as_str).collect();
         self.stage.cluster.start_with_prefix(1, &words).unwrap();
     }
@@ -192,8 +192,10 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let stage = &rig.stage;
     stage.send_report(0).await.unwrap();
 
-    rig.volume.fill(MIN_FREE_BYTES - (4 << 20)).unwrap();
-    let note = stage.note(1).unwrap();
+    rig.volume
+        .fill_until_free(MIN_FREE_BYTES - (4 << 20))
+        .unwrap();
+    let note = stage.first_report_note(1).unwrap();
     let refused = stage
         .cluster
         .wait("the floor to be seen", TIMEOUT, async || {
@@ -214,7 +216,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let report_future = async {
         let mut next = 2;
         while next < 8 || (!has_exited.load(Ordering::Relaxed) && next < UNITS) {
-            rig.volume.fill(0).unwrap();
+            rig.volume.fill_until_free(0).unwrap();
             stage.send_report(next).await.unwrap();
             next += 1;
         }
@@ -253,7 +255,9 @@ async fn a_leader_without_room_hands_over() {
     });
     leader_wait.await.unwrap();
 
-    rig.volume.fill(MIN_FREE_BYTES - (4 << 20)).unwrap();
+    rig.volume
+        .fill_until_free(MIN_FREE_BYTES - (4 << 20))
+        .unwrap();
     let started = Instant::now();
     let leader_wait = cluster.wait("another node to lead", TIMEOUT, async || {
         cluster.leader().await.filter(|leader| *leader != 1)

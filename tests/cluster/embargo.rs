@@ -20,7 +20,7 @@ use tlog::{SignedNote, SignerKey, UnixSeconds, b64};
 
 fn header(stage: &Stage, age_seconds: u64) -> Header {
     let time = UnixSeconds::new(stage.client.clock.unix().get() - age_seconds);
-    chair::header(&stage.cluster.election, &mut SystemRandom, time)
+    chair::new_header(&stage.cluster.election, &mut SystemRandom, time)
 }
 
 /// The header `authorization` with a request that this key signed some time ago.
@@ -39,7 +39,7 @@ fn leaf(stage: &Stage, kind: &str, lines: &str) -> Leaf {
 async fn record_act(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
     let keys: Vec<_> = stage.keys_of(role).unwrap().iter().collect();
     let sent = stage.send_act(&leaf(stage, kind, lines), &keys).await;
-    sent.unwrap().receipted().unwrap().receipt
+    sent.unwrap().expect_receipt().unwrap().receipt
 }
 
 /// A client that unpacks compressed answers.

@@ -8,7 +8,7 @@ use tests::audit::{Log, verify_receipts};
 use tests::stage::Stage;
 
 /// Every receipt in the outbox must verify, every node must have its leaf at its index, and no leaf may occur twice.
-pub(crate) async fn nothing_is_lost(stage: &Stage, reports: usize) {
+pub(crate) async fn assert_nothing_lost(stage: &Stage, reports: usize) {
     let statuses = stage
         .cluster
         .wait_for_same_tree(u64::try_from(reports + 1).unwrap())
@@ -57,7 +57,7 @@ async fn a_killed_leader_loses_nothing() {
     for round in 0..4 {
         let leader = stage.cluster.leader().await.unwrap();
         let numbers = [0, 1, 2, 3, 4, 5].map(|n| round * 6 + n);
-        let notes = numbers.map(|n| stage.note(n).unwrap());
+        let notes = numbers.map(|n| stage.first_report_note(n).unwrap());
         let client = &stage.client;
         let cluster = &stage.cluster;
         let reports = futures::future::try_join_all(notes.iter().map(|note| client.send(note)));
@@ -65,7 +65,7 @@ async fn a_killed_leader_loses_nothing() {
         killed.unwrap();
         for delivery in sent.unwrap() {
             // If its node was killed, a chair's client sends the report to another node, which may already have it.
-            let effect = delivery.receipted().unwrap().effect;
+            let effect = delivery.expect_receipt().unwrap().effect;
             assert!(
                 matches!(effect, Effect::Recorded | Effect::AlreadyRecorded),
                 "{effect:?}"
@@ -78,7 +78,7 @@ async fn a_killed_leader_loses_nothing() {
             .await
             .unwrap();
     }
-    nothing_is_lost(&stage, 24).await;
+    assert_nothing_lost(&stage, 24).await;
 }
 
 /// All nodes are killed at the same moment. Every report with a receipt is still there.
@@ -97,7 +97,7 @@ async fn all_nodes_killed_at_once_lose_nothing() {
     for n in 8..12 {
         stage.send_report(n).await.unwrap();
     }
-    nothing_is_lost(&stage, 12).await;
+    assert_nothing_lost(&stage, 12).await;
 }
 
 /// A minority acknowledges nothing. It reports that it is alive and not ready, and recovers with a majority.
@@ -108,7 +108,8 @@ async fn a_minority_acknowledges_nothing() {
     stage.cluster.kill(1).await.unwrap();
     stage.cluster.kill(2).await.unwrap();
 
-    let answer = super::ports::send_to_node(&stage, 2, stage.note(1).unwrap().bytes()).await;
+    let answer =
+        super::ports::send_to_node(&stage, 2, stage.first_report_note(1).unwrap().bytes()).await;
     assert!(
         answer.is_err(),
         "a single node of three recorded a report: {answer:?}"
@@ -123,7 +124,9 @@ async fn a_minority_acknowledges_nothing() {
         .await;
     assert_eq!(readyz_code.unwrap(), 503);
     assert_eq!(
-        super::ports::get(operations, "/livez").await.unwrap().0,
+        super::ports::get_status_code(operations, "/livez")
+            .await
+            .unwrap(),
         200
     );
     let results = stage.cluster.local_results(3).await.unwrap();
@@ -132,7 +135,7 @@ async fn a_minority_acknowledges_nothing() {
     stage.cluster.start_node(1).unwrap();
     stage.send_report(1).await.unwrap();
     stage.cluster.start_node(2).unwrap();
-    nothing_is_lost(&stage, 2).await;
+    assert_nothing_lost(&stage, 2).await;
 }
 
 /// After SIGTERM the leader transfers its leadership and exits with code 0. Reporting continues.
@@ -141,7 +144,7 @@ async fn a_stopped_leader_hands_over() {
     let stage = Stage::open(8).await.unwrap();
     stage.send_report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
-    let notes = [1, 2, 3, 4].map(|n| stage.note(n).unwrap());
+    let notes = [1, 2, 3, 4].map(|n| stage.first_report_note(n).unwrap());
     let client = &stage.client;
     let cluster = &stage.cluster;
     let reports = futures::future::try_join_all(notes.iter().map(|note| client.send(note)));
@@ -149,11 +152,11 @@ async fn a_stopped_leader_hands_over() {
     let status = status.unwrap();
     assert!(status.success(), "{status}");
     for delivery in sent.unwrap() {
-        delivery.receipted().unwrap();
+        delivery.expect_receipt().unwrap();
     }
     assert_ne!(stage.cluster.leader().await, Some(leader));
     stage.cluster.start_node(leader).unwrap();
-    nothing_is_lost(&stage, 5).await;
+    assert_nothing_lost(&stage, 5).await;
 }
 
 /// A node that was stopped catches up, and then shows the same results as the others.
@@ -177,7 +180,7 @@ async fn a_node_that_was_away_catches_up() {
         "a follower's death changes no leader"
     );
     stage.cluster.start_node(follower).unwrap();
-    nothing_is_lost(&stage, 16).await;
+    assert_nothing_lost(&stage, 16).await;
     let one = stage.cluster.local_results(leader).await.unwrap();
     let other = stage.cluster.local_results(follower).await.unwrap();
     assert_eq!((one.statewide, one.units), (other.statewide, other.units));

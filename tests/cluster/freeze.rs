@@ -5,7 +5,7 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use admin::members::Controls;
+use admin::members::AdminControls;
 use cluster_client::clock::SystemClock;
 use receipt::BuildName;
 use rustix::process::Signal;
@@ -29,9 +29,9 @@ async fn expect_refused_start(stage: &Stage, ordinal: u64) -> String {
     printed.lines().last().unwrap_or_default().to_owned()
 }
 
-fn controls(stage: &Stage) -> Controls<'_> {
+fn controls(stage: &Stage) -> AdminControls<'_> {
     let cluster = &stage.cluster;
-    Controls {
+    AdminControls {
         connections: &cluster.connections,
         election: &cluster.election,
         key: cluster.admin_key().unwrap(),
@@ -47,7 +47,7 @@ async fn another_build_takes_part_only_after_upgrade() {
     // Node 3 is stopped during the freeze, so it has to learn of it from the others.
     cluster.stop(3).await.unwrap();
     let reply = controls.freeze().await.unwrap();
-    assert_eq!(reply.nodes.len(), 2, "{reply:?}");
+    assert_eq!(reply.accepted_by.len(), 2, "{reply:?}");
     cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
     let output = expect_refused_start(&stage, 3).await;
     assert!(output.contains("this is build other-build"), "{output}");

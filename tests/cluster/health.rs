@@ -24,7 +24,7 @@ async fn run_tally(stage: &Stage, words: &[&str], nodes: &[String]) -> ProgramOu
 
 fn addresses(stage: &Stage) -> Vec<String> {
     let nodes = stage.cluster.keyed_election.plan.nodes.iter();
-    nodes.map(|node| node.api.to_string()).collect()
+    nodes.map(|node| node.api_address.to_string()).collect()
 }
 
 /// Repeats the command until it exits with code 5 and one of its problems contains all these words.
@@ -41,7 +41,7 @@ async fn expect_problem(
             let problem = problem.as_str().unwrap_or_default();
             words.iter().all(|word| problem.contains(word))
         };
-        let found = answer.code == 5 && answer.list("problems").iter().any(has_all);
+        let found = answer.code == 5 && answer.json_list("problems").iter().any(has_all);
         last = Some(answer.clone());
         found.then_some(answer)
     });
@@ -65,7 +65,7 @@ async fn wait_for_page(
     let operations = stage.cluster.operations_address(ordinal).unwrap();
     let mut last = String::new();
     let wait = stage.cluster.wait("the page", TIMEOUT, async || {
-        last = get(operations, path).await.ok()?.1;
+        (_, last) = get(operations, path).await.ok()?;
         is_expected(&last).then_some(())
     });
     wait.await.map_err(|_| last)
@@ -126,7 +126,7 @@ async fn open_with_wrong_clock(shift: &str) -> Stage {
         let prefix: &[&str] = if node == 2 { &prefix } else { &[] };
         stage.cluster.start_with_prefix(node, prefix).unwrap();
     }
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     stage.send_report(0).await.unwrap();
     stage
 }
@@ -151,7 +151,7 @@ async fn a_wrong_clock_is_named() {
         expect_line(&stage, 2, "/readyz?verbose", line).await;
         let cosigning_status =
             run_tally(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
-        let reason = cosigning_status.list("nodes")[1]["reason"].to_string();
+        let reason = cosigning_status.json_list("nodes")[1]["reason"].to_string();
         assert_eq!(
             reason.contains("clock"),
             shift == "+1h",
@@ -197,7 +197,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let free_ports = tests::ports::reserve(2).unwrap();
     let text = std::fs::read_to_string(config).unwrap();
     let text = text
-        .replace(&plan.api.to_string(), &free_ports[0].to_string())
+        .replace(&plan.api_address.to_string(), &free_ports[0].to_string())
         .replace(&plan.peer_address.to_string(), &free_ports[1].to_string());
     std::fs::write(config, text).unwrap();
     stage.cluster.start_node(moved_node).unwrap();
@@ -234,14 +234,14 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
         stage.cluster.stop(ordinal).await.unwrap();
     }
     for ordinal in [1, 2] {
-        let stop_file = stage.cluster.folder(ordinal).unwrap();
+        let stop_file = stage.cluster.node_folder(ordinal).unwrap();
         let stop_file = store::DurableFile::new(stop_file.join("data/cosigning.stopped"));
         stop_file.replace_checksummed("for this test\n").unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    let note = stage.note(1).unwrap();
+    let note = stage.first_report_note(1).unwrap();
     let recorded = stage.cluster.wait("the report", TIMEOUT, async || {
         super::ports::send_to_node(&stage, 0, note.bytes())
             .await

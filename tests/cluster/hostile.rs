@@ -95,7 +95,7 @@ impl Chair {
             .client
             .sign(report, stage.chair_key(&unit).unwrap(), 31);
         let sent = stage.client.send(&note.unwrap()).await.unwrap();
-        let receipted = sent.receipted().unwrap();
+        let receipted = sent.expect_receipt().unwrap();
         let hash = *receipted.receipt.leaf_hash().as_hash();
         self.supersedes = Some(LeafHash::from_hash(hash));
         receipted.receipted_at.saturating_sub(receipted.sent_at)
@@ -108,7 +108,7 @@ impl Chair {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.keyed_election.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api_address;
     let mut chair = Chair {
         seq: 0,
         supersedes: None,
@@ -186,7 +186,7 @@ async fn garbage_at_every_port_changes_nothing() {
         &endless_line,
         &vec![0x16, 3, 1, 255, 255],
     ] {
-        for port in [node.api, node.peer_address, node.operations_address] {
+        for port in [node.api_address, node.peer_address, node.operations_address] {
             let mut stream = connect_from(1, port).await.unwrap();
             // The node may close the connection at any byte.
             let _sent = stream.write_all(bytes).await;
@@ -195,7 +195,9 @@ async fn garbage_at_every_port_changes_nothing() {
             let read = stream.read_to_end(&mut answer);
             let _ended = tokio::time::timeout(Duration::from_secs(2), read).await;
         }
-        let mut stream = connect_tls(&h2_connector, 1, node.api).await.unwrap();
+        let mut stream = connect_tls(&h2_connector, 1, node.api_address)
+            .await
+            .unwrap();
         let _sent = stream.write_all(bytes).await;
         let _ended = stream.shutdown().await;
     }
@@ -210,7 +212,7 @@ async fn a_stalled_handshake_is_closed() {
     let node = &stage.cluster.keyed_election.plan.nodes[0];
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (port, what) in [
-        (node.api, "a handshake"),
+        (node.api_address, "a handshake"),
         (node.peer_address, "a peer's handshake"),
     ] {
         let mut stream = connect_from(3, port).await.unwrap();
@@ -235,7 +237,9 @@ async fn a_stalled_header_or_body_is_closed() {
             "a body",
         ),
     ] {
-        let mut stream = connect_tls(&http1_connector, 4, node.api).await.unwrap();
+        let mut stream = connect_tls(&http1_connector, 4, node.api_address)
+            .await
+            .unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
@@ -270,7 +274,7 @@ async fn oversized_messages_are_refused() {
     use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.keyed_election.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api_address;
     let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let endpoint = Endpoint::from_shared(format!("https://{api}")).unwrap();

@@ -39,7 +39,7 @@ impl HttpClient {
         let node = plan.iter().find(|node| node.ordinal == ordinal).unwrap();
         HttpClient {
             client,
-            base: format!("https://{}", node.api),
+            base: format!("https://{}", node.api_address),
         }
     }
 
@@ -70,7 +70,11 @@ impl HttpClient {
     }
 
     /// Opens a stream of events.
-    pub(crate) async fn follow(&self, path: &str, headers: &[(&str, &str)]) -> reqwest::Response {
+    pub(crate) async fn open_event_stream(
+        &self,
+        path: &str,
+        headers: &[(&str, &str)],
+    ) -> reqwest::Response {
         let mut request = self.client.get(format!("{}{path}", self.base));
         for (name, value) in headers {
             request = request.header(*name, *value);

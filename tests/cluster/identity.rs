@@ -8,7 +8,7 @@ use tlog::SignerKey;
 
 /// Starts node 1, expects it to exit with `code`, and returns its error message.
 async fn refuses_to_start(stage: &Stage, code: i32) -> String {
-    let log = stage.cluster.folder(1).unwrap().join("node.log");
+    let log = stage.cluster.node_folder(1).unwrap().join("node.log");
     let before = std::fs::read_to_string(&log).unwrap_or_default().len();
     stage.cluster.start_node(1).unwrap();
     let (status, printed) = stage.cluster.wait_for_exit(1).await.unwrap();
@@ -50,8 +50,8 @@ pub(super) fn copy_folder(from: &Path, to: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_nodes_directory_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let first_folder = stage.cluster.folder(1).unwrap();
-    let two = stage.cluster.folder(2).unwrap();
+    let first_folder = stage.cluster.node_folder(1).unwrap();
+    let two = stage.cluster.node_folder(2).unwrap();
     std::fs::remove_dir_all(first_folder.join("data")).unwrap();
     copy_folder(&two.join("data"), &first_folder.join("data"));
     let output = refuses_to_start(&stage, 78).await;
@@ -65,8 +65,8 @@ async fn another_nodes_directory_is_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_key_is_refused() {
     let stage = a_night_then_stop(2).await;
-    let first_folder = stage.cluster.folder(1).unwrap();
-    let two = stage.cluster.folder(2).unwrap();
+    let first_folder = stage.cluster.node_folder(1).unwrap();
+    let two = stage.cluster.node_folder(2).unwrap();
     let log_key_name = stage.cluster.keyed_election.nodes[0]
         .log_key
         .verifier()
@@ -90,7 +90,7 @@ async fn a_wrong_key_is_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_log_is_refused() {
     let stage = a_night_then_stop(6).await;
-    let data = stage.cluster.folder(1).unwrap().join("data");
+    let data = stage.cluster.node_folder(1).unwrap().join("data");
     let backup = stage.folder().join("keep");
     copy_folder(&data, &backup);
     let log = log_file(&data);
@@ -130,7 +130,7 @@ fn log_file(data: &Path) -> std::path::PathBuf {
 async fn an_occupied_port_is_named() {
     let stage = Stage::prepare(2, 3).unwrap();
     let plan = stage.cluster.keyed_election.plan.nodes[0].clone();
-    for address in [plan.api, plan.peer_address, plan.operations_address] {
+    for address in [plan.api_address, plan.peer_address, plan.operations_address] {
         let _taken = std::net::TcpListener::bind(address).unwrap();
         let output = refuses_to_start(&stage, 73).await;
         assert!(output.contains(&address.to_string()), "{output}");
@@ -142,7 +142,7 @@ async fn an_occupied_port_is_named() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_empty_directory_does_not_start_by_itself() {
     let stage = a_night_then_stop(2).await;
-    let data = stage.cluster.folder(1).unwrap().join("data");
+    let data = stage.cluster.node_folder(1).unwrap().join("data");
     std::fs::remove_dir_all(&data).unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();

@@ -11,7 +11,7 @@ use tests::figures::{self, TestMeasurements};
 use tests::load::{Load, RECEIPTS_TO_RESUME, STALL_LIMIT, Times};
 use tests::stage::Stage;
 
-use super::failover::nothing_is_lost;
+use super::failover::assert_nothing_lost;
 
 /// Number of kills in one cluster. A node applies every leaf again when it starts, to check its state. These chairs
 /// send thousands of reports an hour, more than on a real night, so later rounds would mainly measure that check.
@@ -77,13 +77,14 @@ async fn kill_in_many_clusters(
     while gaps.count() < rounds {
         let stage = stage(nodes).await;
         let batch_size = ROUNDS.min(rounds - gaps.count());
-        let result = kill_again_and_again(&stage, batch_size, kill_leader)
-            .await
-            .unwrap();
-        nothing_is_lost(&stage, result.2).await;
-        gaps.append(&result.0);
-        changes += result.1;
-        receipts += result.2;
+        let (batch_gaps, batch_changes, batch_receipts) =
+            kill_again_and_again(&stage, batch_size, kill_leader)
+                .await
+                .unwrap();
+        assert_nothing_lost(&stage, batch_receipts).await;
+        gaps.append(&batch_gaps);
+        changes += batch_changes;
+        receipts += batch_receipts;
     }
     (gaps, changes, receipts)
 }
@@ -145,7 +146,7 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
             signal(Signal::STOP)?;
             let gap = progress.gap_after(&stage.client.clock, from).await?;
             tokio::time::sleep(Duration::from_secs(2)).await;
-            let acknowledged = progress.count();
+            let acknowledged = progress.receipt_count();
             signal(Signal::CONT)?;
             // The first answer after the pause must either have every report with a receipt, or be an error.
             if let Ok(results) = stage.cluster.linearizable_results(leader).await {
@@ -166,7 +167,7 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of("leader_frozen")
         .time("write_gap", gap)
         .print();
@@ -190,9 +191,9 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let rounds = figures::usual_or_nightly(6, 150);
     let (killed, measurements) = Load::steady()
         .during(&stage, async |progress| {
-            let before = progress.count();
+            let before = progress.receipt_count();
             let mut killed = 0;
-            while killed < rounds || progress.count() == before {
+            while killed < rounds || progress.receipt_count() == before {
                 anyhow::ensure!(killed < 5 * rounds, "nothing got through");
                 killed += 1;
                 let leader_wait = stage.cluster.wait("a leader", STALL_LIMIT, async || {
@@ -213,7 +214,7 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of("crash_loop")
         .count("killed", killed)
         .count("receipts", measurements.receipt_times.len())
@@ -249,14 +250,14 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
             let (leader, before) = stage.cluster.leader_and_term().await.context("no leader")?;
             let mut nodes = stage.cluster.ordinals().into_iter();
             let starved = nodes.find(|ordinal| (*ordinal == leader) == leads);
-            let reported = progress.count();
+            let reported = progress.receipt_count();
             starve(
                 &stage,
                 starved.context("a node")?,
                 figures::usual_or_nightly(30, 50),
             )
             .await?;
-            anyhow::ensure!(progress.count() > reported, "nothing got through");
+            anyhow::ensure!(progress.receipt_count() > reported, "nothing got through");
             anyhow::ensure!(
                 progress
                     .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
@@ -272,7 +273,7 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
         leads || new_terms == 0,
         "a starved follower changed the leader"
     );
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     TestMeasurements::of(scenario)
         .count("terms", usize::try_from(new_terms).unwrap())
         .count("receipts", measurements.receipt_times.len())

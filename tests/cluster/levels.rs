@@ -18,7 +18,7 @@ use crate::http_client::HttpClient;
 pub(super) fn witness_at(address: SocketAddr) -> WitnessPlan {
     let name = KeyName::parse("campaign-a.example/witness").unwrap();
     WitnessPlan {
-        line: WitnessLine {
+        manifest_line: WitnessLine {
             id: NodeId::parse("w1").unwrap(),
             key: CosignerKey::from_seed(name, [3; 32]).verifier().clone(),
         },

@@ -32,7 +32,7 @@ fn set_clock(nodes: &FaultyNodes, ordinal: u64, seconds: i64) {
 
 /// Sends the report of unit `n` to one node until that node gives a receipt.
 async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
-    let note = stage.note(n).unwrap();
+    let note = stage.first_report_note(n).unwrap();
     let index = usize::try_from(ordinal).unwrap() - 1;
     let receipted = stage.cluster.wait("a receipt", WAIT_LIMIT, async || {
         send_to_node(stage, index, note.bytes()).await.ok()?.receipt
@@ -73,9 +73,9 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
 async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
     stage.cluster.wait_caught_up(ordinal).await.unwrap();
     stage.cluster.stop(ordinal).await.unwrap();
-    let data = stage.cluster.folder(ordinal).unwrap().join("data");
+    let data = stage.cluster.node_folder(ordinal).unwrap().join("data");
     let state = RocksState::open(&store::DataDir::lock(&data).unwrap()).unwrap();
-    let log_seconds = View::new(&state).last_time().unwrap().get() / 1_000;
+    let log_seconds = View::new(&state).latest_command_time().unwrap().get() / 1_000;
     let ahead_seconds = (log_seconds + 1_800).checked_sub(SystemClock::start().unix().get());
     ahead_seconds.expect("the log's time is behind") / 3_600
 }

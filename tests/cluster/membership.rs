@@ -11,7 +11,7 @@ mod upgrade;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use admin::members::{Controls, Error, View, view};
+use admin::members::{AdminControls, Error, View, view};
 use cluster_client::connection::Connections;
 use receipt::leaf::Role;
 use tests::audit::verify_receipts;
@@ -23,8 +23,8 @@ pub(super) fn admin_controls<'d>(
     stage: &'d Stage,
     connections: &'d Connections,
     admin_index: usize,
-) -> Controls<'d> {
-    Controls {
+) -> AdminControls<'d> {
+    AdminControls {
         connections,
         election: &stage.cluster.election,
         key: &stage.keys_of(Role::Admin).unwrap()[admin_index],
@@ -62,7 +62,7 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
         let all_in_log = election
             .versions()
             .iter()
-            .all(|version| version.leaf().is_some());
+            .all(|version| version.leaf_index().is_some());
         if !all_in_log {
             return None;
         }

@@ -15,8 +15,8 @@ use tests::net::link::Link;
 use tests::programs;
 use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 
-use super::failover::nothing_is_lost;
-use super::ports::get;
+use super::failover::assert_nothing_lost;
+use super::ports::get_status_code;
 
 /// After this many receipts, reporting counts as resumed.
 const RESUMED_RECEIPTS: usize = 20;
@@ -60,7 +60,7 @@ impl Lab {
             })
             .await
             .unwrap();
-        nothing_is_lost(&self.stage, measurements.receipt_times.len()).await;
+        assert_nothing_lost(&self.stage, measurements.receipt_times.len()).await;
         result
     }
 
@@ -90,7 +90,7 @@ impl Lab {
 
     fn set_all_links(&self, link: Link) {
         for (from, to) in self.directions() {
-            self.network.set(from, to, link);
+            self.network.set_link(from, to, link);
         }
     }
 }
@@ -135,9 +135,10 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
     let gaps = lab
         .under_load(async |progress| {
             let before = lab.leadership().await?;
+            let (leader, _) = before;
             let mut nodes = lab.stage.cluster.ordinals().into_iter();
             let follower = nodes
-                .find(|ordinal| *ordinal != before.0)
+                .find(|ordinal| *ordinal != leader)
                 .context("one node")?;
             let mut cut_gaps = Times::default();
             let mut healed_gaps = Times::default();
@@ -173,7 +174,7 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
             let mut gaps = Times::default();
             for (from, to) in lab.directions() {
                 let started = lab.now();
-                lab.network.set(from, to, Link::CUT);
+                lab.network.set_link(from, to, Link::CUT);
                 tokio::time::sleep(Duration::from_secs(2)).await;
                 gaps.push(lab.gap(progress, started).await?);
                 lab.network.heal();
@@ -199,13 +200,19 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
             lab.set_all_links(Link::CUT);
             // Reports that were in progress when the links were cut may still be answered.
             tokio::time::sleep(Duration::from_secs(2)).await;
-            let before = progress.count();
+            let before = progress.receipt_count();
             tokio::time::sleep(Duration::from_secs(3)).await;
-            ensure!(progress.count() == before, "a minority gave a receipt");
+            ensure!(
+                progress.receipt_count() == before,
+                "a minority gave a receipt"
+            );
             for ordinal in lab.stage.cluster.ordinals() {
                 let operations = lab.stage.cluster.operations_address(ordinal)?;
-                ensure!(get(operations, "/livez").await?.0 == 200, "alive");
-                ensure!(get(operations, "/readyz").await?.0 == 503, "not ready");
+                ensure!(get_status_code(operations, "/livez").await? == 200, "alive");
+                ensure!(
+                    get_status_code(operations, "/readyz").await? == 503,
+                    "not ready"
+                );
                 let stale = lab.stage.cluster.local_results(ordinal).await?;
                 ensure!(
                     !stale.linearizable && stale.leader_heard_ms_ago > 1_000,
@@ -306,7 +313,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
     let (changes, receipts) = lab
         .under_load(async |progress| {
             let (leader, before) = lab.leadership().await?;
-            let first_count = progress.count();
+            let first_count = progress.receipt_count();
             for round in 0..figures::usual_or_nightly(15, 300) {
                 let other = 1 + (leader + u64::try_from(round)?) % 3;
                 if other != leader {
@@ -317,7 +324,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
                 lab.network.heal();
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
-            let receipts = progress.count() - first_count;
+            let receipts = progress.receipt_count() - first_count;
             ensure!(receipts > 0, "nothing got through");
             let (_, after) = lab.leadership().await?;
             Ok((after - before, receipts))
@@ -367,7 +374,7 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
     };
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
-    stage.configure(&setup::raft_timeouts(40)).unwrap();
+    stage.append_config(&setup::raft_timeouts(40)).unwrap();
     let stage = stage.start().await.unwrap();
     let lab = Lab { stage, network };
     let gap = lab
@@ -397,7 +404,7 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
 async fn cosigning_rounds_overlap_between_distant_nodes() {
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
-    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
+    stage.append_config(LONG_RAFT_TIMEOUTS).unwrap();
     let stage = stage.start().await.unwrap();
     let lab = Lab { stage, network };
     lab.stage.send_report(10).await.unwrap();
@@ -411,7 +418,7 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
     let sizes: BTreeSet<_> = join_all(reports).await.into_iter().collect();
     assert!(sizes.len() > 4, "{sizes:?}");
     lab.network.heal();
-    nothing_is_lost(stage, 11).await;
+    assert_nothing_lost(stage, 11).await;
 }
 
 /// The benchmark fails if a report gets no valid receipt, or if its delays are not in effect.
@@ -453,7 +460,7 @@ async fn lossy_links_lose_no_report() {
         })
         .await;
     let count = lab.network.packet_counts();
-    assert!(count.dropped > 0 && count.doubled > 0, "{count:?}");
+    assert!(count.dropped > 0 && count.duplicated > 0, "{count:?}");
     TestMeasurements::of("lossy_links")
         .times("write_gap", &gaps)
         .print();

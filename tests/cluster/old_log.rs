@@ -15,7 +15,7 @@ use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 use tlog::{Hash, LeafHash};
 
 use super::overlap::is_long_run;
-use super::ports::get;
+use super::ports::{get, get_status_code};
 
 const REPORTS_A_DAY: u64 = 1_440;
 
@@ -67,7 +67,7 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
     }
     let leader = usize::try_from(cluster.leader().await.unwrap() - 1)?;
     while report.seq <= reports {
-        let header = chair::header(
+        let header = chair::new_header(
             &cluster.election,
             &mut SystemRandom,
             stage.client.clock.unix(),
@@ -128,7 +128,8 @@ async fn costs(stage: &Stage, pages: SocketAddr) -> Vec<Duration> {
         let report = async { drop(canary.run_async().await.exits(0)) };
         costs[0].push(cost_of(stage, report).await);
         for (path, costs) in READS.iter().zip(&mut costs[1..]) {
-            let read = async { assert_eq!(get(pages, path).await.unwrap().0, 200, "{path}") };
+            let read =
+                async { assert_eq!(get_status_code(pages, path).await.unwrap(), 200, "{path}") };
             costs.push(cost_of(stage, read).await);
         }
     }
@@ -144,7 +145,7 @@ async fn routine_reads_cost_the_same_after_weeks_of_the_canary() {
         (REPORTS_A_DAY / 4, 2 * REPORTS_A_DAY)
     };
     let stage = Stage::prepare_with_canary(None, 3, 3).unwrap();
-    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
+    stage.append_config(LONG_RAFT_TIMEOUTS).unwrap();
     let pages = stage.cluster.enable_pages().unwrap()[0];
     let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();

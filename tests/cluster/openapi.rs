@@ -101,7 +101,7 @@ async fn events_announce_each_change_and_that_the_node_lives() {
     let stage = Stage::open(3).await.unwrap();
     let client = HttpClient::of(&stage, 1);
     let events = "/v1/results/events?unreleased=true";
-    let mut stream = client.follow(events, &[]).await;
+    let mut stream = client.open_event_stream(events, &[]).await;
     let (size, before) = next_event(&mut stream, "results").await;
     assert_eq!((size, &before["units_reported"]), (1, &json!(0)));
 
@@ -112,7 +112,9 @@ async fn events_announce_each_change_and_that_the_node_lives() {
     assert!(alive["leader_heard_ms_ago"].is_u64(), "{alive}");
 
     // A client that reconnects with its last event id receives only newer events.
-    let mut resumed_stream = client.follow(events, &[("last-event-id", "2")]).await;
+    let mut resumed_stream = client
+        .open_event_stream(events, &[("last-event-id", "2")])
+        .await;
     stage.send_report(1).await.unwrap();
     let (size, newest) = next_event(&mut resumed_stream, "results").await;
     assert_eq!((size, &newest["units_reported"]), (3, &json!(2)));
@@ -123,7 +125,7 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
     let stage = Stage::open(3).await.unwrap();
     let first = stage.send_report(0).await.unwrap();
     stage.send_report(1).await.unwrap();
-    stage.correct(&first).await.unwrap();
+    stage.send_correction(&first).await.unwrap();
     let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let withheld = client.get("/v1/timeline").await.json();
     assert_eq!(withheld["changes"][0]["cells"], json!([]), "{withheld}");

@@ -79,7 +79,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_note_is_handed_in_over_http() {
     let stage = Stage::open(3).await.unwrap();
-    let note = stage.note(0).unwrap();
+    let note = stage.first_report_note(0).unwrap();
     let json = [("content-type", "application/json")];
     let wrapped = serde_json::json!({ "note": std::str::from_utf8(note.bytes()).unwrap() });
     let wrapped = wrapped.to_string().into_bytes();
@@ -126,7 +126,7 @@ async fn check_refusals(stage: &Stage, client: &HttpClient, json: &[(&str, &str)
     assert_eq!(refusal["head"], Value::Null);
     assert!(!refusal["advice"].as_str().unwrap().is_empty());
 
-    let other = stage.note(1).unwrap();
+    let other = stage.first_report_note(1).unwrap();
     let changed = String::from_utf8(other.bytes().to_vec()).unwrap();
     let changed = changed.replacen("\ntime ", "\ntime 1", 1);
     let output = client.post_note(&[], changed.as_bytes()).await;
@@ -152,7 +152,7 @@ async fn recorded_is_not_receipted() {
     stage.cluster.wait_for_same_tree(1).await.unwrap();
     for ordinal in [2, 3] {
         stage.cluster.stop(ordinal).await.unwrap();
-        let folder = stage.cluster.folder(ordinal).unwrap().join("data");
+        let folder = stage.cluster.node_folder(ordinal).unwrap().join("data");
         std::fs::write(folder.join("cosigning.stopped"), STOPPED).unwrap();
         stage.cluster.start_node(ordinal).unwrap();
     }
@@ -164,7 +164,7 @@ async fn recorded_is_not_receipted() {
         .await
         .unwrap();
 
-    let note = stage.note(0).unwrap();
+    let note = stage.first_report_note(0).unwrap();
     let hash = leaf_hash(note.bytes());
     let expected = serde_json::json!({
         "status": "recorded-not-receipted", "index": 1, "leaf_hash": hash.to_hex(),
@@ -192,7 +192,7 @@ async fn recorded_is_not_receipted() {
 
     for ordinal in [2, 3] {
         stage.cluster.stop(ordinal).await.unwrap();
-        let folder = stage.cluster.folder(ordinal).unwrap().join("data");
+        let folder = stage.cluster.node_folder(ordinal).unwrap().join("data");
         std::fs::remove_file(folder.join("cosigning.stopped")).unwrap();
         stage.cluster.start_node(ordinal).unwrap();
     }

@@ -147,7 +147,7 @@ async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut DrawTotals) -> anyhow::Re
     let started = Instant::now();
     let keep_faults = async {
         sleep(FAULT_DURATION).await;
-        if draw.leaves_majority() {
+        if draw.keeps_majority() {
             let gap = lab.traffic.longest_gap_since(started).await;
             let gap = gap.context("under the faults")?;
             println!("  longest gap {gap:.1?}");

@@ -61,7 +61,7 @@ impl Phase {
         self.times[rank - 1]
     }
 
-    pub(crate) fn rate(&self) -> u64 {
+    pub(crate) fn per_second(&self) -> u64 {
         u64::try_from(self.times.len()).unwrap() * 1_000
             / u64::try_from(self.elapsed.as_millis()).unwrap().max(1)
     }
@@ -121,7 +121,7 @@ async fn chair(
         report.seq = *seq;
         report.supersedes = *supersedes;
         let note = stage.client.sign(report, key, 23)?;
-        let receipted = stage.client.send(&note).await?.receipted()?;
+        let receipted = stage.client.send(&note).await?.expect_receipt()?;
         times.push(receipted.receipted_at.saturating_sub(receipted.sent_at));
         *supersedes = Some(LeafHash::from_hash(
             *receipted.receipt.leaf_hash().as_hash(),
@@ -184,7 +184,7 @@ impl Junk {
         for n in 0..32 {
             let (unit, sheet) = stage.unit(2 * CHAIRS + n)?;
             let mut random = SeededRandom::new(u64::try_from(n)?);
-            let header = chair::header(
+            let header = chair::new_header(
                 stage.client.inner.election(),
                 &mut random,
                 UnixSeconds::new(1),
@@ -208,7 +208,7 @@ impl Junk {
 /// Connects to a node from a separate loopback address.
 fn channel(stage: &Stage, node: usize, from: u8) -> anyhow::Result<Channel> {
     let authority = std::fs::read(&stage.cluster.paths.ca_file)?;
-    let api = stage.cluster.keyed_election.plan.nodes[node].api;
+    let api = stage.cluster.keyed_election.plan.nodes[node].api_address;
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let local_address = IpAddr::V4(Ipv4Addr::new(127, 0, 1, from));
     Ok(Endpoint::from_shared(format!("https://{api}"))?
@@ -372,7 +372,7 @@ async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -
         .collect();
     let stop = AtomicBool::new(false);
     let answers = Arc::new(Answers::default());
-    let rate = quiet.rate().max(1) * 10;
+    let rate = quiet.per_second().max(1) * 10;
     let flood_future = flood(channels, Arc::clone(junk), rate, &stop, &answers);
     let report_future = async {
         let flooded = chairs.report(phase).await;
@@ -425,8 +425,8 @@ impl Measurements {
         let figures = serde_json::json!({
             "scenario": "overload",
             "chairs": CHAIRS,
-            "reports_per_second_quiet": quiet.rate(),
-            "reports_per_second_flooded": flooded.rate(),
+            "reports_per_second_quiet": quiet.per_second(),
+            "reports_per_second_flooded": flooded.per_second(),
             "receipt_quiet_p50_ms": ms(quiet.percentile(50)),
             "receipt_quiet_p99_ms": ms(quiet.percentile(99)),
             "receipt_flooded_p50_ms": ms(flooded.percentile(50)),

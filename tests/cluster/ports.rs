@@ -42,6 +42,10 @@ pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<(u16,
     Ok((code, body.to_owned()))
 }
 
+pub(crate) async fn get_status_code(address: SocketAddr, path: &str) -> anyhow::Result<u16> {
+    get(address, path).await.map(|(code, _)| code)
+}
+
 /// The operations port reports a live and ready node, and promtool accepts its metrics.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Prometheus"]
@@ -53,8 +57,8 @@ async fn operations_see_the_truth() {
     stage.cluster.wait_for_same_tree(4).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         let operations = stage.cluster.operations_address(ordinal).unwrap();
-        assert_eq!(get(operations, "/livez").await.unwrap().0, 200);
-        assert_eq!(get(operations, "/readyz").await.unwrap().0, 200);
+        assert_eq!(get_status_code(operations, "/livez").await.unwrap(), 200);
+        assert_eq!(get_status_code(operations, "/readyz").await.unwrap(), 200);
         let (code, metrics) = get(operations, "/metrics").await.unwrap();
         assert_eq!(code, 200);
         let sample = |name: &str| -> f64 {
@@ -104,7 +108,7 @@ async fn the_peers_door_opens_to_nodes_only() {
 
     let stage = Stage::open(2).await.unwrap();
     let plan = &stage.cluster.keyed_election.plan.nodes[0];
-    let folder = stage.cluster.folder(2).unwrap();
+    let folder = stage.cluster.node_folder(2).unwrap();
     let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
     let tls = ClientTlsConfig::new()
         .ca_certificate(Certificate::from_pem(read("ca.crt")))
@@ -150,7 +154,7 @@ async fn the_peers_door_opens_to_nodes_only() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_log_level_is_taken_over_while_a_node_runs() {
     let stage = Stage::open(1).await.unwrap();
-    let folder = stage.cluster.folder(1).unwrap();
+    let folder = stage.cluster.node_folder(1).unwrap();
     let file = folder.join("node.toml");
     let config = std::fs::read_to_string(&file).unwrap();
     assert!(!config.contains("[log]"), "{config}");

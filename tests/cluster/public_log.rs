@@ -280,7 +280,7 @@ async fn a_stranger_fetches_what_to_verify_with() {
         .get("/v1/manifests/1")
         .await
         .expect_ok(TEXT, "no-cache");
-    assert_eq!(note, keyed_election.manifest.bytes());
+    assert_eq!(note, keyed_election.manifest_note.bytes());
     assert_eq!(
         SignedNote::parse_within(&note, tlog::Limits::MANIFEST)
             .unwrap()

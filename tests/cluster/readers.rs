@@ -53,7 +53,10 @@ async fn status(client: &Client, address: &str) -> StatusCode {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     let stage = Stage::open(4).await.unwrap();
-    let node = format!("https://{}", stage.cluster.keyed_election.plan.nodes[0].api);
+    let node = format!(
+        "https://{}",
+        stage.cluster.keyed_election.plan.nodes[0].api_address
+    );
     let large_url = format!("{node}/v1/openapi.json");
     let started = Instant::now();
     let mut unread_answers: Vec<Response> = Vec::new();
@@ -78,7 +81,7 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
         status(&reader, &results).await,
         StatusCode::TOO_MANY_REQUESTS
     );
-    let unit = stage.unit(0).unwrap().0;
+    let unit = stage.unit_id(0).unwrap();
     for path in [
         &format!("/v1/units/{unit}/sheet"),
         "/v1/status",
@@ -129,7 +132,7 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
     let events = Arc::new(AtomicUsize::new(0));
     let mut followers = Vec::new();
     for node in &stage.cluster.keyed_election.plan.nodes {
-        let address = format!("https://{}/v1/results/events", node.api);
+        let address = format!("https://{}/v1/results/events", node.api_address);
         for from in 1..=figures::usual_or_nightly(STREAM_CLIENTS.0, STREAM_CLIENTS.1) {
             let from = Ipv4Addr::new(127, 0, 4, u8::try_from(from).unwrap());
             let reader = client(&stage, from, 64 << 10).unwrap();
@@ -153,8 +156,8 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
             "streams": followers.len(),
             "streams_lost": lost_count,
             "events": event_count,
-            "reports_per_second_quiet": quiet_phase.rate(),
-            "reports_per_second_crowded": crowded_phase.rate(),
+            "reports_per_second_quiet": quiet_phase.per_second(),
+            "reports_per_second_crowded": crowded_phase.per_second(),
             "receipt_quiet_p50_ms": quiet_phase.percentile(50).as_millis().to_string(),
             "receipt_quiet_p99_ms": quiet_phase.percentile(99).as_millis().to_string(),
             "receipt_crowded_p50_ms": crowded_phase.percentile(50).as_millis().to_string(),

@@ -101,7 +101,7 @@ async fn recover(
 /// Long enough for an election, but short if no answer comes.
 fn short_schedule() -> cluster_client::retry::RetrySchedule {
     cluster_client::retry::RetrySchedule {
-        budget: Duration::from_secs(2),
+        time_limit: Duration::from_secs(2),
         ..cluster_client::retry::RetrySchedule::default()
     }
 }
@@ -220,7 +220,7 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let client = Client::new(connections.clone(), election).with_schedule(short_schedule());
     let delivery = client.submit_signed(&note).await;
     assert!(
-        matches!(&delivery, cluster_client::retry::Delivery::NotYet(pending) if pending.recorded.is_none()),
+        matches!(&delivery, cluster_client::retry::Delivery::NoReceiptYet(pending) if pending.claimed_record.is_none()),
         "{delivery:?}"
     );
     for (node, _) in connections.addresses().enumerate() {
@@ -261,14 +261,14 @@ async fn an_old_node_that_comes_back_is_retired() {
     {
         answer.unwrap_or_else(|error| panic!("{address}: {error}"));
     }
-    let note = stage.note(COPIED + LATER + 1).unwrap();
+    let note = stage.first_report_note(COPIED + LATER + 1).unwrap();
     let connections = stage.cluster.connections.clone();
     let client = Client::new(connections, Arc::clone(&stage.cluster.election));
     let client = client.with_schedule(short_schedule());
     for round in ["at once", "after a restart"] {
         let sent = client.submit_signed(&note).await;
         assert!(
-            matches!(&sent, cluster_client::retry::Delivery::NotYet(pending) if pending.recorded.is_none()),
+            matches!(&sent, cluster_client::retry::Delivery::NoReceiptYet(pending) if pending.claimed_record.is_none()),
             "{round}: {sent:?}"
         );
         let status = stage.cluster.statuses().await.into_iter().flatten().next();

@@ -57,7 +57,7 @@ async fn assert_refused(stage: &Stage, note: &[u8], code: &str) {
 fn submission(stage: &Stage, n: usize, seed: u64) -> Submission {
     let (unit, worksheet) = stage.unit(n).unwrap();
     let mut random = SeededRandom::new(seed);
-    let header = chair::header(
+    let header = chair::new_header(
         stage.client.inner.election(),
         &mut random,
         UnixSeconds::new(1),
@@ -108,7 +108,7 @@ async fn inauthentic_notes_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
-    let valid_note = stage.note(1).unwrap();
+    let valid_note = stage.first_report_note(1).unwrap();
     let key = stage.chair_key(&submission(&stage, 1, 0).unit).unwrap();
 
     let text = valid_note.text();
@@ -172,7 +172,7 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
     let stage = Stage::open(8).await.unwrap();
     stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
-    let valid_note = stage.note(1).unwrap();
+    let valid_note = stage.first_report_note(1).unwrap();
     let mut reasons = std::collections::BTreeSet::new();
     for offset in 0..valid_note.bytes().len() {
         let mut bytes = valid_note.bytes().to_vec();
@@ -206,7 +206,13 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
 /// Sends a signed submission until it has its receipt.
 async fn record(stage: &Stage, bytes: &[u8]) {
     let note = SignedNote::parse(bytes).unwrap();
-    stage.client.send(&note).await.unwrap().receipted().unwrap();
+    stage
+        .client
+        .send(&note)
+        .await
+        .unwrap()
+        .expect_receipt()
+        .unwrap();
 }
 
 /// An id and a voucher can be used once. A report without the chair's signature needs a voucher or a photograph.
@@ -237,7 +243,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
         "voucher_missing",
     )
     .await;
-    let other = stage.unit(3).unwrap().0;
+    let other = stage.unit_id(3).unwrap();
     again.voucher = Some(stage.cluster.keyed_election.units[&other].vouchers[0].clone());
     assert_refused(&stage, &signed(again, &operators), "voucher_unknown").await;
     let mut bare = submission(&stage, 4, 15);
@@ -265,7 +271,7 @@ async fn a_revoked_key_is_refused_by_name() {
     let lost = submission(&stage, 2, 12);
     let key = stage.chair_key(&lost.unit).unwrap();
     let mut random = SeededRandom::new(13);
-    let header = chair::header(
+    let header = chair::new_header(
         stage.client.inner.election(),
         &mut random,
         UnixSeconds::new(1),
@@ -281,7 +287,7 @@ async fn a_revoked_key_is_refused_by_name() {
         reason: StatedReason::parse("left in a taxi").unwrap(),
     });
     let sent = stage.send_act(&revoke, &registrars(&stage)).await.unwrap();
-    sent.receipted().unwrap();
+    sent.expect_receipt().unwrap();
     let before = recorded_state(&stage).await;
     assert_refused(&stage, &signed(lost, &[key]), "revoked_key").await;
     assert_eq!(recorded_state(&stage).await, before);
@@ -297,19 +303,18 @@ async fn rivals_and_corrections_are_recorded() {
     assert_eq!(again.effect, Effect::AlreadyRecorded);
     assert_eq!(again.receipt.index(), first.receipt.index());
 
-    let before = recorded_state(&stage).await;
+    let (size_before, .., results_before) = recorded_state(&stage).await;
     let rival = submission(&stage, 0, 20);
     let key = stage.chair_key(&rival.unit).unwrap();
     let mut changed_rival = rival.clone();
     changed_rival.figures.worksheet = with_more_attendees(changed_rival.figures.worksheet, 2);
     let note = SignedNote::parse(&signed(changed_rival, &[key])).unwrap();
-    let recorded = stage.client.send(&note).await.unwrap().receipted().unwrap();
+    let delivery = stage.client.send(&note).await.unwrap();
+    let recorded = delivery.expect_receipt().unwrap();
     assert_eq!(recorded.effect, Effect::Rival);
-    let after = recorded_state(&stage).await;
-    assert_eq!(
-        (after.0, &after.3.statewide),
-        (before.0 + 1, &before.3.statewide)
-    );
+    let (size, .., results) = recorded_state(&stage).await;
+    assert_eq!(size, size_before + 1);
+    assert_eq!(results.statewide, results_before.statewide);
     let unit = |results: &proto::v1::ResultsSnapshot| {
         results
             .units
@@ -318,7 +323,7 @@ async fn rivals_and_corrections_are_recorded() {
             .cloned()
             .unwrap()
     };
-    assert_eq!((unit(&after.3).rivals, unit(&after.3).seq), (1, 1));
+    assert_eq!((unit(&results).rivals, unit(&results).seq), (1, 1));
     // A chair's page uses this to show that another report counts.
     let client = HttpClient::of(&stage, 1);
     let head = client
@@ -339,10 +344,11 @@ async fn rivals_and_corrections_are_recorded() {
     correction.seq = 2;
     correction.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
     let note = SignedNote::parse(&signed(correction, &[key])).unwrap();
-    let corrected = stage.client.send(&note).await.unwrap().receipted().unwrap();
+    let delivery = stage.client.send(&note).await.unwrap();
+    let corrected = delivery.expect_receipt().unwrap();
     assert_eq!(corrected.effect, Effect::Corrected);
-    let last = recorded_state(&stage).await;
-    assert_eq!(unit(&last.3).seq, 2);
+    let (.., last_results) = recorded_state(&stage).await;
+    assert_eq!(unit(&last_results).seq, 2);
     let header: &Header = corrected.receipt.leaf().header().unwrap();
     assert_eq!(header.election, *stage.client.inner.election().id());
 }

@@ -22,7 +22,7 @@ async fn leader_and_followers(stage: &Stage) -> [u64; 3] {
 
 async fn assert_is_refused(stage: &Stage, node: u64, reason: &str) {
     let cluster = &stage.cluster;
-    snapshots::put_back(&cluster.folder(node).unwrap()).unwrap();
+    snapshots::put_back(&cluster.node_folder(node).unwrap()).unwrap();
     cluster.start_node(node).unwrap();
     let (status, printed) = cluster.wait_for_exit(node).await.unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");
@@ -115,7 +115,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
     let [leader, ..] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
     let id = format!("n{leader}");
-    for file in std::fs::read_dir(cluster.folder(leader).unwrap().join("data/log")).unwrap() {
+    for file in std::fs::read_dir(cluster.node_folder(leader).unwrap().join("data/log")).unwrap() {
         let file = file.unwrap().path();
         if file.extension().is_some_and(|extension| extension == "log") {
             std::fs::remove_file(file).unwrap();
@@ -130,7 +130,7 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         .wait("its check", WAIT_LIMIT, has_handed_over)
         .await
         .unwrap();
-    assert_eq!(checkup::restartable(&view), [""; 0]);
+    assert_eq!(checkup::restartable_nodes(&view), [""; 0]);
     assert_eq!(
         view.node(&id).unwrap().status.cosigning_stop_kind,
         "files-deleted"
@@ -144,7 +144,7 @@ async fn missing_leaf_is_confirmed_only_with_a_majority() {
     let [leader, one, other] = leader_and_followers(&stage).await;
     let client = HttpClient::of(&stage, one);
     let path = format!("/v1/receipts/{}", "0".repeat(64));
-    let answer = client.follow(&path, &[]).await;
+    let answer = client.open_event_stream(&path, &[]).await;
     assert_eq!(answer.status(), StatusCode::NOT_FOUND);
     assert!(
         answer
@@ -154,7 +154,7 @@ async fn missing_leaf_is_confirmed_only_with_a_majority() {
     for node in [leader, other] {
         stage.cluster.kill(node).await.unwrap();
     }
-    let answer = client.follow(&path, &[]).await;
+    let answer = client.open_event_stream(&path, &[]).await;
     assert_eq!(answer.status(), StatusCode::NOT_FOUND);
     assert!(
         !answer

@@ -48,7 +48,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let cluster = &stage.cluster;
-    stage.configure(AT_ONCE).unwrap();
+    stage.append_config(AT_ONCE).unwrap();
     for ordinal in [1, 2] {
         cluster.stop(ordinal).await.unwrap();
         cluster.start_program(ordinal, &current).unwrap();
@@ -72,7 +72,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
             "the directory to be closed",
             Duration::from_secs(30),
             async || {
-                let identity = cluster.folder(3).ok()?.join("data/identity");
+                let identity = cluster.node_folder(3).ok()?.join("data/identity");
                 let text = std::fs::read_to_string(identity).ok()?;
                 let level = format!("rule-level {}", RuleLevel::NEWEST.get());
                 text.contains(&level).then_some(())

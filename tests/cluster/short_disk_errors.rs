@@ -26,7 +26,7 @@ enum RestartOutcome {
 /// Starts node 1 so that its call `number` of this kind fails. The node does not run afterwards.
 async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> RestartOutcome {
     let cluster = &stage.cluster;
-    let folder = cluster.folder(1).unwrap();
+    let folder = cluster.node_folder(1).unwrap();
     let log = folder.join("node.log");
     fs::write(&log, "").unwrap();
     let settings = [

@@ -10,7 +10,7 @@ use tests::load::{Load, STALL_LIMIT};
 use tests::stage::Stage;
 use tests::trace;
 
-use super::failover::nothing_is_lost;
+use super::failover::assert_nothing_lost;
 use super::traces::{enable_traces, stop_and_read_traces};
 
 /// Number of chairs: enough to keep the nodes and the disk busy.
@@ -38,7 +38,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         .await
         .unwrap();
     let full_receipts = at_full.receipt_times.len();
-    let elapsed = at_full.lasted();
+    let elapsed = at_full.duration();
     // At full load a chair's report takes `time_per_report`. A pause of a quarter of it reduces the load to 80 %.
     let chairs = u32::try_from(CHAIRS).unwrap();
     let time_per_report = elapsed * chairs / u32::try_from(full_receipts).unwrap();
@@ -58,11 +58,12 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
             let gap = progress.longest_gap(from, stage.client.clock.monotonic());
             let after = stage.cluster.leader_and_term().await.context("no leader")?;
             anyhow::ensure!(before == after, "from {before:?} to {after:?}");
-            Ok((gap, after.1 - before.1))
+            let ((_, term_before), (_, term_after)) = (before, after);
+            Ok((gap, term_after - term_before))
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
     let line_count = lines.len();
     trace::check(lines, 3).unwrap_or_else(|violation| panic!("{violation}"));

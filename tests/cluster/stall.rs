@@ -134,7 +134,9 @@ impl StalledNight {
 async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
     let stage = Stage::prepare(u64::try_from(usual_or_nightly(150, 1_500)).unwrap(), 3).unwrap();
     if is_nightly() {
-        stage.configure("\n[raft]\nkeep_entries = 40\n").unwrap();
+        stage
+            .append_config("\n[raft]\nkeep_entries = 40\n")
+            .unwrap();
     }
     let night = StalledNight::open(stage).await;
     let files = if is_nightly() { &FILES } else { &FILES[1..2] };

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use admin::auditor;
 use admin::cluster::{ClusterStart, Error};
-use admin::members::Controls;
+use admin::members::AdminControls;
 use cluster_client::clock::{Clock, SystemClock};
 use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};
@@ -27,7 +27,7 @@ const MAX_WAIT: Duration = Duration::from_millis(2_500);
 
 /// The election's manifest, with many successors that are full of keys and signed by an unknown key.
 fn heavy_bundle(stage: &Stage) -> v1::Bundle {
-    let first = stage.cluster.election.first();
+    let first = stage.cluster.election.first_version();
     let stranger = SignerKey::from_seed(KeyName::parse("a/b").unwrap(), [1; 32]);
     let person = |number: u32| {
         let mut seed = [2; 32];
@@ -127,7 +127,7 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
             .await
             .unwrap_err();
     }
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     stage.send_report(0).await.unwrap();
     for call in silent_connections {
         assert!(
@@ -156,7 +156,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
     });
     let registrars: Vec<_> = stage.keys_of(Role::Registrar).unwrap().iter().collect();
     let sent = stage.send_act(&leaf, &registrars[..2]).await.unwrap();
-    sent.receipted().unwrap();
+    sent.expect_receipt().unwrap();
 }
 
 /// A node that is cut off cannot know of a revocation. It still obeys the revoked administrator and says that it is cut
@@ -193,7 +193,7 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
 /// Orders a node to resume normal work, which it is already doing.
 async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obeyed, Error> {
     stage.cluster.wait_for_answers().await.unwrap();
-    let controls = Controls {
+    let controls = AdminControls {
         connections: &stage.cluster.connections,
         election: &stage.cluster.election,
         key,

@@ -20,7 +20,7 @@ impl FaultyNodes {
         for ordinal in nodes.stage.cluster.ordinals() {
             nodes.start(ordinal);
         }
-        nodes.stage.cluster.initialize().await.unwrap();
+        nodes.stage.cluster.open_log().await.unwrap();
         nodes
     }
 

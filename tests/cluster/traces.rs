@@ -9,14 +9,14 @@ use tests::load::Load;
 use tests::stage::Stage;
 use tests::trace::{self, Line};
 
-use super::failover::nothing_is_lost;
+use super::failover::assert_nothing_lost;
 
 const NODES: u64 = 3;
 const UNITS: u64 = 16;
 
 /// The trace file of a node.
 fn file(stage: &Stage, ordinal: u64) -> std::path::PathBuf {
-    let folder = stage.cluster.folder(ordinal).unwrap();
+    let folder = stage.cluster.node_folder(ordinal).unwrap();
     folder.join("trace.jsonl")
 }
 
@@ -70,7 +70,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, measurements.receipt_times.len()).await;
+    assert_nothing_lost(&stage, measurements.receipt_times.len()).await;
     let lines = stop_and_read_traces(&stage).await;
     let checked = trace::check(lines.clone(), 3).unwrap_or_else(|violation| panic!("{violation}"));
     let count_of = |event: &str| checked.events.get(event).copied().unwrap_or_default();

@@ -14,7 +14,7 @@ use tests::stage::Stage;
 use tlog::SignedNote;
 
 use super::callers::election_client;
-use super::ports::get;
+use super::ports::get_status_code;
 
 /// Long enough for several elections, and for the backoff of a leader that is refused.
 const ELECTION_WAIT: Duration = Duration::from_secs(3);
@@ -26,7 +26,7 @@ fn members(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> Vec<v1::Membe
         ordinal: plan.ordinal,
         name: plan.id.to_string(),
         peer_address: plan.peer_address.to_string(),
-        api_address: plan.api.to_string(),
+        api_address: plan.api_address.to_string(),
         incarnation: incarnations[&plan.ordinal].clone(),
     };
     plans.iter().map(member).collect()
@@ -55,7 +55,7 @@ async fn fetch_incarnations(stage: &Stage) -> BTreeMap<u64, String> {
 /// Kills a node, deletes its data and starts it again. Returns its new incarnation.
 async fn wipe(stage: &Stage, ordinal: u64) -> String {
     stage.cluster.kill(ordinal).await.unwrap();
-    let folder = stage.cluster.folder(ordinal).unwrap();
+    let folder = stage.cluster.node_folder(ordinal).unwrap();
     std::fs::remove_dir_all(folder.join("data")).unwrap();
     stage.cluster.start_node(ordinal).unwrap();
     status(stage, ordinal).await.incarnation
@@ -65,7 +65,7 @@ fn founding_request(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> v1::
     let founding = stage.cluster.founding_call().unwrap();
     let clock = cluster_client::clock::SystemClock::start();
     founding
-        .request(members(stage, incarnations), &clock)
+        .init_request(members(stage, incarnations), &clock)
         .unwrap()
 }
 
@@ -102,14 +102,14 @@ async fn assert_outside(stage: &Stage, ordinal: u64) {
         "node {ordinal}"
     );
     let operations = stage.cluster.operations_address(ordinal).unwrap();
-    assert_eq!(get(operations, "/readyz").await.unwrap().0, 503);
+    assert_eq!(get_status_code(operations, "/readyz").await.unwrap(), 503);
 }
 
 fn impatient_client(stage: &Stage) -> Client {
     let connections = stage.cluster.connections.clone();
     let client = Client::new(connections, Arc::clone(&stage.cluster.election));
     client.with_schedule(RetrySchedule {
-        budget: ELECTION_WAIT,
+        time_limit: ELECTION_WAIT,
         ..RetrySchedule::default()
     })
 }
@@ -148,7 +148,7 @@ async fn cluster_starts_only_by_an_administrators_order() {
     for ordinal in stage.cluster.ordinals() {
         assert!(!status(&stage, ordinal).await.admitted, "node {ordinal}");
     }
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     stage.send_report(0).await.unwrap();
 }
 
@@ -201,7 +201,7 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
 
     // The others continue, and the leader reports the node that it leaves out.
     stage.send_report(1).await.unwrap();
-    let log = stage.cluster.folder(leader).unwrap().join("node.log");
+    let log = stage.cluster.node_folder(leader).unwrap().join("node.log");
     let reported = async || {
         let text = std::fs::read_to_string(&log).unwrap();
         text.contains("a node has lost its data directory")
@@ -224,10 +224,10 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
     // It does not form a majority with the leader, and it does not vote.
     stage.cluster.kill(other).await.unwrap();
     let sent = impatient_client(&stage)
-        .submit_signed(&stage.note(2).unwrap())
+        .submit_signed(&stage.first_report_note(2).unwrap())
         .await;
     assert!(
-        matches!(&sent, Delivery::NotYet(pending) if pending.recorded.is_none()),
+        matches!(&sent, Delivery::NoReceiptYet(pending) if pending.claimed_record.is_none()),
         "{sent:?}"
     );
     assert_outside(&stage, wiped).await;

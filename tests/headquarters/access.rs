@@ -33,7 +33,7 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     // A node writes its log a moment after its answer.
     let read_logs = async || {
         let ordinals = stage.cluster.ordinals().into_iter();
-        let files = ordinals.map(|it| stage.cluster.folder(it).unwrap().join("node.log"));
+        let files = ordinals.map(|it| stage.cluster.node_folder(it).unwrap().join("node.log"));
         let log: String = files
             .map(|it| std::fs::read_to_string(it).unwrap())
             .collect();
@@ -61,7 +61,7 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
 async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
     let night = Night::generate(7, &NightSize::with_units(2));
     let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
-    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
+    stage.append_config(LONG_RAFT_TIMEOUTS).unwrap();
     let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
@@ -75,7 +75,7 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
 
     let election = &stage.cluster.election;
     let revoke = Leaf::Revoke(Revoke {
-        header: chair::header(election, &mut SystemRandom, stage.client.clock.unix()),
+        header: chair::new_header(election, &mut SystemRandom, stage.client.clock.unix()),
         key: headquarters.cards[0]
             .signing_key(election)
             .unwrap()
@@ -87,7 +87,7 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
     let registrars = stage.keys_of(KeyRole::Registrar).unwrap();
     let signers = [&registrars[0], &registrars[1]];
     let revoked = stage.send_act(&revoke, &signers).await.unwrap();
-    revoked.receipted().unwrap();
+    revoked.expect_receipt().unwrap();
     assert_eq!(read(&stage, &operator).await, StatusCode::FORBIDDEN);
     operator.next_item(Queue::Photos).await.unwrap_err();
 }
@@ -100,8 +100,8 @@ async fn read(stage: &Stage, person: &Person) -> StatusCode {
         .build()
         .unwrap();
     let leader = usize::try_from(stage.cluster.leader().await.unwrap()).unwrap();
-    let node = &stage.cluster.keyed_election.plan.nodes[leader - 1].api;
-    let url = format!("https://{node}/v1/units/{}", stage.unit(0).unwrap().0);
+    let node = &stage.cluster.keyed_election.plan.nodes[leader - 1].api_address;
+    let url = format!("https://{node}/v1/units/{}", stage.unit_id(0).unwrap());
     let request = client.get(url).bearer_auth(person.token());
     request.send().await.unwrap().status()
 }

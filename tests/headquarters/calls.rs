@@ -14,8 +14,8 @@ async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
-    let unit = stage.unit(0).unwrap().0;
-    let node = stage.cluster.keyed_election.plan.nodes[0].api;
+    let unit = stage.unit_id(0).unwrap();
+    let node = stage.cluster.keyed_election.plan.nodes[0].api_address;
     let mut request = client.get(format!("https://{node}/v1/units/{unit}/call"));
     if let Some(key) = key {
         let election = &stage.cluster.election;
@@ -39,7 +39,7 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let stage = Stage::open(2).await.unwrap();
     let people = [("Ana", Role::Operator)];
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let [unit, other] = [0, 1].map(|n| stage.unit(n).unwrap().0);
+    let [unit, other] = [0, 1].map(|n| stage.unit_id(n).unwrap());
     let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair_key(unit).unwrap());
     let anonymous_answer = ask_about_call(&stage, None).await;
     let call = ChairRequestKind::Call {

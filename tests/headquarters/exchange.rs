@@ -8,7 +8,7 @@ use tests::desks::Headquarters;
 use tests::process::ChildProcess;
 use tests::stage::Stage;
 
-use super::mailbox::{mail, until, wait_for_success};
+use super::mailbox::{mail, wait_for_success, wait_until};
 use super::recovered::{run_headquarters, write_file};
 
 /// A token server on this machine that gives every caller the same token.
@@ -33,7 +33,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     let stage = Stage::open(4).await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &[("Mailbox", Role::Mailbox)]);
     let headquarters = headquarters.await.unwrap();
-    let unit = stage.unit(0).unwrap().0.to_string();
+    let unit = stage.unit_id(0).unwrap().to_string();
     let mails = (0..3).map(|number| mail(&unit, number).into_bytes());
     let server = MailServer::start(MailProvider::Exchange, "a-token", mails).unwrap();
     let secrets = stage.folder();
@@ -71,14 +71,14 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
             .unwrap()
             .mailbox_silent_seconds
     };
-    until(async || silent_seconds().await.is_some()).await;
+    wait_until(async || silent_seconds().await.is_some()).await;
 
     // The service retries without intervention.
     let service = fetch_mail(&[]);
     let is_search = |command: &&String| *command == "UID SEARCH ALL";
-    until(async || server.commands().iter().filter(is_search).count() == 2).await;
-    server.recover();
-    until(async || server.message_count("Tally taken") == Some(3)).await;
+    wait_until(async || server.received_commands().iter().filter(is_search).count() == 2).await;
+    server.stop_failing();
+    wait_until(async || server.message_count("Tally taken") == Some(3)).await;
     service.signal(Signal::INT).unwrap();
     assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 
@@ -135,7 +135,7 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
     ];
     second.act(mail_announcing(1, &other_sizes)).await.unwrap();
 
-    let unit = stage.unit(0).unwrap().0;
+    let unit = stage.unit_id(0).unwrap();
     let mails = [mail(unit.as_str(), 0).into_bytes()];
     let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);

@@ -53,7 +53,7 @@ fn files_below(folder: &Path, found: &mut Vec<PathBuf>) {
 /// Descriptions of the data that is still in files below a node's folder.
 fn data_on_disk(stage: &Stage, ordinal: u64) -> Vec<String> {
     let mut files = Vec::new();
-    files_below(&stage.cluster.folder(ordinal).unwrap(), &mut files);
+    files_below(&stage.cluster.node_folder(ordinal).unwrap(), &mut files);
     let mut found = Vec::new();
     for file in files {
         let bytes = fs::read(&file).unwrap_or_default();
@@ -142,7 +142,7 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
 }
 
 fn check_saved_photographs(stage: &Stage, records: &Path) {
-    let unit = stage.unit(0).unwrap().0.to_string();
+    let unit = stage.unit_id(0).unwrap().to_string();
     let list = fs::read_to_string(records.join("photographs.csv")).unwrap();
     for (subfolder, number) in [(unit.as_str(), 1), ("no precinct", 2)] {
         let mut files = Vec::new();
@@ -185,7 +185,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     check_saved_photographs(&stage, &records);
     assert!(output.stdout.contains("private/images"));
     assert_eq!(
-        output.list("missing"),
+        output.json_list("missing"),
         [format!("n{victim}")],
         "{:?}",
         output.json
@@ -220,5 +220,5 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     }
     stage.send_report(2).await.unwrap();
     let rerun = run_signed_by(&stage, "registrar", &words).await.exits(0);
-    assert!(rerun.list("missing").is_empty(), "{:?}", rerun.json);
+    assert!(rerun.json_list("missing").is_empty(), "{:?}", rerun.json);
 }

@@ -21,7 +21,7 @@ impl LyingNode {
     /// The node `from`, with its real certificate and data directory.
     async fn of(stage: &Stage, from: u64) -> Self {
         let leader = stage.cluster.leader().await.unwrap();
-        let folder = stage.cluster.folder(from).unwrap();
+        let folder = stage.cluster.node_folder(from).unwrap();
         let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
         let index_of = |ordinal: u64| usize::try_from(ordinal - 1).unwrap();
         let tls = ClientTlsConfig::new()
@@ -135,7 +135,7 @@ async fn an_older_card_signs_in_as_it_always_did() {
     let stage = Stage::open(2).await.unwrap();
     let people = [("Sam", Role::Supervisor)];
     let mut headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let added = headquarters.add_unproven(&stage.cluster, "Olga", Role::Operator);
+    let added = headquarters.add_unproven_person(&stage.cluster, "Olga", Role::Operator);
     let number = added.await.unwrap();
     let request = |json: serde_json::Value| serde_json::from_value(json).unwrap();
     let token = "a random session of a page";

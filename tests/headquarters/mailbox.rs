@@ -61,7 +61,7 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
         .prefix("tally-mail-")
         .tempdir()
         .unwrap();
-    let units = (0..20).map(|index| stage.unit(index).unwrap().0.to_string());
+    let units = (0..20).map(|index| stage.unit_id(index).unwrap().to_string());
     let units: Vec<String> = units.collect();
     let mailed = (0..mails).zip(units.iter().cycle());
     let server = Dovecot::serve(
@@ -128,7 +128,7 @@ pub(crate) async fn wait_for_success(program: &mut ChildProcess) -> bool {
 }
 
 /// Waits until a condition is true. The time limit of the test applies.
-pub(crate) async fn until(mut condition: impl AsyncFnMut() -> bool) {
+pub(crate) async fn wait_until(mut condition: impl AsyncFnMut() -> bool) {
     while !condition().await {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

@@ -15,10 +15,12 @@ const HEADQUARTERS_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 2));
 async fn desks_open_in_the_networks_of_headquarters_only() {
     let stage = Stage::prepare(3, 3).unwrap();
     let networks = format!("\n[desks]\nnetworks = [\"{HEADQUARTERS_ADDRESS}/32\"]\n");
-    stage.configure(&networks).unwrap();
+    stage.append_config(&networks).unwrap();
     let stage = stage.start().await.unwrap();
     let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
-    let node = stage.cluster.keyed_election.plan.nodes[0].api.to_string();
+    let node = stage.cluster.keyed_election.plan.nodes[0]
+        .api_address
+        .to_string();
     let ask = async |from: Option<IpAddr>, path: &str| {
         let client = reqwest::Client::builder()
             .tls_certs_only([Certificate::from_pem(&authority).unwrap()])

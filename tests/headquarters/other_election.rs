@@ -19,7 +19,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
             .cluster
             .connections
             .clone()
-            .of_election(Some(fingerprint));
+            .only_for_election(Some(fingerprint));
         let wait_limit = Duration::from_secs(20);
         let all = connections.ask_all(wait_limit, ask).await;
         assert_eq!(

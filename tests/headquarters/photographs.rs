@@ -31,7 +31,7 @@ async fn send_picture(stage: &Stage, headquarters: &Headquarters) -> Result<(), 
 
 /// Connects to the first node as the second one.
 fn first_node_client(stage: &Stage) -> PeerClient<Channel> {
-    let folder = stage.cluster.folder(2).unwrap();
+    let folder = stage.cluster.node_folder(2).unwrap();
     let read = |name: &str| fs::read(folder.join(name)).unwrap();
     let tls = ClientTlsConfig::new()
         .ca_certificate(Certificate::from_pem(read("ca.crt")))
@@ -46,7 +46,11 @@ fn first_node_client(stage: &Stage) -> PeerClient<Channel> {
 
 /// The incarnation of a node's data directory, as it is in the metadata of its calls.
 fn incarnation_of(stage: &Stage, ordinal: u64) -> String {
-    let file = stage.cluster.folder(ordinal).unwrap().join("data/identity");
+    let file = stage
+        .cluster
+        .node_folder(ordinal)
+        .unwrap()
+        .join("data/identity");
     let identity = fs::read_to_string(file).unwrap();
     let incarnation = identity
         .lines()
@@ -108,7 +112,7 @@ async fn a_file_that_is_no_picture_is_refused_whatever_type_it_claims() {
 async fn reports_go_on_where_photographs_have_no_room() {
     let stage = Stage::prepare(2, 3).unwrap();
     stage
-        .configure("[limits]\nfree_bytes_for_reports = 9000000000000000000\n")
+        .append_config("[limits]\nfree_bytes_for_reports = 9000000000000000000\n")
         .unwrap();
     let stage = stage.start().await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
@@ -126,7 +130,11 @@ async fn a_photograph_that_cannot_be_written_ends_no_node() {
     let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         // A file replaces the folder for images, so that every write fails, even for root.
-        let images = stage.cluster.folder(ordinal).unwrap().join("data/images");
+        let images = stage
+            .cluster
+            .node_folder(ordinal)
+            .unwrap()
+            .join("data/images");
         fs::remove_dir_all(&images).unwrap();
         fs::write(&images, "").unwrap();
     }

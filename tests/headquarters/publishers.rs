@@ -20,7 +20,7 @@ use tlog::{SignedNote, SignerKey, UnixSeconds, b64};
 async fn send(stage: &Stage, leaf: fn(Gate) -> Leaf, keys: &[SignerKey]) -> Delivery<Receipt> {
     let election = &stage.cluster.election;
     let leaf = leaf(Gate {
-        header: chair::header(election, &mut SystemRandom, UnixSeconds::new(1_580_774_400)),
+        header: chair::new_header(election, &mut SystemRandom, UnixSeconds::new(1_580_774_400)),
         scope: Scope::All,
         reason: StatedReason::parse("first results").unwrap(),
     });
@@ -59,7 +59,7 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     let scan = ScanRelease {
         election: id.clone(),
         genesis: genesis.clone(),
-        unit: stage.unit(0).unwrap().0.to_string(),
+        unit: stage.unit_id(0).unwrap().to_string(),
         original: genesis.clone(),
         copy: None,
         time: 1,

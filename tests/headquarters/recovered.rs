@@ -16,7 +16,7 @@ use tests::programs;
 use tests::recovery_nodes::RecoveryNodes;
 use tests::stage::Stage;
 
-use super::mailbox::{mail, photograph, until, wait_for_success};
+use super::mailbox::{mail, photograph, wait_for_success, wait_until};
 
 /// New nodes that continue the log of a lost cluster.
 struct Recovered {
@@ -103,7 +103,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let password = write_file(folder, "password", "secret");
 
     // Two photographs arrive by mail, and one from a chair's page.
-    let unit = stage.unit(0).unwrap().0;
+    let unit = stage.unit_id(0).unwrap();
     let mails = (0..2).map(|number| mail(unit.as_str(), number).into_bytes());
     let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
@@ -113,8 +113,8 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let chair_photo = photograph(7);
     let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &chair_photo);
     sent.await.unwrap();
-    let images = stage.cluster.folder(1).unwrap().join("data/images");
-    until(async || std::fs::read_dir(&images).unwrap().count() == 3).await;
+    let images = stage.cluster.node_folder(1).unwrap().join("data/images");
+    wait_until(async || std::fs::read_dir(&images).unwrap().count() == 3).await;
 
     let recovered = lose_and_recover(&stage).await;
     let nodes = &recovered.connections;
@@ -139,9 +139,9 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     }
     let ben = Session::begin(&desks, &recovered.election, ben, "1234", "desk 2").await;
     assert!(matches!(ben, Err(desks::DeskError::Refused { .. })));
-    until(async || is_mailbox_unread(&desks).await).await;
+    wait_until(async || is_mailbox_unread(&desks).await).await;
     run_headquarters(&stage, nodes, &fetch_mail).await;
-    until(async || !is_mailbox_unread(&desks).await).await;
+    wait_until(async || !is_mailbox_unread(&desks).await).await;
     let images = images.display().to_string();
     let put_back = ["restore", "--images", &images, "--card-file", &card];
     for expected in [
@@ -163,5 +163,5 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         let photographs = queues.iter().find(|queue| queue.queue == Queue::Photos);
         photographs.unwrap().waiting
     };
-    until(async || waiting_photographs().await == 3).await;
+    wait_until(async || waiting_photographs().await == 3).await;
 }

@@ -36,7 +36,7 @@ impl SingleNodeClient {
             .unwrap();
         let mut nodes = stage.cluster.keyed_election.plan.nodes.iter();
         let node = nodes.find(|node| node.ordinal == ordinal).unwrap();
-        let acts = format!("https://{}/v1/headquarters/acts", node.api);
+        let acts = format!("https://{}/v1/headquarters/acts", node.api_address);
         Self {
             client,
             acts_url: acts,
@@ -97,8 +97,8 @@ async fn open_and_sign_in(stage: &Stage) -> (Headquarters, Person) {
 
 /// A chair's request, signed with the key of another unit's chair.
 fn forged(stage: &Stage) -> DeskRequest {
-    let unit = stage.unit(0).unwrap().0;
-    let other = stage.unit(1).unwrap().0;
+    let unit = stage.unit_id(0).unwrap();
+    let other = stage.unit_id(1).unwrap();
     let now = SystemClock::start().unix();
     let key = stage.chair_key(&other).unwrap();
     chair_request(
@@ -166,7 +166,7 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
 async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let stage = Stage::open(4).await.unwrap();
     let (mut headquarters, ana) = open_and_sign_in(&stage).await;
-    let jo = headquarters.add_unproven(&stage.cluster, "Jo", Role::Operator);
+    let jo = headquarters.add_unproven_person(&stage.cluster, "Jo", Role::Operator);
     let jo = jo.await.unwrap();
     let before = raft_entry_count(&stage).await;
     let client = SingleNodeClient::of(&stage, 1);
@@ -199,7 +199,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
         station: "desk 2".to_owned(),
     };
     assert_eq!(client.ask(&[], &sign_in).await, StatusCode::OK);
-    let unit = stage.unit(0).unwrap().0;
+    let unit = stage.unit_id(0).unwrap();
     let now = SystemClock::start().unix();
     let chair = stage.chair_key(&unit).unwrap();
     let desk_request = chair_request(
@@ -222,7 +222,7 @@ async fn pages_of_other_web_sites_ask_for_nothing() {
     let _opened = open_and_sign_in(&stage).await;
     let client = SingleNodeClient::of(&stage, 1);
     let plan = &stage.cluster.keyed_election.plan.nodes;
-    let [own, other] = [0, 1].map(|node| format!("https://{}", plan[node].api));
+    let [own, other] = [0, 1].map(|node| format!("https://{}", plan[node].api_address));
     for (number, (headers, expected)) in [
         (vec![], StatusCode::OK),
         (

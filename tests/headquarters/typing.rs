@@ -110,7 +110,7 @@ async fn a_position_that_is_told_late_is_taken_for_no_difference() {
         let late = ["env", "TALLY_MUTANT=told-late"];
         stage.cluster.start_with_prefix(ordinal, &late).unwrap();
     }
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     let desks = sign_in_typists(&stage).await.unwrap();
     // Nodes compare their states every second.
     type_for(&desks, Duration::from_secs(8)).await.unwrap();

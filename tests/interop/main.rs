@@ -11,7 +11,7 @@ use std::path::Path;
 use std::process::Command;
 
 use admin::members::replace::{Replacement, Successor};
-use admin::members::{Controls, View};
+use admin::members::{AdminControls, View};
 use cluster_client::connection::Connections;
 use receipt::leaf::{Role, StatedReason};
 use tests::chairs::ReceiptedNote;
@@ -35,7 +35,12 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     for number in 3..6 {
         receipts.push(stage.send_report(number).await.unwrap());
     }
-    receipts.push(stage.correct(receipts.first().unwrap()).await.unwrap());
+    receipts.push(
+        stage
+            .send_correction(receipts.first().unwrap())
+            .await
+            .unwrap(),
+    );
     let folder = stage.folder().join("interop");
     std::fs::create_dir_all(&folder).unwrap();
     let first_policy = stage.cluster.keyed_election.files.receipt_policy.as_bytes();
@@ -96,7 +101,7 @@ async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Success
         reason: StatedReason::parse("it does not start again").unwrap(),
     };
     let admins = stage.keys_of(Role::Admin).unwrap();
-    let controls = Controls {
+    let controls = AdminControls {
         connections: &connections,
         election: &cluster.election,
         key: admins.first().unwrap(),

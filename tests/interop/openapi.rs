@@ -15,7 +15,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     let cluster = &stage.cluster;
     let first = stage.send_report(0).await.unwrap();
     stage.send_report(1).await.unwrap();
-    stage.correct(&first).await.unwrap();
+    stage.send_correction(&first).await.unwrap();
     let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
     stage.client.publish_all(publishers).await.unwrap();
 
@@ -23,7 +23,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     let mut headquarters = Headquarters::open(cluster, &[]).await.unwrap();
     // A generated client cannot sign, so its person has a card without a key.
     headquarters
-        .add_unproven(cluster, "Sam", Role::Supervisor)
+        .add_unproven_person(cluster, "Sam", Role::Supervisor)
         .await
         .unwrap();
     let call = ChairRequestKind::Call {
@@ -51,11 +51,11 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
 
     let card = stage.chair_key(&unit).unwrap().verifier().public_bytes();
     let cluster_json = json!({
-        "url": format!("https://{}", cluster.keyed_election.plan.nodes.first().unwrap().api),
+        "url": format!("https://{}", cluster.keyed_election.plan.nodes.first().unwrap().api_address),
         "authority": cluster.paths.ca_file,
         "session": supervisor.token(),
-        "note": String::from_utf8_lossy(stage.note(2).unwrap().bytes()),
-        "unit_of_note": stage.unit(2).unwrap().0.as_str(),
+        "note": String::from_utf8_lossy(stage.first_report_note(2).unwrap().bytes()),
+        "unit_of_note": stage.unit_id(2).unwrap().as_str(),
         "parameters": {
             "path.unit": unit.as_str(),
             "path.key": Hash::from_bytes(*card).to_hex(),
@@ -67,7 +67,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
             "query.from": 1,
             "query.cursor": 0,
             "query.unit": unit.as_str(),
-            "query.text": stage.note(3).unwrap().text(),
+            "query.text": stage.first_report_note(3).unwrap().text(),
         },
     });
     let folder = stage.folder().join("openapi");

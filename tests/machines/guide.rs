@@ -39,7 +39,7 @@ pub(crate) fn run_blocks(
     is_wanted: fn(&str) -> bool,
 ) -> usize {
     let blocks = manual::blocks(page).into_iter();
-    let blocks = blocks.filter(|block| block.info == format!("sh {machine_label}"));
+    let blocks = blocks.filter(|block| block.fence_label == format!("sh {machine_label}"));
     let wanted: Vec<_> = blocks.filter(|block| is_wanted(block.section)).collect();
     assert!(
         !wanted.is_empty(),

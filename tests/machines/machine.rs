@@ -76,7 +76,7 @@ impl Host {
     }
 
     /// Delays a machine's packets by 10 ms in each direction. A round trip between two such machines takes 40 ms.
-    pub(crate) fn delay(&self, machine: &Machine) {
+    pub(crate) fn delay_packets(&self, machine: &Machine) {
         self.order("delay", machine.name);
     }
 

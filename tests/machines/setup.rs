@@ -290,7 +290,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
 fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
     let party = Party::rent();
     for machine in party.machines.values() {
-        party.host.delay(machine);
+        party.host.delay_packets(machine);
     }
     let is_slow = || {
         party.machines["n1"]

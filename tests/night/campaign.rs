@@ -51,7 +51,8 @@ pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
 }
 
 fn exports_do_not_differ(laptop: &Laptop<'_>) {
-    let cells = 4 * laptop.stage.unit(0).unwrap().1.cells().len();
+    let (_, first_sheet) = laptop.stage.unit(0).unwrap();
+    let cells = 4 * first_sheet.cells().len();
     for format in ["csv", "csv-wide", "press"] {
         let path = laptop.stage.folder().join(format!("compared-{format}.csv"));
         let path = path.to_str().unwrap();

@@ -34,7 +34,11 @@ async fn plan(laptop: &Laptop<'_>) -> Plan {
     let stage = laptop.stage;
     let folder = laptop.stage.folder();
     stage.send_report(0).await.unwrap();
-    std::fs::write(folder.join("except.txt"), stage.unit(1).unwrap().0.as_str()).unwrap();
+    std::fs::write(
+        folder.join("except.txt"),
+        stage.unit_id(1).unwrap().as_str(),
+    )
+    .unwrap();
     std::fs::write(
         folder.join("players.csv"),
         "Name;Cell\r\n=Ana Núñez;(515) 555-0101\r\n",
@@ -191,7 +195,7 @@ fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {
         "{score}"
     );
     let liar = lying_node::start(laptop);
-    let honest = laptop.stage.cluster.keyed_election.plan.nodes[0].api;
+    let honest = laptop.stage.cluster.keyed_election.plan.nodes[0].api_address;
     let score = tally(
         laptop,
         &format!("drill score @drill --nodes {liar},{honest}"),

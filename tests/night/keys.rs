@@ -73,7 +73,7 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     let chair = new_laptop("chair");
     let registrars = key_files(&stage, "registrar");
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, old) = write_sheet(&stage, 0, &files.0);
+    let (path, old) = write_sheet(&stage, 0, stage.folder());
     let path = text(&path);
     let old = text(&old);
 
@@ -120,7 +120,7 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     let registrars = key_files(&stage, "registrar");
     let two = &registrars[..2];
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, old) = write_sheet(&stage, 0, &files.0);
+    let (path, old) = write_sheet(&stage, 0, stage.folder());
     let path = text(&path);
     let old = text(&old);
     laptop.run_json(&["submit", &path, "--key", &old, "--yes"], 0);
@@ -160,12 +160,12 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
     };
     let operators = key_files(&stage, "operator");
     let vouchers = |n: usize| -> Vec<String> {
-        let (_, key) = write_sheet(&stage, n, &files.0);
+        let (_, key) = write_sheet(&stage, n, stage.folder());
         let file = std::fs::read_to_string(key.with_extension("vouchers")).unwrap();
         file.lines().map(str::to_owned).collect()
     };
     let phone = |verb: &'static str, n: usize, voucher: &str, signers: &[String], exit: i32| {
-        let path = files.path_of(&format!("{}.json", stage.unit(n).unwrap().0));
+        let path = files.path_of(&format!("{}.json", stage.unit_id(n).unwrap()));
         let mut words = vec![verb, &path, "--channel", "phone", "--yes"];
         words.extend(["--voucher", voucher]);
         words.extend(signers.iter().flat_map(|key| ["--key", key.as_str()]));
@@ -184,7 +184,7 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
     write_larger_sheet(
         &stage,
         0,
-        &files.path_of(&format!("{}.json", stage.unit(0).unwrap().0)),
+        &files.path_of(&format!("{}.json", stage.unit_id(0).unwrap())),
         1,
     );
     let refused = phone("correct", 0, &own_codes[0], &operators[..2], 4);
@@ -266,7 +266,7 @@ async fn a_lost_operators_key_is_replaced() {
     let new = files.path_of("operator.new.key");
     let key_options = ["--role", "operator", "--person", "operator-2"];
     replace(&laptop, &key_options, &new, &registrars[..2]);
-    let (path, chair) = write_sheet(&stage, 0, &files.0);
+    let (path, chair) = write_sheet(&stage, 0, stage.folder());
     let path = text(&path);
     let voucher = std::fs::read_to_string(chair.with_extension("vouchers")).unwrap();
     let voucher = voucher.lines().next().unwrap();
@@ -311,12 +311,12 @@ async fn a_lost_administrators_key_is_replaced() {
         .send_act(&activation(&stage, 1), &[&first, &old])
         .await
         .unwrap();
-    assert_eq!(refused.refused().unwrap().code, "revoked_key");
+    assert_eq!(refused.expect_refusal().unwrap().code, "revoked_key");
     let answer = stage
         .send_act(&activation(&stage, 2), &[&first, &new])
         .await
         .unwrap();
-    answer.receipted().unwrap();
+    answer.expect_receipt().unwrap();
 
     // There is no person with this name. The refusal lists the existing ones.
     let words = [
@@ -340,13 +340,12 @@ async fn a_lost_administrators_key_is_replaced() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_chair_reports_straight_from_the_card() {
     let stage = Stage::open(4).await.unwrap();
-    let files = Files::of(&stage);
     let laptop = Laptop {
         stage: &stage,
         outbox: stage.folder().join("chair"),
     };
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, _) = write_sheet(&stage, 0, &files.0);
+    let (path, _) = write_sheet(&stage, 0, stage.folder());
     let path = text(&path);
     let seed = stage.chair_key(&unit).unwrap().seed();
     let genesis = *stage.cluster.election.genesis().as_bytes();

@@ -79,7 +79,7 @@ async fn play_on_a_certified_night(steps: &[Step]) {
     for unit in 1..3 {
         stage.send_report(unit).await.unwrap();
     }
-    let chair_key = stage.chair_key(&stage.unit(0).unwrap().0).unwrap();
+    let chair_key = stage.chair_key(&stage.unit_id(0).unwrap()).unwrap();
     scene.write("chair.pub", chair_key.verifier().to_string());
     scene.play(steps::CERTIFICATION).await;
     scene.play(steps).await;
@@ -98,13 +98,13 @@ async fn every_act_on_an_open_night() {
     stage.send_report(0).await.unwrap();
     let mut scene = Scene::of(&stage);
     let (sheet, key) = write_sheet(&stage, 1, stage.folder());
-    scene.set("NEXT_SHEET", sheet.display());
-    scene.set("NEXT_CHAIR", format!("--key {}", key.display()));
+    scene.set_variable("NEXT_SHEET", sheet.display());
+    scene.set_variable("NEXT_CHAIR", format!("--key {}", key.display()));
     let unreported = stage.night.reports.iter().skip(2);
     let units = unreported.filter_map(|it| stage.night.roster.unit(&it.unit));
     let precincts = units.filter(|it| it.section().is_some());
     let ids: Vec<&str> = precincts.take(2).map(|it| it.id.as_str()).collect();
-    scene.set("TWO_PRECINCTS", ids.join(" "));
+    scene.set_variable("TWO_PRECINCTS", ids.join(" "));
     scene.play(steps::OPEN_NIGHT).await;
     scene.expect_no_faults();
 }
@@ -139,7 +139,7 @@ async fn every_service_and_drill() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_order_to_a_node() {
     let stage = Stage::prepare(3, 3).unwrap();
-    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
+    stage.append_config(LONG_RAFT_TIMEOUTS).unwrap();
     let cluster = &stage.cluster;
     for ordinal in cluster.ordinals() {
         cluster.start_node(ordinal).unwrap();
@@ -148,7 +148,7 @@ async fn every_order_to_a_node() {
     let mut scene = Scene::of(&stage);
     scene.play(steps::START).await;
     let follower = find_follower(&stage).await;
-    scene.set("FOLLOWER", format!("n{follower}"));
+    scene.set_variable("FOLLOWER", format!("n{follower}"));
     let restart = async {
         let signal = stage.folder().join("drained");
         let is_drained = async || signal.exists().then_some(());
@@ -197,7 +197,7 @@ async fn every_change_of_members() {
     };
     let third = successors.iter().find(lacks_follower).unwrap();
     let mut scene = Scene::with_nodes(&stage, &connections);
-    scene.set("FOLLOWER", format!("n{follower}"));
+    scene.set_variable("FOLLOWER", format!("n{follower}"));
     write_version(&scene.path("second"), &second);
     write_version(&scene.path("successors/third"), third);
     scene.play(steps::MEMBERS).await;
@@ -217,8 +217,8 @@ async fn every_step_of_a_recovery() {
     let stage = nights::start(Stage::prepare(3, 3).unwrap()).await;
     let recovery = Recovery::prepare(&stage).await;
     let mut scene = Scene::of(&stage);
-    scene.set("COPY", &recovery.folders.copy);
-    scene.set("BUNDLE", &recovery.folders.bundle);
+    scene.set_variable("COPY", &recovery.folders.log_copy);
+    scene.set_variable("BUNDLE", &recovery.folders.bundle);
     scene.play(steps::OLD_NODES).await;
     scene.relay_to(&recovery.connections);
     scene.play(steps::NEW_NODES).await;
@@ -232,7 +232,7 @@ async fn every_request_of_an_import() {
     let night = Night::from_published(releases.path()).unwrap();
     let stage = nights::start(Stage::prepare_night_of(night, 3).unwrap()).await;
     let mut scene = Scene::of(&stage);
-    scene.set("RELEASES", releases.path().display());
+    scene.set_variable("RELEASES", releases.path().display());
     scene.play(steps::IMPORT).await;
     scene.expect_no_faults();
 }

@@ -106,7 +106,7 @@ fn api_page_examples_run_as_printed() {
     };
     let rehearsal = Rehearsal::start();
 
-    let (_, script) = signer.info.split_once(' ').unwrap();
+    let (_, script) = signer.fence_label.split_once(' ').unwrap();
     fs::write(rehearsal.folder.path().join(script), &signer.text).unwrap();
     let unsigned = read.text.replace("authorization:", "x-unused:");
     let refusal = rehearsal.run(&unsigned);

@@ -48,5 +48,5 @@ async fn the_newest_backups_are_kept() {
     let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();
     let verify = tally().arg_line("--json backup verify").arg(newest);
     let proof = verify.args(["--fingerprint", &fingerprint]).run_async();
-    assert_eq!(proof.await.exits(0).number("leaves"), 2);
+    assert_eq!(proof.await.exits(0).json_number("leaves"), 2);
 }

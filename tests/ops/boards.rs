@@ -31,7 +31,7 @@ fn the_files_are_what_the_code_says() {
 
 fn canary_flags(night: &CanaryNight) -> String {
     let first = night.pages[0];
-    let second = night.cluster.keyed_election.plan.nodes[2].api;
+    let second = night.cluster.keyed_election.plan.nodes[2].api_address;
     format!(
         "--every 5 --pages http://{first} --second-pages https://{second} --readers http://{first}"
     )
@@ -46,7 +46,7 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     let monitoring = start_monitoring(&night).await;
     let _backup_process = start_backups(&night, &monitoring);
     for index in 0..night.generated.reports.len() {
-        night.send(index, |_| {}).await;
+        night.send_report(index, |_| {}).await;
     }
     every_panel_has_data(&night, &monitoring).await;
 

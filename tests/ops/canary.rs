@@ -83,16 +83,20 @@ impl CanaryNight {
     }
 
     /// Sends the first report of the precinct with this index, and returns the answer's text.
-    pub(crate) async fn send(&self, index: usize, change: impl FnOnce(&mut Header)) -> String {
+    pub(crate) async fn send_report(
+        &self,
+        index: usize,
+        change: impl FnOnce(&mut Header),
+    ) -> String {
         let report = &self.generated.reports[index];
         let now = SystemClock::start().unix();
-        let mut header = chair::header(&self.cluster.election, &mut SystemRandom, now);
+        let mut header = chair::new_header(&self.cluster.election, &mut SystemRandom, now);
         change(&mut header);
         let first = chair::Report::first(report.unit.clone(), report.worksheet.clone());
         let note = chair::sign_report(
             header,
             first,
-            &self.cluster.keyed_election.units[&report.unit].a,
+            &self.cluster.keyed_election.units[&report.unit].chair,
         )
         .unwrap();
         let request =
@@ -102,7 +106,7 @@ impl CanaryNight {
     }
 
     pub(crate) async fn send_for_another_election(&self) {
-        self.send(0, |header| {
+        self.send_report(0, |header| {
             header.election = ElectionId::parse("other").unwrap();
         })
         .await;
@@ -206,7 +210,7 @@ async fn two_canaries_get_every_receipt_and_leave_no_rival() {
     assert_eq!(trace.json["findings"], serde_json::json!([]));
     // If both sign within one second, their texts are the same, and so is the leaf.
     assert!(
-        (4..=8).contains(&trace.number("figures_leaf")),
+        (4..=8).contains(&trace.json_number("figures_leaf")),
         "{}",
         trace.printed()
     );

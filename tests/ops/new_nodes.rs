@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use admin::members::Controls;
+use admin::members::AdminControls;
 use admin::members::replace::Replacement;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
@@ -36,7 +36,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
         successors: spares::signed_successors(cluster, &manifest).unwrap(),
         reason: StatedReason::parse("burnt out").unwrap(),
     };
-    let controls = Controls {
+    let controls = AdminControls {
         connections: &connections,
         election: &cluster.election,
         key: cluster.admin_key().unwrap(),

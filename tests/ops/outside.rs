@@ -107,7 +107,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
         .await
         .unwrap();
 
-    let started = monitoring.now();
+    let started = monitoring.elapsed();
     let other = night.path("election/nodes/n1/peer.crt");
     fs::copy(other, night.path("cache/ca.crt")).unwrap();
     nginx.signal(Signal::HUP).unwrap();
@@ -198,7 +198,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
     let proxy = start_tampering_proxy(night.pages[0]).await;
-    let second = cluster.keyed_election.plan.nodes[2].api;
+    let second = cluster.keyed_election.plan.nodes[2].api_address;
     let _canary = night.run_canary_only_with(&format!(
         "--pages http://{proxy} --second-pages https://{second}"
     ));
@@ -218,7 +218,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     );
 
     cluster.snapshot_disks(&[1, 2, 3]).unwrap();
-    night.send(0, |_| {}).await;
+    night.send_report(0, |_| {}).await;
     let size = cluster.linearizable_results(1).await.unwrap().tree_size;
     let page_keeps_history = async || {
         let page = reqwest::get(format!("http://{}/", night.canary_address))
@@ -231,7 +231,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         .wait("the canary's memory", WAIT_LIMIT, page_keeps_history)
         .await
         .unwrap();
-    let started = monitoring.now();
+    let started = monitoring.elapsed();
     shorten_certificate(&night);
     cluster.restore_disks(&[1, 2, 3]).await.unwrap();
     let mut figures = TestMeasurements::of("alerts after a restore");

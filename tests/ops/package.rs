@@ -80,7 +80,7 @@ async fn the_package_installs_holds_a_night_and_leaves() {
         stage.send_report(n).await.unwrap();
     }
     let nodes = stage.cluster.keyed_election.plan.nodes.iter();
-    let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
+    let nodes: Vec<String> = nodes.map(|node| node.api_address.to_string()).collect();
     let authority = stage.cluster.paths.ca_file.display().to_string();
     let words = ["doctor", "--nodes", &nodes.join(","), "--ca", &authority];
     let output = run(installed.root.join("usr/bin/tally"), &words);

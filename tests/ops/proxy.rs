@@ -37,7 +37,11 @@ async fn event_streams_end_when_their_node_freezes() {
     let stage = stage.start().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
     let nodes = &stage.cluster.keyed_election.plan.nodes;
-    let haproxy = start_haproxy(&stage, &addresses, &[0, 1, 2].map(|node| nodes[node].api));
+    let haproxy = start_haproxy(
+        &stage,
+        &addresses,
+        &[0, 1, 2].map(|node| nodes[node].api_address),
+    );
     for address in &addresses[..2] {
         let client = browser(&stage, Ipv4Addr::LOCALHOST);
         let answer = fetch_status(&stage, &client, *address).await;
@@ -76,10 +80,10 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
     let limits = format!("\n[limits]\nconnections = {CONNECTIONS}\n");
-    stage.configure(&limits).unwrap();
+    stage.append_config(&limits).unwrap();
     let stage = stage.start().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
-    let first = stage.cluster.keyed_election.plan.nodes[0].api;
+    let first = stage.cluster.keyed_election.plan.nodes[0].api_address;
     let haproxy = start_haproxy(&stage, &addresses, &[first; 3]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
     let answer = fetch_status(&stage, &client, addresses[1]).await;
@@ -114,8 +118,11 @@ async fn survivor_without_a_majority_serves_both_pages() {
     let stage = stage.start().await.unwrap();
     let cluster = &stage.cluster;
     let addresses = ports::reserve(3).unwrap();
-    let [first, second] =
-        [0, 1].map(|node| cluster.keyed_election.plan.nodes[node].api.to_string());
+    let [first, second] = [0, 1].map(|node| {
+        cluster.keyed_election.plan.nodes[node]
+            .api_address
+            .to_string()
+    });
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();
     }

@@ -34,7 +34,7 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
     follow_remedies(cluster).await;
     let flags = format!(
         "--backups . --page {} {ADMIN}",
-        cluster.keyed_election.plan.nodes[0].api
+        cluster.keyed_election.plan.nodes[0].api_address
     );
     let list = until_exit(cluster, &flags, 11).await;
     assert_eq!(topics(&list, NotChecked), [Topic::Alerts]);
@@ -60,8 +60,9 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
 }
 
 async fn follow_remedies(cluster: &Cluster) {
-    let nodes =
-        [NodeAddress::parse(&cluster.keyed_election.plan.nodes[0].api.to_string()).unwrap()];
+    let nodes = [
+        NodeAddress::parse(&cluster.keyed_election.plan.nodes[0].api_address.to_string()).unwrap(),
+    ];
     let desks = DeskClient::open(&nodes, &fs::read(&cluster.paths.ca_file).unwrap()).unwrap();
     for (unit, keys) in cluster
         .keyed_election
@@ -78,7 +79,7 @@ async fn follow_remedies(cluster: &Cluster) {
             unit,
             chair_request,
             UnixSeconds::new(1),
-            &keys.a,
+            &keys.chair,
         );
         desks.ask(None, &request.unwrap()).await.unwrap();
     }

@@ -39,7 +39,7 @@ fn runbook_commands() -> Vec<RunbookCommand> {
         let text = fs::read_to_string(page).unwrap();
         let blocks = manual::blocks(&text).into_iter();
         // Other tests run the blocks for single machines and for whole elections.
-        let blocks = blocks.filter(|block| block.info == "sh");
+        let blocks = blocks.filter(|block| block.fence_label == "sh");
         let blocks: String = blocks.map(|block| block.text).collect();
         let lines = blocks
             .lines()
@@ -78,7 +78,7 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
     stage.send_report(0).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let operations = stage.cluster.operations_address(1).unwrap().to_string();
-    let log = stage.cluster.folder(1).unwrap().join("node.log");
+    let log = stage.cluster.node_folder(1).unwrap().join("node.log");
     let placeholders = [
         ("UNIT", unit.as_str()),
         ("FORMAT", "csv"),
@@ -122,7 +122,7 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
 
 /// The support file must have the node's status, but not the keys that the caller tried to add.
 async fn nothing_secret_is_passed_on(stage: &Stage) {
-    let key = stage.cluster.folder(1).unwrap().join("log.key");
+    let key = stage.cluster.node_folder(1).unwrap().join("log.key");
     let secret = fs::read_to_string(&key).unwrap();
     let command_line = format!("debug bundle --out secret.tar --add {}", key.display());
     run_tally(stage, &command_line).await.exits(0);

@@ -10,8 +10,8 @@ use tests::stage::Stage;
 async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt() {
     let collector = Collector::start().unwrap();
     let stage = Stage::prepare(6, 3).unwrap();
-    let collector_config = format!("\n[log]\n{}", collector.setting());
-    stage.configure(&collector_config).unwrap();
+    let collector_config = format!("\n[log]\n{}", collector.config_line());
+    stage.append_config(&collector_config).unwrap();
     let stage = stage.start().await.unwrap();
     // Each report goes to another node first, so some are forwarded.
     for n in 0..6 {

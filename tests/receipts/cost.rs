@@ -33,7 +33,7 @@ fn a_receipt_costs_little_more_than_its_signatures() {
         let receipt = receipt::UnverifiedReceipt::parse(bytes).unwrap();
         assert!(black_box(receipt.verify(&log.election)).receipt().is_some());
     });
-    let note = SignedNote::parse(log.fixture.manifest.bytes()).unwrap();
+    let note = SignedNote::parse(log.fixture.manifest_note.bytes()).unwrap();
     let line = &note.signatures()[0];
     let keys: Vec<_> = log
         .fixture

@@ -81,7 +81,7 @@ fn every_bit_of_one_manifest() {
     let log = Log::of_night(12, 3);
     let bundle = log.fixture.bundle();
     let fingerprint = log.fixture.fingerprint();
-    let bytes = log.fixture.manifest.bytes();
+    let bytes = log.fixture.manifest_note.bytes();
     let flips = (0..bytes.len()).flat_map(|at| {
         let bits = if usual_or_nightly(1, 8) == 1 {
             at % 8..at % 8 + 1
@@ -99,7 +99,7 @@ fn every_bit_of_one_manifest() {
         let changed = Bundle {
             manifests: vec![BundledManifest {
                 note,
-                leaf: None,
+                leaf_index: None,
                 receipt: None,
             }],
             files: bundle.files.clone(),

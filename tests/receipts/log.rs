@@ -26,13 +26,13 @@ impl Log {
             hashes: HashTree::new(),
             fixture,
         };
-        log.push(log.fixture.manifest.bytes().to_vec());
+        log.push(log.fixture.manifest_note.bytes().to_vec());
         let reports: Vec<_> = log
             .fixture
             .night
             .reports
             .iter()
-            .map(|report| log.fixture.submission(report).bytes().to_vec())
+            .map(|report| log.fixture.first_report_note(report).bytes().to_vec())
             .collect();
         for report in reports {
             log.push(report);

@@ -26,7 +26,7 @@ pub(super) fn check_correction_waits(
     );
     for (options, stored) in cluster.night.stored_votes()? {
         let words = format!("results --unreleased {options}");
-        let current = serde_json::from_str(&cluster.read(&format!("{words} --json"))?)?;
+        let current = serde_json::from_str(&cluster.tally_output(&format!("{words} --json"))?)?;
         ensure!(
             is_certified(&current) && votes(&current) == stored,
             "one key changed the certified answer of `tally {words}` to {current}"

@@ -78,7 +78,7 @@ impl StoredCluster {
     }
 
     /// The output of a `tally` command that only reads.
-    pub(super) fn read(&self, words: &str) -> anyhow::Result<String> {
+    pub(super) fn tally_output(&self, words: &str) -> anyhow::Result<String> {
         let output = repeat_until_answered(self.tally()?.args(words.split(' ')))?;
         checked_stdout(&format!("tally {words}"), output)
     }
@@ -197,7 +197,7 @@ fn renew_certificates(night: &StoredNight, folders: &[PathBuf]) -> anyhow::Resul
     let election = night.election()?;
     let now = SystemClock::start().unix();
     let authority = CertificateAuthority::new(election.id(), now)?;
-    let certificate = &authority.pair().certificate;
+    let certificate = &authority.certificate_and_key().certificate;
     fs::write(night.path("election/ca.crt"), certificate)?;
     for (ordinal, folder) in (1..).zip(folders) {
         let name = NodeName {

@@ -25,7 +25,14 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
         }
     }
     // A later embargo allows files, which have only published figures.
-    if cluster.night.election()?.latest().rules().level() < 5 {
+    if cluster
+        .night
+        .election()?
+        .latest_version()
+        .rules()
+        .rule_level()
+        < 5
+    {
         check_refused(cluster, "export --format csv")?;
     }
     check_log_is_closed(cluster, &answers["results"]["first_results"]).await?;

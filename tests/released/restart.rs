@@ -70,7 +70,7 @@ fn check_answers(cluster: &StoredCluster) -> anyhow::Result<()> {
             nodes.truncate(1);
         }
         for node in nodes {
-            let current = cluster.read(&format!("{words} --json --nodes {node}"))?;
+            let current = cluster.tally_output(&format!("{words} --json --nodes {node}"))?;
             check_contains(&serde_json::from_str(&current)?, &released, "")
                 .with_context(|| format!("compare `tally {words}` from {node}"))?;
         }
@@ -110,7 +110,7 @@ pub(super) fn check_contains(current: &Value, released: &Value, path: &str) -> a
 fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
     let file = cluster.night.original_folder.join("results.csv.xz");
     let released = output_of(Command::new("xz").arg("-dc").arg(file))?;
-    let current = cluster.read("export --format csv")?;
+    let current = cluster.tally_output("export --format csv")?;
     for (current, released) in current.lines().zip(released.lines()) {
         let added = current.strip_prefix(released);
         ensure!(
@@ -187,7 +187,8 @@ fn check_new_reports(
     let key = night.path(&format!("election/chairs/{unit}.s.key"));
     let mut attest = cluster.tally()?;
     json_of(attest.args(["attest", "--yes", "--key"]).args([key, sheet]))?;
-    let trace: Value = serde_json::from_str(&cluster.read(&format!("trace {unit} --json"))?)?;
+    let trace: Value =
+        serde_json::from_str(&cluster.tally_output(&format!("trace {unit} --json"))?)?;
     ensure!(
         trace["figures_leaf"].as_u64().is_some()
             && trace["figures_leaf"] == corrected["leaf_index"],

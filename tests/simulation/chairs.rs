@@ -153,9 +153,9 @@ pub struct Observations {
     /// Number of keystrokes at headquarters that were recorded.
     pub keystrokes: u64,
     /// Valid notes that were refused, with the reason.
-    pub refused: Vec<(usize, String)>,
+    pub refused_notes: Vec<(usize, String)>,
     /// Numbers of the notes that got a receipt.
-    pub receipted: std::collections::BTreeSet<usize>,
+    pub receipted_notes: std::collections::BTreeSet<usize>,
     /// Whether the readers and the headquarters should stop.
     pub should_stop: bool,
 }
@@ -178,7 +178,7 @@ pub struct SharedClientState {
 
 /// One chair. It puts every `chair_count`-th note, starting with `number`, into its outbox and sends it to
 /// the nodes.
-pub async fn chair(
+pub async fn run_chair(
     clients: SharedClientState,
     number: u64,
     chair_count: u64,
@@ -197,7 +197,13 @@ pub async fn chair(
             .await
         {}
     }
-    while !clients.observed.lock().unwrap().receipted.contains(&0) {
+    while !clients
+        .observed
+        .lock()
+        .unwrap()
+        .receipted_notes
+        .contains(&0)
+    {
         sleep(Duration::from_millis(10)).await;
     }
     for (index, note) in own_notes {
@@ -212,7 +218,7 @@ pub async fn chair(
             let open: Vec<_> = outbox
                 .list()?
                 .into_iter()
-                .filter(|entry| entry.state.is_open())
+                .filter(|entry| entry.state.is_unfinished())
                 .collect();
             assert!(
                 outbox.list()?.iter().any(|entry| entry.name == name),
@@ -232,11 +238,11 @@ pub async fn chair(
 }
 
 /// The administrator who records the manifest's successor, once the replacement of a node has begun.
-pub async fn administrator(
+pub async fn run_administrator(
     clients: SharedClientState,
     number: usize,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    while !clients.promises.lock().unwrap().replacing {
+    while !clients.promises.lock().unwrap().is_replacing_node {
         sleep(Duration::from_millis(10)).await;
     }
     let mut generator = Random::new(clients.seed * 47);
@@ -265,7 +271,7 @@ impl SharedClientState {
         let bytes = outbox.disk().read(&format!("{name}.note")).unwrap();
         let number = self.note_number(&bytes);
         let schedule = RetrySchedule {
-            budget: Duration::from_secs(6),
+            time_limit: Duration::from_secs(6),
             cosignature_wait: Duration::from_millis(900),
             hedge_delay: Duration::from_millis(300),
             ..RetrySchedule::default()
@@ -298,21 +304,23 @@ impl SharedClientState {
         match delivery {
             Delivery::Receipted(receipted) => {
                 let index = receipted.receipt.index().get();
-                self.record_write(client, invoked_at, number, WriteOutcome::At(index));
-                self.observed.lock().unwrap().receipted.insert(number);
+                self.record_write(client, invoked_at, number, WriteOutcome::Leaf(index));
+                self.observed.lock().unwrap().receipted_notes.insert(number);
                 outbox.store_receipt(name, &receipted.bytes).unwrap();
                 false
             }
             Delivery::Refused { refusal, .. } => {
                 self.record_write(client, invoked_at, number, WriteOutcome::Refused);
                 let mut observations = self.observed.lock().unwrap();
-                observations.refused.push((number, refusal.message.clone()));
+                observations
+                    .refused_notes
+                    .push((number, refusal.message.clone()));
                 outbox.mark_refused(name, &refusal).unwrap();
                 false
             }
-            Delivery::NotYet(pending) => {
+            Delivery::NoReceiptYet(pending) => {
                 self.record_write(client, invoked_at, number, WriteOutcome::Unknown);
-                if let Some((effect, leaf)) = pending.recorded {
+                if let Some((effect, leaf)) = pending.claimed_record {
                     let leaf_index = leaf.index.get();
                     let recorded = UnprovenRecord { leaf_index, effect };
                     outbox.mark_recorded(name, &recorded).unwrap();
@@ -338,8 +346,8 @@ impl SharedClientState {
     fn record_write(&self, client: u64, invoked_at: u64, number: usize, written: WriteOutcome) {
         let op = Op {
             client,
-            invoked: invoked_at,
-            returned: (written != WriteOutcome::Unknown).then(now_micros),
+            invoked_at,
+            returned_at: (written != WriteOutcome::Unknown).then(now_micros),
             kind: OperationKind::Write {
                 id: number as u64,
                 outcome: written,
@@ -354,11 +362,11 @@ impl SharedClientState {
     }
 }
 
-/// The number of the [`repeater`] in the history. It also counts an outcome that comes without a receipt.
+/// The number of the [`run_repeater`] in the history. It also counts an outcome that comes without a receipt.
 pub const REPEATER: u64 = 99;
 
 /// A client that sends notes again that others have sent, immediately or much later.
-pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn run_repeater(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(clients.seed * 37);
     let connections = NodeConnections {
         nodes: clients.stage.host_count as usize,
@@ -394,13 +402,13 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
                     REPEATER,
                     invoked_at,
                     number,
-                    WriteOutcome::At(leaf.index.get()),
+                    WriteOutcome::Leaf(leaf.index.get()),
                 );
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
                 clients.record_write(REPEATER, invoked_at, number, WriteOutcome::Refused);
                 let mut observations = clients.observed.lock().unwrap();
-                observations.refused.push((number, refusal.message));
+                observations.refused_notes.push((number, refusal.message));
             }
             Err(_) => clients.record_write(REPEATER, invoked_at, number, WriteOutcome::Unknown),
         }
@@ -409,7 +417,7 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
 }
 
 /// A client that repeatedly reads the size of the tree.
-pub async fn reader(
+pub async fn run_reader(
     clients: SharedClientState,
     number: u64,
 ) -> Result<(), Box<dyn std::error::Error>> {
@@ -428,8 +436,8 @@ pub async fn reader(
         };
         let op = Op {
             client: 100 + number,
-            invoked: invoked_at,
-            returned: Some(now_micros()),
+            invoked_at,
+            returned_at: Some(now_micros()),
             kind: OperationKind::Read {
                 size: head.size,
                 root: head.root,

@@ -10,7 +10,7 @@ use testkit::Random;
 
 use crate::host;
 use crate::host_state::{HostState, Trace};
-use crate::nemesis::leads;
+use crate::nemesis::is_leader;
 use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::net::host as host_name;
@@ -26,7 +26,7 @@ pub struct Cluster {
     pub hosts: Vec<HostState>,
     pub plan: Plan,
     /// Nodes without power.
-    pub down: BTreeSet<u64>,
+    pub down_nodes: BTreeSet<u64>,
     /// Nodes whose disk was emptied.
     pub wiped: BTreeSet<u64>,
     /// How far the replacement of a node is.
@@ -52,7 +52,7 @@ impl Cluster {
             sim: builder.build(),
             hosts: Vec::new(),
             plan: plan.clone(),
-            down: BTreeSet::new(),
+            down_nodes: BTreeSet::new(),
             wiped: BTreeSet::new(),
             stage: Arc::clone(stage),
             replacement: Replacement::NotBegun,
@@ -84,7 +84,7 @@ impl Cluster {
     /// The nodes of the cluster. During a replacement these include the old node and the spare.
     pub fn members(&self) -> Vec<u64> {
         let is_member = |node: &u64| match self.replacement {
-            Replacement::NotBegun => *node <= self.plan.nodes,
+            Replacement::NotBegun => *node <= self.plan.node_count,
             Replacement::UnderWay => true,
             Replacement::Complete => Some(*node) != self.plan.replaced_node,
         };
@@ -92,15 +92,15 @@ impl Cluster {
     }
 
     /// Members with power and with their original disk.
-    pub fn up(&self) -> Vec<u64> {
+    pub fn running_members(&self) -> Vec<u64> {
         let nodes = self.members().into_iter();
         nodes
-            .filter(|node| !self.down.contains(node) && !self.wiped.contains(node))
+            .filter(|node| !self.down_nodes.contains(node) && !self.wiped.contains(node))
             .collect()
     }
 
     /// Members that have lost their disk, their state or the end of their log, and have not recovered.
-    pub fn damaged(&self) -> Vec<u64> {
+    pub fn members_with_lost_data(&self) -> Vec<u64> {
         let nodes = self.members().into_iter();
         nodes
             .filter(|node| !self.disk(*node).is_healthy())
@@ -109,7 +109,7 @@ impl Cluster {
 
     /// Whether the cluster recovers by itself if one more node loses data.
     pub fn survives_more_damage(&self) -> bool {
-        (self.damaged().len() as u64) < self.plan.nodes / 2
+        (self.members_with_lost_data().len() as u64) < self.plan.node_count / 2
     }
 
     /// A random running node for which `is_suitable` is true, if one more node may lose data. The spare is
@@ -123,16 +123,23 @@ impl Cluster {
             return None;
         }
         let may_lose = |node: &u64| {
-            let is_joining = *node > self.plan.nodes && self.replacement != Replacement::Complete;
+            let is_joining =
+                *node > self.plan.node_count && self.replacement != Replacement::Complete;
             let host = self.host(*node);
             !is_joining && host.disk.is_healthy() && host.replica().is_some() && is_suitable(*node)
         };
-        pick(self.up().into_iter().filter(may_lose), generator)
+        pick(
+            self.running_members().into_iter().filter(may_lose),
+            generator,
+        )
     }
 
     /// The leader. If two nodes claim to lead, the one with the higher term.
     pub fn leader(&self) -> Option<u64> {
-        let running_nodes = self.up().into_iter().filter(|node| leads(self, *node));
+        let running_nodes = self
+            .running_members()
+            .into_iter()
+            .filter(|node| is_leader(self, *node));
         let term = |node: &u64| {
             let replica = self.host(*node).replica();
             replica.map_or(0, |replica| replica.status().term)
@@ -141,24 +148,31 @@ impl Cluster {
     }
 
     /// A random node that is up and does not lead.
-    pub fn follower(&self, generator: &mut Random) -> Option<u64> {
+    pub fn random_follower(&self, generator: &mut Random) -> Option<u64> {
         self.leader()?;
-        let running_nodes = self.up();
+        let running_nodes = self.running_members();
         pick(
-            running_nodes.into_iter().filter(|node| !leads(self, *node)),
+            running_nodes
+                .into_iter()
+                .filter(|node| !is_leader(self, *node)),
             generator,
         )
     }
 
     /// A random node that is up.
     pub fn random_node(&self, generator: &mut Random) -> Option<u64> {
-        pick(self.up().into_iter(), generator)
+        pick(self.running_members().into_iter(), generator)
     }
 
     /// Two random nodes that are up, one of them the leader if there is one.
     pub fn random_pair(&self, generator: &mut Random) -> Option<(u64, u64)> {
         let one = self.leader().or_else(|| self.random_node(generator))?;
-        let other = pick(self.up().into_iter().filter(|node| *node != one), generator)?;
+        let other = pick(
+            self.running_members()
+                .into_iter()
+                .filter(|node| *node != one),
+            generator,
+        )?;
         Some(if generator.below(2) == 0 {
             (one, other)
         } else {
@@ -167,7 +181,7 @@ impl Cluster {
     }
 
     /// All members in random order.
-    pub fn shuffled(&self, generator: &mut Random) -> Vec<u64> {
+    pub fn shuffled_members(&self, generator: &mut Random) -> Vec<u64> {
         let mut remaining_nodes = self.members();
         let mut order = Vec::new();
         while !remaining_nodes.is_empty() {
@@ -185,7 +199,7 @@ impl Cluster {
         host.running_replica.lock().unwrap().take();
         host.exit_reason.lock().unwrap().take();
         host.disk.lose_power();
-        self.down.insert(node);
+        self.down_nodes.insert(node);
     }
 
     /// Cuts a node's power and removes its state. Its log remains.
@@ -196,7 +210,7 @@ impl Cluster {
 
     /// Restores a node's power.
     pub fn restart(&mut self, node: u64) {
-        if self.down.remove(&node) {
+        if self.down_nodes.remove(&node) {
             self.sim.bounce(host_name(node));
         }
     }
@@ -205,15 +219,15 @@ impl Cluster {
     pub fn wipe(&mut self, node: u64) {
         self.crash(node);
         self.disk(node).wipe();
-        let files = &self.host(node).cosigner_files;
-        files.0.remove();
-        files.1.remove();
+        let (signed_tree_file, stop_reason_file) = &self.host(node).cosigner_files;
+        signed_tree_file.remove();
+        stop_reason_file.remove();
         self.wiped.insert(node);
         self.restart(node);
     }
 
     /// Turns the damage to sent snapshots on or off.
-    pub fn damage_snapshots(&self, damaged: bool) {
+    pub fn set_snapshot_damage(&self, damaged: bool) {
         for host in &self.hosts {
             host.damages_snapshots
                 .store(u64::from(damaged), Ordering::Relaxed);
@@ -222,7 +236,7 @@ impl Cluster {
 
     /// Cuts the power of nodes that have exited by themselves, so that they can be started again.
     pub fn crash_exited_nodes(&mut self) {
-        for node in self.up() {
+        for node in self.running_members() {
             if self.host(node).exit_reason.lock().unwrap().is_some() {
                 self.crash(node);
             }
@@ -231,7 +245,7 @@ impl Cluster {
 
     /// The status of every node that is up.
     pub fn statuses(&self) -> Vec<ReplicaStatus> {
-        let running_nodes = self.up().into_iter();
+        let running_nodes = self.running_members().into_iter();
         running_nodes
             .filter_map(|node| self.host(node).replica())
             .map(|replica| replica.status())
@@ -242,11 +256,15 @@ impl Cluster {
     pub fn leader_owes_snapshot(&self) -> bool {
         let statuses = self.statuses();
         let leader = statuses.iter().find(|status| status.role == Role::Leader);
-        leader.is_some_and(|leader| statuses.iter().any(|it| it.last_log < leader.purged_index))
+        leader.is_some_and(|leader| {
+            statuses
+                .iter()
+                .any(|it| it.last_log_index < leader.purged_index)
+        })
     }
 
     /// Whether no replacement is under way, and all members that have their disk run and are whole.
-    fn is_complete(&self) -> bool {
+    fn are_members_ready(&self) -> bool {
         let is_ready = |node: &u64| {
             let host = self.host(*node);
             self.wiped.contains(node) || (host.replica().is_some() && host.disk.is_healthy())
@@ -258,23 +276,23 @@ impl Cluster {
     pub fn has_applied(&self, last_index: Option<u64>) -> bool {
         let statuses = self.statuses();
         let leader = statuses.first().and_then(|first| first.leader);
-        self.is_complete()
+        self.are_members_ready()
             && leader.is_some()
             && statuses
                 .iter()
-                .all(|status| status.leader == leader && status.applied >= last_index)
+                .all(|status| status.leader == leader && status.applied_index >= last_index)
     }
 
     /// Whether the cluster is complete, has one leader, and has applied the same entries on all nodes.
-    pub fn agrees(&self) -> bool {
+    pub fn has_converged(&self) -> bool {
         let statuses = self.statuses();
         let first = statuses.first();
-        self.is_complete()
+        self.are_members_ready()
             && first.is_some_and(|first| first.leader.is_some())
             && statuses.iter().all(|status| {
                 Some(status.leader) == first.map(|first| first.leader)
-                    && Some(status.applied) == first.map(|first| first.applied)
-                    && status.applied == status.last_log
+                    && Some(status.applied_index) == first.map(|first| first.applied_index)
+                    && status.applied_index == status.last_log_index
             })
     }
 }

@@ -37,14 +37,14 @@ pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
             cluster.sim.release(host(node), host(other));
         }
         cluster.disk(node).set_slowness(1);
-        cluster.host(node).skew.store(0, Relaxed);
+        cluster.host(node).clock_skew_seconds.store(0, Relaxed);
         let host_state = cluster.host(node);
         let has_condition = |condition| conditions.contains(&condition);
         host_state
-            .no_rounds
+            .skips_cosigning
             .store(has_condition(Condition::NoRounds(node)), Relaxed);
         host_state
-            .no_proposals
+            .skips_proposals
             .store(has_condition(Condition::NoProposals(node)), Relaxed);
         if !conditions.contains(&Condition::StaysDown(node)) {
             cluster.restart(node);
@@ -60,7 +60,10 @@ pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
             Condition::Cut(from, to) => cluster.sim.partition_oneway(host(from), host(to)),
             Condition::Delay(one, other) => cluster.sim.hold(host(one), host(other)),
             Condition::SlowDisk(node) => cluster.disk(node).set_slowness(30),
-            Condition::WrongClock(node, seconds) => cluster.host(node).skew.store(seconds, Relaxed),
+            Condition::WrongClock(node, seconds) => cluster
+                .host(node)
+                .clock_skew_seconds
+                .store(seconds, Relaxed),
             Condition::LargeMessageLoss(node) => {
                 cluster.stage.large_loss_nodes.lock().unwrap().insert(node);
             }

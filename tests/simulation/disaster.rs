@@ -25,7 +25,7 @@ pub fn check_survival(
     stage: &Arc<SimulationStage>,
     signer_disks: &SignerDisks,
 ) -> Result<u64, String> {
-    let majority = (plan.nodes / 2 + 1) as usize;
+    let majority = (plan.node_count / 2 + 1) as usize;
     let mut choices = 0;
     for chosen in subsets(&signer_disks.disks, majority) {
         choices += 1;
@@ -95,7 +95,7 @@ fn start_from(
         let replicas = replicas.lock().unwrap();
         let leader = replicas.iter().find(|replica| {
             let status = replica.status();
-            status.role == Role::Leader && status.applied == status.last_log
+            status.role == Role::Leader && status.applied_index == status.last_log_index
         });
         if let Some(leader) = leader {
             return check_promise_kept(leader.state(), stage, promise)
@@ -115,8 +115,8 @@ async fn node(
     config.ordinal = ordinal;
     config.seed = config.seed.wrapping_add(ordinal);
     config.observer = Arc::new(());
-    let log = Arc::new(disk.log());
-    let state = Arc::new(disk.state());
+    let log = Arc::new(disk.open_log());
+    let state = Arc::new(disk.open_state());
     let transport = Arc::new(SimTransport { from: ordinal });
     let replica = Replica::start(config, log, state, transport).await?;
     replicas.lock().unwrap().push(replica.clone());
@@ -131,13 +131,19 @@ fn check_promise_kept(
 ) -> Result<(), String> {
     let _ = state.applied();
     let view = View::new(state);
-    let leaf = view.leaf(LeafIndex::new(promise.leaf)).unwrap();
+    let leaf = view.leaf(LeafIndex::new(promise.leaf_index)).unwrap();
     if leaf.as_deref() != Some(stage.notes[promise.note_number].bytes()) {
-        return Err(format!("leaf {} is not what was promised", promise.leaf));
+        return Err(format!(
+            "leaf {} is not what was promised",
+            promise.leaf_index
+        ));
     }
-    let root = view.root_at(TreeSize::new(promise.size)).unwrap();
+    let root = view.root_at(TreeSize::new(promise.tree_size)).unwrap();
     if root != Some(promise.root) {
-        return Err(format!("the root over {} leaves is another", promise.size));
+        return Err(format!(
+            "the root over {} leaves is another",
+            promise.tree_size
+        ));
     }
     Ok(())
 }

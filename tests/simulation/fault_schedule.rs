@@ -24,9 +24,9 @@ pub struct FaultSchedule {
     /// Delay of the plan in milliseconds, because a fault had to wait for a suitable node.
     pub delay_ms: u64,
     /// Number of faults that were caused, by kind.
-    pub counts: Counts,
+    pub caused_faults: Counts,
     /// Number of faults that had a measurable effect, by kind.
-    pub with_effect: Counts,
+    pub effective_faults: Counts,
     /// Number of faults that started during another one.
     pub overlaps: u64,
     /// The faults of the last group, each with the value of its effect counter before it.
@@ -55,8 +55,8 @@ impl FaultSchedule {
             faults: plan.faults.iter().copied().collect(),
             under_way: Vec::new(),
             delay_ms: 0,
-            counts: Counts::new(),
-            with_effect: Counts::new(),
+            caused_faults: Counts::new(),
+            effective_faults: Counts::new(),
             overlaps: 0,
             last_group: Vec::new(),
             stable_leader: None,
@@ -71,22 +71,28 @@ impl FaultSchedule {
 
     /// Starts or removes a fault if its time has come.
     pub fn proceed(&mut self, cluster: &mut Cluster, clients: &SharedClientState, now: u64) {
-        if let Some(ended) = self.under_way.iter().position(|it| now >= it.fault.until) {
+        if let Some(ended) = self.under_way.iter().position(|it| now >= it.fault.end_ms) {
             let ended = self.under_way.remove(ended);
             if ended.is_alone {
                 self.check_service(clients, ended.fault);
             }
             conditions::impose(cluster, &self.conditions());
         } else if let Some(fault) = self.faults.front().copied()
-            && now >= fault.at + self.delay_ms
+            && now >= fault.start_ms + self.delay_ms
         {
-            if !clients.observed.lock().unwrap().receipted.contains(&0) {
+            if !clients
+                .observed
+                .lock()
+                .unwrap()
+                .receipted_notes
+                .contains(&0)
+            {
                 // No fault is started before the election is founded.
-                self.delay_ms = now + 1 - fault.at;
+                self.delay_ms = now + 1 - fault.start_ms;
             } else if self.inject(cluster, fault, now) {
                 self.faults.pop_front();
-                self.delay_ms = now - fault.at;
-            } else if now > fault.at + self.delay_ms + 8_000 {
+                self.delay_ms = now - fault.start_ms;
+            } else if now > fault.start_ms + self.delay_ms + 8_000 {
                 self.violations.push(format!(
                     "no suitable node for `{}`: {:?}",
                     fault.kind.name(),
@@ -108,7 +114,8 @@ impl FaultSchedule {
             self.replacement_check_at = now + REPLACEMENT_CHECK_MS;
             replacement::complete_if_agreed(cluster);
         }
-        clients.promises.lock().unwrap().replacing = cluster.replacement == Replacement::UnderWay;
+        clients.promises.lock().unwrap().is_replacing_node =
+            cluster.replacement == Replacement::UnderWay;
     }
 
     /// Causes a fault, if there is a suitable node.
@@ -118,10 +125,10 @@ impl FaultSchedule {
         let overlaps = !self.under_way.is_empty();
         if !overlaps {
             // A node that came back during the damage to snapshots had until now to fetch one.
-            cluster.damage_snapshots(false);
+            cluster.set_snapshot_damage(false);
         }
         let is_alone = !overlaps
-            && cluster.damaged().is_empty()
+            && cluster.members_with_lost_data().is_empty()
             && cluster.replacement != Replacement::UnderWay;
         let Some(conditions) = nemesis::inject(cluster, kind, &mut self.generator) else {
             return false;
@@ -130,9 +137,9 @@ impl FaultSchedule {
             self.count_last_faults(cluster);
         }
         self.last_group.push((kind, before));
-        *self.counts.entry(kind.name()).or_default() += 1;
+        *self.caused_faults.entry(kind.name()).or_default() += 1;
         self.overlaps += u64::from(overlaps);
-        let until = now + planned.until - planned.at;
+        let until = now + planned.end_ms - planned.start_ms;
         let is_steady = is_alone && kind == FaultKind::IsolateFollower;
         self.stable_leader = leader_and_term(cluster)
             .filter(|_| is_steady && cluster.plan.loss_millionths == 0)
@@ -143,8 +150,8 @@ impl FaultSchedule {
         self.under_way.push(ActiveFault {
             fault: Fault {
                 kind,
-                at: now,
-                until,
+                start_ms: now,
+                end_ms: until,
             },
             conditions,
             is_alone,
@@ -165,16 +172,17 @@ impl FaultSchedule {
         let is_over = |(kind, _): &mut (FaultKind, u64)| !(is_replacing && kind.replaces_node());
         for (kind, before) in self.last_group.extract_if(.., is_over) {
             let had_effect = nemesis::effect_count(cluster, kind) > before;
-            *self.with_effect.entry(kind.name()).or_default() += u64::from(had_effect);
+            *self.effective_faults.entry(kind.name()).or_default() += u64::from(had_effect);
         }
     }
 
     /// Checks that a majority served clients during a fault that was the only one.
     fn check_service(&mut self, clients: &SharedClientState, fault: Fault) {
         let observations = clients.observed.lock().unwrap();
-        let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
+        let is_served =
+            |op: &&Op| op.invoked_at > fault.start_ms * 1_000 && op.returned_at.is_some();
         let mut served_operations = observations.ops.iter().filter(is_served);
-        let duration = fault.until - fault.at;
+        let duration = fault.end_ms - fault.start_ms;
         if fault.kind == FaultKind::Bridge && served_operations.next().is_none() {
             self.violations.push(format!(
                 "two halves that share a node answered no client for {duration} ms"
@@ -187,10 +195,10 @@ impl FaultSchedule {
             ));
         }
         // A receipt may be on its way when the fault begins.
-        let is_late = |op: &Op| op.returned > Some((fault.at + 500) * 1_000);
+        let is_late = |op: &Op| op.returned_at > Some((fault.start_ms + 500) * 1_000);
         let is_receipt = |op: &Op| is_write(op) && op.client != REPEATER && is_late(op);
-        let has_open_notes =
-            observations.receipted.len() + observations.refused.len() < clients.stage.notes.len();
+        let has_open_notes = observations.receipted_notes.len() + observations.refused_notes.len()
+            < clients.stage.notes.len();
         if fault.kind.stalls_leader() && has_open_notes && !observations.ops.iter().any(is_receipt)
         {
             self.violations.push(format!(
@@ -217,7 +225,7 @@ impl FaultSchedule {
 
     /// Checks nodes that have exited by themselves. The only valid reason is a failed disk.
     pub fn check_exited_nodes(&mut self, cluster: &mut Cluster) {
-        for node in cluster.up() {
+        for node in cluster.running_members() {
             let exit_reason = cluster.host(node).exit_reason.lock().unwrap().clone();
             let Some(reason) = exit_reason else { continue };
             if !reason.contains("the disk failed") {

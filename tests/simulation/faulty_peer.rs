@@ -57,7 +57,7 @@ impl Peer for FaultyPeer {
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
         let host = self.host.clone();
-        let requests = self.large_message_loss.stream(requests);
+        let requests = self.large_message_loss.until_first_loss(requests);
         let answers = self.count_if_lost(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
             host.failed_calls
@@ -121,7 +121,7 @@ impl Peer for FaultyPeer {
             }
             frame
         });
-        let frames = self.large_message_loss.stream(frames.boxed());
+        let frames = self.large_message_loss.until_first_loss(frames.boxed());
         self.count_if_lost(self.inner.snapshot(frames)).await
     }
 
@@ -136,7 +136,7 @@ impl Peer for FaultyPeer {
         let mut report = if has_mutant("small-probes") {
             report
         } else {
-            self.large_message_loss.pass(report).await
+            self.large_message_loss.deliver_or_hang(report).await
         };
         report.torn_log &= !has_mutant("tear-not-reported");
         let mut answer = self.inner.probe(report).await?;

@@ -45,7 +45,7 @@ async fn run_node(
     stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<Infallible, Box<dyn std::error::Error>> {
-    let start = host.starts.fetch_add(1, Ordering::Relaxed) + 1;
+    let start = host.start_count.fetch_add(1, Ordering::Relaxed) + 1;
     // A short form of `node::directory::membership`: a data directory is admitted before the cluster starts. A node that
     // comes later with an empty one sends and receives nothing.
     if start == 1 {
@@ -67,8 +67,8 @@ async fn run_node(
         .seed
         .wrapping_mul(1_000)
         .wrapping_add(host.ordinal * 100 + start);
-    let log = Arc::new(host.disk.log());
-    let state = Arc::new(host.disk.state());
+    let log = Arc::new(host.disk.open_log());
+    let state = Arc::new(host.disk.open_state());
     let transport = Arc::new(FaultyTransport {
         inner: SimTransport { from: host.ordinal },
         host: host.clone(),
@@ -94,7 +94,7 @@ async fn run_node(
         }
     };
     if start == 1 && host.ordinal == 1 {
-        let members = (1..=stage.nodes).map(|ordinal| (ordinal, member(ordinal)));
+        let members = (1..=stage.node_count).map(|ordinal| (ordinal, member(ordinal)));
         replica.initialize(members.collect()).await?;
     }
     let service = NodeService::open(&host, &stage, replica.clone(), tracer, is_first_start)?;
@@ -120,14 +120,15 @@ async fn run_node(
 }
 
 async fn execute_orders(host: HostState, replica: Replica<crate::sim::disk::SimState>) {
+    let (waiting_orders, order_signal) = &*host.orders;
     loop {
-        host.orders.1.notified().await;
-        let orders = std::mem::take(&mut *host.orders.0.lock().unwrap());
+        order_signal.notified().await;
+        let orders = std::mem::take(&mut *waiting_orders.lock().unwrap());
         for order in orders {
             // The order may fail. It must only not cause a loss.
             let _ = match order {
                 HostCommand::HandOver => replica.transfer_leadership().await,
-                HostCommand::Snapshot => replica.snapshot().await,
+                HostCommand::Snapshot => replica.request_snapshot().await,
             };
         }
     }

@@ -64,17 +64,17 @@ pub struct HostState {
     /// The cosigner's files: the last signed tree, and the reason if it has stopped.
     pub cosigner_files: (SimFile, SimFile),
     pub running_replica: Arc<Mutex<Option<Replica<SimState>>>>,
-    pub starts: Arc<AtomicU64>,
+    pub start_count: Arc<AtomicU64>,
     /// The reason why the node has exited by itself.
     pub exit_reason: Arc<Mutex<Option<String>>>,
     /// Waiting orders, and the signal for new ones.
     pub orders: Arc<(Mutex<Vec<HostCommand>>, tokio::sync::Notify)>,
     /// Error of its clock in seconds.
-    pub skew: Arc<AtomicI64>,
+    pub clock_skew_seconds: Arc<AtomicI64>,
     /// Whether it starts no cosigning round.
-    pub no_rounds: Arc<AtomicBool>,
+    pub skips_cosigning: Arc<AtomicBool>,
     /// Whether it proposes no note.
-    pub no_proposals: Arc<AtomicBool>,
+    pub skips_proposals: Arc<AtomicBool>,
     /// Size and root of every tree that it has cosigned.
     pub cosigned_trees: Arc<Mutex<Vec<(u64, Vec<u8>)>>>,
     /// Number of starts that were refused because its disk is not the admitted one.
@@ -109,12 +109,12 @@ impl HostState {
             disk,
             cosigner_files: Default::default(),
             running_replica: Arc::default(),
-            starts: Arc::default(),
+            start_count: Arc::default(),
             exit_reason: Arc::default(),
             orders: Arc::default(),
-            skew: Arc::default(),
-            no_rounds: Arc::default(),
-            no_proposals: Arc::default(),
+            clock_skew_seconds: Arc::default(),
+            skips_cosigning: Arc::default(),
+            skips_proposals: Arc::default(),
             cosigned_trees: Arc::default(),
             refused_starts: Arc::default(),
             fetched_snapshots: Arc::default(),
@@ -136,9 +136,10 @@ impl HostState {
     }
 
     /// Sends an order to the node.
-    pub fn order(&self, order: HostCommand) {
-        self.orders.0.lock().unwrap().push(order);
-        self.orders.1.notify_one();
+    pub fn send_command(&self, order: HostCommand) {
+        let (waiting_orders, order_signal) = &*self.orders;
+        waiting_orders.lock().unwrap().push(order);
+        order_signal.notify_one();
     }
 
     /// Records a check of the node's disk. `passed` tells whether a power cut would leave the data
@@ -166,7 +167,7 @@ impl HostState {
     /// The node's clock, in milliseconds.
     pub fn clock_ms(&self) -> u64 {
         let now = FIRST_MOMENT_MS as i64 + now_micros() as i64 / 1_000;
-        (now + self.skew.load(Ordering::Relaxed) * 1_000) as u64
+        (now + self.clock_skew_seconds.load(Ordering::Relaxed) * 1_000) as u64
     }
 }
 

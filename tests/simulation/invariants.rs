@@ -53,7 +53,7 @@ pub struct RunResults<'a> {
 impl RunResults<'_> {
     /// The states of all nodes that are up.
     pub fn states(&self) -> Vec<std::sync::Arc<SimState>> {
-        let running_nodes = self.cluster.up().into_iter();
+        let running_nodes = self.cluster.running_members().into_iter();
         running_nodes
             .filter_map(|node| self.cluster.host(node).replica())
             .map(|replica| std::sync::Arc::clone(replica.state()))

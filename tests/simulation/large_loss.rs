@@ -26,7 +26,7 @@ pub struct LargeMessageLoss {
 
 impl LargeMessageLoss {
     /// Returns the message at once, or never if it is lost.
-    pub async fn pass<M: Message>(&self, message: M) -> M {
+    pub async fn deliver_or_hang<M: Message>(&self, message: M) -> M {
         let is_lossy = {
             let nodes = self.stage.large_loss_nodes.lock().unwrap();
             nodes.contains(&self.host.ordinal) || nodes.contains(&self.peer)
@@ -39,14 +39,14 @@ impl LargeMessageLoss {
     }
 
     /// The messages before the first lost one. As with TCP, later ones wait behind it.
-    pub fn stream<M: Message + 'static>(
+    pub fn until_first_loss<M: Message + 'static>(
         &self,
         messages: BoxStream<'static, M>,
     ) -> BoxStream<'static, M> {
         let loss = self.clone();
         let delayed_messages = messages.then(move |message| {
             let loss = loss.clone();
-            async move { loss.pass(message).await }
+            async move { loss.deliver_or_hang(message).await }
         });
         delayed_messages.boxed()
     }

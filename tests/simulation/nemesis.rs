@@ -184,9 +184,9 @@ impl FaultKind {
 pub struct Fault {
     pub kind: FaultKind,
     /// When it starts, in milliseconds.
-    pub at: u64,
+    pub start_ms: u64,
     /// When it is removed, in milliseconds.
-    pub until: u64,
+    pub end_ms: u64,
 }
 
 /// Number of faults by kind.
@@ -201,9 +201,9 @@ pub fn inject(
 ) -> Option<Vec<Condition>> {
     let conditions = match kind {
         FaultKind::CrashLeader => crash(cluster.leader()?, cluster),
-        FaultKind::CrashFollower => crash(cluster.follower(generator)?, cluster),
+        FaultKind::CrashFollower => crash(cluster.random_follower(generator)?, cluster),
         FaultKind::CrashAll => {
-            let nodes = cluster.up().into_iter();
+            let nodes = cluster.running_members().into_iter();
             nodes.flat_map(|node| crash(node, cluster)).collect()
         }
         FaultKind::Bounce => {
@@ -213,10 +213,10 @@ pub fn inject(
             Vec::new()
         }
         FaultKind::IsolateLeader => isolate(cluster, cluster.leader()?),
-        FaultKind::IsolateFollower => isolate(cluster, cluster.follower(generator)?),
+        FaultKind::IsolateFollower => isolate(cluster, cluster.random_follower(generator)?),
         FaultKind::DamagedSnapshot => {
-            let node = cluster.follower(generator)?;
-            cluster.damage_snapshots(true);
+            let node = cluster.random_follower(generator)?;
+            cluster.set_snapshot_damage(true);
             isolate(cluster, node)
         }
         FaultKind::Partition => {
@@ -229,8 +229,8 @@ pub fn inject(
         }
         FaultKind::Bridge => bridge(cluster, cluster.leader()?, generator),
         FaultKind::Swizzle => {
-            let order = cluster.shuffled(generator).into_iter();
-            let some_nodes = order.take(1 + generator.below(cluster.plan.nodes) as usize);
+            let order = cluster.shuffled_members(generator).into_iter();
+            let some_nodes = order.take(1 + generator.below(cluster.plan.node_count) as usize);
             some_nodes.flat_map(|node| isolate(cluster, node)).collect()
         }
         FaultKind::DelayMessages => {
@@ -250,17 +250,19 @@ pub fn inject(
         }
         FaultKind::Wipe => {
             let is_settled = cluster.replacement != Replacement::UnderWay;
-            let is_follower = |node| is_settled && !leads(cluster, node);
+            let is_follower = |node| is_settled && !is_leader(cluster, node);
             cluster.wipe(cluster.pick_to_damage(generator, is_follower)?);
             Vec::new()
         }
         FaultKind::HandOver => {
-            cluster.host(cluster.leader()?).order(HostCommand::HandOver);
+            cluster
+                .host(cluster.leader()?)
+                .send_command(HostCommand::HandOver);
             Vec::new()
         }
         FaultKind::Snapshot => {
-            for node in cluster.up() {
-                cluster.host(node).order(HostCommand::Snapshot);
+            for node in cluster.running_members() {
+                cluster.host(node).send_command(HostCommand::Snapshot);
             }
             Vec::new()
         }
@@ -312,7 +314,7 @@ fn separate(node: u64, others: &[u64]) -> Vec<Condition> {
 
 /// Connects the leader's side and the other side only through one node.
 fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Condition> {
-    let mut others = cluster.shuffled(generator);
+    let mut others = cluster.shuffled_members(generator);
     others.retain(|node| *node != leader);
     let leaders_neighbour = others[1];
     let far_side = &others[2..];
@@ -332,13 +334,16 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
     let sum = |counter: fn(&HostState) -> u64| cluster.hosts.iter().map(counter).sum::<u64>();
     let events = |name: &str| {
         let lines = cluster.hosts[0].trace.lock().unwrap();
-        lines.iter().filter(|line| line.3.name() == name).count() as u64
+        lines
+            .iter()
+            .filter(|(.., event)| event.name() == name)
+            .count() as u64
     };
     match kind {
         FaultKind::CrashLeader
         | FaultKind::CrashFollower
         | FaultKind::CrashAll
-        | FaultKind::Bounce => sum(|host| host.starts.load(Relaxed)),
+        | FaultKind::Bounce => sum(|host| host.start_count.load(Relaxed)),
         FaultKind::IsolateLeader
         | FaultKind::IsolateFollower
         | FaultKind::Partition
@@ -347,7 +352,7 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
         | FaultKind::Swizzle
         | FaultKind::DelayMessages => sum(|host| host.failed_calls.load(Relaxed)),
         FaultKind::SlowDisk => sum(|host| host.disk.slow_fsyncs()),
-        FaultKind::DiskError => sum(|host| host.disk.failures()),
+        FaultKind::DiskError => sum(|host| host.disk.failed_fsyncs()),
         FaultKind::Wipe => sum(|host| host.refused_starts.load(Relaxed)),
         FaultKind::HandOver | FaultKind::NoRounds | FaultKind::NoProposals => events("leads"),
         FaultKind::Snapshot => events("snapshot"),
@@ -357,7 +362,7 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
         FaultKind::TornLog => cluster
             .tears
             .iter()
-            .filter(|tear| tear.lost_flushed)
+            .filter(|tear| tear.lost_flushed_write)
             .count() as u64,
         FaultKind::ReplaceDead | FaultKind::ReplaceLive => {
             u64::from(cluster.replacement == Replacement::Complete)
@@ -366,7 +371,7 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
     }
 }
 
-pub fn leads(cluster: &Cluster, node: u64) -> bool {
+pub fn is_leader(cluster: &Cluster, node: u64) -> bool {
     let replica = cluster.host(node).replica();
     replica.is_some_and(|replica| replica.status().role == Role::Leader)
 }

@@ -137,7 +137,7 @@ impl NodeService {
         let command = codec::decode(command).map_err(|error| Error::Invalid {
             what: error.to_string(),
         })?;
-        if self.host.no_proposals.load(Relaxed) && self.replica.status().role == Role::Leader {
+        if self.host.skips_proposals.load(Relaxed) && self.replica.status().role == Role::Leader {
             let what = "this leader proposes nothing";
             return Err(Error::Unavailable { what });
         }
@@ -208,7 +208,7 @@ impl NodeService {
             return None;
         }
         let entry = view.leaf(leaf).unwrap()?;
-        let proof = view.inclusion(leaf, *size).unwrap();
+        let proof = view.inclusion_proof(leaf, *size).unwrap();
         Some(UnverifiedReceipt::build(entry, leaf, proof, signed.clone()).to_bytes())
     }
 
@@ -256,7 +256,7 @@ impl NodeService {
     /// Cosigns a tree if this node's own disk has it and the gate allows it.
     async fn cosign(&self, head: TreeHead) -> Response {
         let clock = self.host.clock_ms() / 1_000;
-        let skewed = self.host.skew.load(Relaxed) != 0;
+        let skewed = self.host.clock_skew_seconds.load(Relaxed) != 0;
         self.host.skewed_requests.fetch_add(skewed.into(), Relaxed);
         let refusal = Response {
             clock,
@@ -270,7 +270,7 @@ impl NodeService {
             root,
         };
         let unapplied = has_mutant("head-unapplied");
-        let mut flushed = self.replica.flushed_watch();
+        let mut flushed = self.replica.flushed_size_watch();
         let mut applied = self.replica.applied_watch();
         let wait = async {
             if has_mutant("watermark-without-flush") {
@@ -367,7 +367,7 @@ impl NodeService {
             // The size is compared first, because a status is assembled from all metrics and costs
             // more.
             if size > self.published_size()
-                && !self.host.no_rounds.load(Relaxed)
+                && !self.host.skips_cosigning.load(Relaxed)
                 && self.replica.status().role == Role::Leader
                 && !self.round(size).await
             {
@@ -411,11 +411,11 @@ impl NodeService {
             }
             signed = signed.with_line(line);
             signature_count += 1;
-            if signature_count > self.stage.nodes / 2 {
+            if signature_count > self.stage.node_count / 2 {
                 break;
             }
         }
-        if signature_count <= self.stage.nodes / 2 {
+        if signature_count <= self.stage.node_count / 2 {
             return false;
         }
         self.store_checkpoint(signed.clone());

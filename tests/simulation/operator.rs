@@ -25,7 +25,14 @@ const SECRET: &str = "desk";
 /// Works until the run is over.
 pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(clients.seed * 43);
-    while !clients.is_over() && !clients.observed.lock().unwrap().receipted.contains(&0) {
+    while !clients.is_over()
+        && !clients
+            .observed
+            .lock()
+            .unwrap()
+            .receipted_notes
+            .contains(&0)
+    {
         sleep(Duration::from_millis(10)).await;
     }
     let mut item = None;

@@ -15,8 +15,8 @@ use crate::sim::disk::SimDisk;
 #[derive(Clone, Debug)]
 pub struct Promise {
     pub note_number: usize,
-    pub leaf: u64,
-    pub size: u64,
+    pub leaf_index: u64,
+    pub tree_size: u64,
     pub root: Hash,
     /// The nodes that cosigned it.
     pub signers: Vec<u64>,
@@ -42,7 +42,7 @@ pub struct Promises {
     pub save_disks_after: u64,
     /// Whether a node is being replaced. The signers of a receipt may then be fewer than a majority
     /// of the voters, and could elect no leader by themselves.
-    pub replacing: bool,
+    pub is_replacing_node: bool,
     pub saved_disks: Option<SignerDisks>,
 }
 
@@ -59,8 +59,8 @@ impl Promises {
         let checkpoint = receipt.checkpoint().checkpoint();
         let promise = Promise {
             note_number: number,
-            leaf: receipt.index().get(),
-            size: checkpoint.size.get(),
+            leaf_index: receipt.index().get(),
+            tree_size: checkpoint.size.get(),
             root: checkpoint.root,
             signers: nodes.collect(),
             bytes: receipt.to_bytes(),
@@ -76,20 +76,20 @@ impl Promises {
                 continue;
             }
             self.disk_checks += 1;
-            if !host.disk.would_keep_leaf(promise.leaf, note) {
+            if !host.disk.would_keep_leaf(promise.leaf_index, note) {
                 self.violations.push(format!(
                     "at {} µs node {} has cosigned size {}, and its disk would not keep leaf {}",
                     now_micros(),
                     host.ordinal,
-                    promise.size,
-                    promise.leaf
+                    promise.tree_size,
+                    promise.leaf_index
                 ));
             }
         }
         let are_healthy = signers.iter().all(|host| host.disk.is_healthy());
         if self.saved_disks.is_none()
             && are_healthy
-            && !self.replacing
+            && !self.is_replacing_node
             && now_micros() >= self.save_disks_after
         {
             let disks = signers

@@ -30,8 +30,8 @@ pub fn complete_if_agreed(cluster: &mut Cluster) {
             .map(|replica| replica.status())
             .is_some_and(|status| {
                 status.members.voters.iter().eq(&remaining)
-                    && !status.joint
-                    && status.applied >= status.membership_index
+                    && !status.is_joint_membership
+                    && status.applied_index >= status.membership_index
                     && cluster.disk(*node).durable_index() >= status.membership_index
             })
     };

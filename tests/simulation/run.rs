@@ -63,8 +63,8 @@ pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);
     let stage = Arc::new(SimulationStage::new(
-        plan.nodes,
-        plan.units,
+        plan.node_count,
+        plan.unit_count,
         plan.replaced_node,
     ));
     let trace = Trace::default();
@@ -79,8 +79,8 @@ pub fn run(seed: u64) -> Report {
         let now = cluster.sim.elapsed().as_millis() as u64;
         if healing.is_none() {
             schedule.proceed(&mut cluster, &clients, now);
-            if schedule.is_over() && now >= plan.heal_at + schedule.delay_ms {
-                cluster.damage_snapshots(false);
+            if schedule.is_over() && now >= plan.heal_at_ms + schedule.delay_ms {
+                cluster.set_snapshot_damage(false);
                 cluster.sim.set_fail_rate(0.0);
                 conditions::impose(&mut cluster, &[]);
                 healing = Some(HealingPhase::new(now));
@@ -110,7 +110,7 @@ pub fn run(seed: u64) -> Report {
                 break;
             }
             let is_done = *senders.lock().unwrap() == 0;
-            if is_done && healing.converged_ms.is_some() && cluster.agrees() {
+            if is_done && healing.converged_ms.is_some() && cluster.has_converged() {
                 break;
             }
         }
@@ -141,7 +141,7 @@ pub fn run(seed: u64) -> Report {
 
 fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> SharedClientState {
     let promises = Promises {
-        save_disks_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at) * 1_000,
+        save_disks_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at_ms) * 1_000,
         ..Promises::default()
     };
     SharedClientState {
@@ -160,9 +160,9 @@ fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) ->
 fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mutex<u64>> {
     let successor = clients.stage.successor.as_ref().map(|it| it.note_number);
     let senders = Arc::new(Mutex::new(
-        cluster.plan.chairs + u64::from(successor.is_some()),
+        cluster.plan.chair_count + u64::from(successor.is_some()),
     ));
-    let chair_count = cluster.plan.chairs;
+    let chair_count = cluster.plan.chair_count;
     let clients = clients.clone();
     let senders_left = Arc::clone(&senders);
     cluster.sim.client("town", async move {
@@ -171,7 +171,7 @@ fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mute
             let clients = clients.clone();
             let senders = Arc::clone(&senders_left);
             all.push(spawn_local(async move {
-                chairs::chair(clients, number, chair_count).await?;
+                chairs::run_chair(clients, number, chair_count).await?;
                 *senders.lock().unwrap() -= 1;
                 Ok::<_, Box<dyn std::error::Error>>(())
             }));
@@ -179,15 +179,15 @@ fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mute
         if let Some(number) = successor {
             let clients = clients.clone();
             all.push(spawn_local(async move {
-                chairs::administrator(clients, number).await?;
+                chairs::run_administrator(clients, number).await?;
                 *senders_left.lock().unwrap() -= 1;
                 Ok(())
             }));
         }
-        all.push(spawn_local(chairs::repeater(clients.clone())));
+        all.push(spawn_local(chairs::run_repeater(clients.clone())));
         all.push(spawn_local(operator::run_operator(clients.clone())));
         for number in 0..2 {
-            all.push(spawn_local(chairs::reader(clients.clone(), number)));
+            all.push(spawn_local(chairs::run_reader(clients.clone(), number)));
         }
         for client in all {
             client.await??;
@@ -229,7 +229,7 @@ impl HealingPhase {
         }
         if self.target_index.is_none() && served_since(clients, self.at) {
             let applied = cluster.statuses().into_iter();
-            self.target_index = applied.filter_map(|status| status.applied).max();
+            self.target_index = applied.filter_map(|status| status.applied_index).max();
         }
         if self.target_index.is_some() && cluster.has_applied(self.target_index) {
             self.converged_ms = Some(now - self.at);
@@ -240,7 +240,7 @@ impl HealingPhase {
 fn served_since(clients: &SharedClientState, since_ms: u64) -> bool {
     let observations = clients.observed.lock().unwrap();
     let mut ops = observations.ops.iter().rev();
-    ops.any(|op| op.invoked >= since_ms * 1_000 && op.returned.is_some())
+    ops.any(|op| op.invoked_at >= since_ms * 1_000 && op.returned_at.is_some())
 }
 
 fn watch(invariants: &mut [Box<dyn Invariant>], cluster: &Cluster, violations: &mut Vec<String>) {
@@ -297,8 +297,8 @@ fn conclude(finished_run: FinishedRun<'_>) -> Report {
     let mut effects = effects(cluster, &observations, &promises, &lines);
     effects.insert("faults_during_another".to_owned(), schedule.overlaps);
     if has_converged {
-        for kind in &plan.kinds {
-            if !schedule.counts.contains_key(kind.name()) {
+        for kind in &plan.fault_kinds {
+            if !schedule.caused_faults.contains_key(kind.name()) {
                 violations.push(format!("`{}` was planned and never done", kind.name()));
             }
         }
@@ -321,12 +321,12 @@ fn conclude(finished_run: FinishedRun<'_>) -> Report {
         seed: plan.seed,
         history_hash: sha256(text.as_bytes()).to_hex(),
         virtual_ms: cluster.sim.elapsed().as_millis() as u64,
-        submissions: observations.receipted.len() as u64,
+        submissions: observations.receipted_notes.len() as u64,
         receipts: promises.all.len() as u64,
         operations: observations.ops.len() as u64,
         evaluations,
-        faults: with_owned_keys(&schedule.counts),
-        effective_faults: with_owned_keys(&schedule.with_effect),
+        faults: with_owned_keys(&schedule.caused_faults),
+        effective_faults: with_owned_keys(&schedule.effective_faults),
         effects,
         converged_ms: converged,
         violations,
@@ -350,19 +350,24 @@ fn effects(
     let sum = |counter: fn(&crate::host_state::HostState) -> u64| {
         cluster.hosts.iter().map(counter).sum::<u64>()
     };
-    let events = |name: &str| lines.iter().filter(|line| line.3.name() == name).count() as u64;
+    let events = |name: &str| {
+        lines
+            .iter()
+            .filter(|(.., event)| event.name() == name)
+            .count() as u64
+    };
     [
         ("leaders", events("leads")),
         ("snapshots_made", events("snapshot")),
         ("snapshots_installed", events("installed")),
         ("truncations", events("truncated")),
         ("cosignatures", events("cosigned")),
-        ("starts", sum(|host| host.starts.load(Relaxed))),
+        ("starts", sum(|host| host.start_count.load(Relaxed))),
         (
             "writes_lost_in_power_cuts",
             sum(|host| host.disk.lost_writes()),
         ),
-        ("fsyncs_failed", sum(|host| host.disk.failures())),
+        ("fsyncs_failed", sum(|host| host.disk.failed_fsyncs())),
         ("turned_away", sum(|host| host.refused_starts.load(Relaxed))),
         (
             "snapshots_fetched",

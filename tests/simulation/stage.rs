@@ -19,7 +19,7 @@ const KEY_SEED: u64 = 1;
 pub struct SimulationStage {
     /// The election with its keys.
     pub fixture: Fixture,
-    pub nodes: u64,
+    pub node_count: u64,
     /// Number of hosts: the nodes, and the spare if a node is replaced.
     pub host_count: u64,
     /// The manifest's second version, if a node is replaced.
@@ -50,16 +50,19 @@ impl SimulationStage {
     pub fn new(nodes: u64, units: u64, replaced: Option<u64>) -> Self {
         let fixture = Fixture::new(Night::small(units), nodes, KEY_SEED);
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
-        let mut notes = vec![fixture.manifest.clone()];
+        let mut notes = vec![fixture.manifest_note.clone()];
         let reports = &fixture.night.reports;
-        let firsts: Vec<_> = reports.iter().map(|r| fixture.submission(r)).collect();
+        let firsts: Vec<_> = reports
+            .iter()
+            .map(|r| fixture.first_report_note(r))
+            .collect();
         notes.extend(firsts.iter().cloned());
         for (number, report) in reports.iter().enumerate() {
             let first = leaf_hash(firsts[number].bytes());
             for (interval, seq) in [(2, 2), (5, 3)] {
                 if number % interval == 0 {
                     let sheet = report.worksheet.clone();
-                    notes.push(fixture.report(&report.unit, sheet, seq, Some(first)));
+                    notes.push(fixture.report_note(&report.unit, sheet, seq, Some(first)));
                 }
             }
         }
@@ -74,7 +77,7 @@ impl SimulationStage {
             note_numbers: numbers.collect(),
             election,
             successor_election: OnceLock::new(),
-            nodes,
+            node_count: nodes,
             host_count: nodes + u64::from(successor.is_some()),
             successor,
             large_loss_nodes: Mutex::default(),
@@ -129,7 +132,7 @@ impl SimulationStage {
         let mut bundle = self.fixture.bundle();
         bundle.manifests.push(BundledManifest {
             note: self.notes[successor.note_number].clone(),
-            leaf: Some(leaf),
+            leaf_index: Some(leaf),
             receipt: None,
         });
         for policy in &successor.policies {
@@ -173,7 +176,7 @@ impl Successor {
             cosigner: cosigner(&content.origin, spare).verifier().clone(),
         });
         let receipt_policy = Policy::of_receipt_level(&content).to_string().into_bytes();
-        let final_policy = Policy::final_file(&content).into_bytes();
+        let final_policy = Policy::final_policy_file(&content).into_bytes();
         content.receipt_policy_hash = sha256(&receipt_policy);
         content.final_policy_hash = sha256(&final_policy);
         Self {

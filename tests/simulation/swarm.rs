@@ -14,8 +14,8 @@ use crate::sim::has_mutant;
 #[derive(Clone, Debug)]
 pub struct Plan {
     pub seed: u64,
-    pub nodes: u64,
-    pub units: u64,
+    pub node_count: u64,
+    pub unit_count: u64,
     /// Every node's settings.
     pub config: ReplicaConfig,
     /// How long an fsync takes, in microseconds.
@@ -24,19 +24,19 @@ pub struct Plan {
     pub latency: Duration,
     /// Probability that a message is lost with its connection, in millionths.
     pub loss_millionths: u64,
-    pub chairs: u64,
+    pub chair_count: u64,
     /// Pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
     pub laptop_cuts_per_mille: u64,
     /// The kinds of faults in this run.
-    pub kinds: Vec<FaultKind>,
+    pub fault_kinds: Vec<FaultKind>,
     /// The node that the spare replaces, if one of the kinds is a replacement.
     pub replaced_node: Option<u64>,
     /// The faults, in the order of their starts.
     pub faults: Vec<Fault>,
     /// When all faults are removed, in milliseconds.
-    pub heal_at: u64,
+    pub heal_at_ms: u64,
 }
 
 /// The number of units in every run, and the approximate number of their notes.
@@ -67,7 +67,7 @@ pub fn plan(seed: u64) -> Plan {
         nodes = 5;
     }
     let mut config = ReplicaConfig::new(0, seed);
-    config.blocking = BlockingExecutor::InPlace;
+    config.executor = BlockingExecutor::InPlace;
     let (heartbeat, min, max) = [
         (40, 120, 160),
         (40, 120, 160),
@@ -80,7 +80,7 @@ pub fn plan(seed: u64) -> Plan {
     config.quorum_loss_probe_interval = Some(config.election_max * 3);
     config.max_apply_entries = [1, 4, 128][generator.below(3) as usize];
     config.max_request_entries = [1, 64, 1_024][generator.below(3) as usize];
-    config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
+    config.entries_per_snapshot = [15, 60, 5_000][generator.below(3) as usize];
     config.announce_delay = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
     config.membership_deadline = Duration::from_secs(1);
@@ -114,7 +114,7 @@ pub fn plan(seed: u64) -> Plan {
     if kinds.contains(&FaultKind::DamagedSnapshot) || kinds.contains(&FaultKind::StateLost) {
         // A small value, so that nodes that were cut off for a second or have lost their state need
         // a snapshot.
-        config.snapshot_every = 5;
+        config.entries_per_snapshot = 5;
     }
     let needs_probes =
         kinds.contains(&FaultKind::LargeMessageLoss) || kinds.contains(&FaultKind::TornLog);
@@ -125,7 +125,7 @@ pub fn plan(seed: u64) -> Plan {
         // No link breaks in time, so the leader's silence alone must end the blockade.
         config.probe_period = Duration::from_secs(5);
     }
-    config.keep_entries = config.snapshot_every;
+    config.keep_entries = config.entries_per_snapshot;
     // Without this draw, the seeds in seeds.txt would give other runs.
     generator.below(2);
     let replaces = kinds.iter().any(|kind| kind.replaces_node());
@@ -134,20 +134,20 @@ pub fn plan(seed: u64) -> Plan {
     let chairs = 3 + generator.below(4);
     Plan {
         seed,
-        nodes,
-        units: UNITS,
+        node_count: nodes,
+        unit_count: UNITS,
         config,
         fsync_micros,
         latency,
         loss_millionths: [0, 0, 20, 100][generator.below(4) as usize],
-        chairs,
+        chair_count: chairs,
         // The pause is chosen so that chairs report as long as there are faults.
         pause_ms: (end_ms * chairs / NOTES).saturating_sub(60).max(40),
         laptop_cuts_per_mille: [0, 60][generator.below(2) as usize],
-        kinds,
+        fault_kinds: kinds,
         replaced_node: replaced,
         faults,
-        heal_at: end_ms,
+        heal_at_ms: end_ms,
     }
 }
 
@@ -179,7 +179,7 @@ fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
         };
         for _ in 0..extra_faults {
             let kind = any(generator);
-            let at = at + generator.below(main.until - at);
+            let at = at + generator.below(main.end_ms - at);
             // Beside an emptied disk, three nodes cannot recover from another loss of data.
             if main.kind != FaultKind::Wipe
                 || !matches!(kind, FaultKind::TornLog | FaultKind::StateLost)
@@ -187,8 +187,8 @@ fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
                 group.push(fault(kind, at, generator));
             }
         }
-        group.sort_by_key(|fault| fault.at);
-        at = group.iter().map(|fault| fault.until).max().unwrap() + 250 + generator.below(500);
+        group.sort_by_key(|fault| fault.start_ms);
+        at = group.iter().map(|fault| fault.end_ms).max().unwrap() + 250 + generator.below(500);
         faults.extend(group);
     }
     (faults, at)
@@ -197,5 +197,9 @@ fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
 fn fault(kind: FaultKind, at: u64, generator: &mut Random) -> Fault {
     let (short, long) = kind.duration_range_ms();
     let until = at + short + generator.below(long - short);
-    Fault { kind, at, until }
+    Fault {
+        kind,
+        start_ms: at,
+        end_ms: until,
+    }
 }

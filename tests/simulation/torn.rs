@@ -7,12 +7,12 @@ use crate::cluster::Cluster;
 pub struct Tear {
     pub node: u64,
     /// Number of lines in the trace before the power cut.
-    pub lines_before: usize,
+    pub trace_lines_before: usize,
     /// The last remaining entry.
     pub last_kept_entry: Option<u64>,
     /// The term and the candidate of the remaining vote.
     pub vote: Option<(u64, u64)>,
-    pub lost_flushed: bool,
+    pub lost_flushed_write: bool,
 }
 
 /// Cuts a node's power and tears off the last write of its log.
@@ -22,10 +22,10 @@ pub fn tear(cluster: &mut Cluster, node: u64) {
     let host = cluster.host(node);
     let tear = Tear {
         node,
-        lines_before: host.trace.lock().unwrap().len(),
+        trace_lines_before: host.trace.lock().unwrap().len(),
         last_kept_entry: host.disk.durable_index(),
         vote: host.durable_vote(),
-        lost_flushed,
+        lost_flushed_write: lost_flushed,
     };
     cluster.tears.push(tear);
 }

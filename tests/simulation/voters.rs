@@ -68,9 +68,9 @@ fn node_status(status: &ReplicaStatus) -> NodeStatus {
     };
     NodeStatus {
         ordinal: status.ordinal,
-        last_log_index: status.last_log.unwrap_or_default(),
+        last_log_index: status.last_log_index.unwrap_or_default(),
         members: status.members.nodes.keys().map(member).collect(),
-        joint: status.joint,
+        joint: status.is_joint_membership,
         ..NodeStatus::default()
     }
 }

@@ -16,7 +16,7 @@ use tlog::{Frontier, Hash, LeafHash, leaf_hash};
 pub struct Receipts {
     /// Leaf hash to leaf index, of every receipt that verified.
     pub verified: BTreeMap<LeafHash, u64>,
-    pub files: usize,
+    pub file_count: usize,
     /// Files that did not verify, with the reason.
     pub failed: Vec<String>,
 }
@@ -38,7 +38,7 @@ pub fn verify_receipts(
         {
             continue;
         }
-        receipts.files += 1;
+        receipts.file_count += 1;
         let bytes = std::fs::read(&path)?;
         match verify_one(&election, &bytes) {
             Ok((hash, index)) => {
@@ -215,7 +215,7 @@ fn is_same(rules: &SheetRules, served: &v1::GroupResult, computed: &ResultRow) -
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
             Some(_) => form.group_columns(),
-            None => form.room(),
+            None => form.room_columns(),
         };
         let names = columns.iter().map(|column| column.id.to_string());
         row.numbers = names.zip(computed.numbers.iter().copied()).collect();

@@ -20,7 +20,7 @@ use tlog::{SignedNote, SignerKey, UnixSeconds, sha256};
 
 /// A schedule with retries that outlast a change of leader.
 pub const PATIENT_RETRIES: RetrySchedule = RetrySchedule {
-    budget: Duration::from_secs(30),
+    time_limit: Duration::from_secs(30),
     cosignature_wait: Duration::from_secs(2),
     hedge_delay: Duration::from_millis(700),
     first_pause: Duration::from_millis(10),
@@ -67,7 +67,7 @@ pub enum SendResult {
 
 impl SendResult {
     /// The receipt, or an error if the note was refused.
-    pub fn receipted(self) -> anyhow::Result<ReceiptedNote> {
+    pub fn expect_receipt(self) -> anyhow::Result<ReceiptedNote> {
         match self {
             Self::Receipted(receipted) => Ok(*receipted),
             Self::Refused { refusal, .. } => {
@@ -77,7 +77,7 @@ impl SendResult {
     }
 
     /// The refusal, or an error if the note was recorded.
-    pub fn refused(self) -> anyhow::Result<NodeRefusal> {
+    pub fn expect_refusal(self) -> anyhow::Result<NodeRefusal> {
         match self {
             Self::Receipted(receipted) => {
                 bail!("recorded as leaf {}", receipted.receipt.index().get())
@@ -113,7 +113,7 @@ impl ChairClient {
             unit: report.unit.clone(),
             seq: report.seq,
         };
-        let header = chair::header(self.inner.election(), &mut ids, self.time);
+        let header = chair::new_header(self.inner.election(), &mut ids, self.time);
         Ok(chair::sign_report(header, report, key)?)
     }
 
@@ -125,12 +125,14 @@ impl ChairClient {
             seq: 1,
         };
         let leaf = Leaf::Publish(Gate {
-            header: chair::header(self.inner.election(), &mut ids, self.time),
+            header: chair::new_header(self.inner.election(), &mut ids, self.time),
             scope: Scope::All,
             reason: StatedReason::parse("results are shown as they come in").context("a reason")?,
         });
         let keys: Vec<&SignerKey> = publishers.iter().collect();
-        self.send(&chair::sign(&leaf, &keys)?).await?.receipted()
+        self.send(&chair::sign(&leaf, &keys)?)
+            .await?
+            .expect_receipt()
     }
 
     /// Keeps a signed note in the outbox, sends it, verifies its receipt and keeps the receipt.
@@ -147,7 +149,7 @@ impl ChairClient {
                 receipted_at: self.clock.monotonic(),
             }))),
             Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
-            Delivery::NotYet(pending) => {
+            Delivery::NoReceiptYet(pending) => {
                 let troubles: Vec<String> =
                     pending.failures.values().map(ToString::to_string).collect();
                 bail!(

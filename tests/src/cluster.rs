@@ -118,7 +118,7 @@ impl Cluster {
     }
 
     /// Adds these lines to the configuration of every node.
-    pub fn configure(&self, lines: &str) -> anyhow::Result<()> {
+    pub fn append_config(&self, lines: &str) -> anyhow::Result<()> {
         for config in &self.paths.node_configs {
             let text = std::fs::read_to_string(config)?;
             std::fs::write(config, format!("{text}{lines}"))?;
@@ -149,7 +149,7 @@ impl Cluster {
         for ordinal in self.ordinals() {
             self.start_node(ordinal)?;
         }
-        self.initialize().await?;
+        self.open_log().await?;
         Ok(self)
     }
 
@@ -178,7 +178,7 @@ impl Cluster {
             .plan
             .nodes
             .iter()
-            .map(|node| NodeAddress::parse(&node.api.to_string()))
+            .map(|node| NodeAddress::parse(&node.api_address.to_string()))
             .collect::<Result<_, _>>()?;
         let authority = std::fs::read(&paths.ca_file)?;
         let connections = Connections::open(&addresses, &authority)?;
@@ -202,7 +202,7 @@ impl Cluster {
     }
 
     /// Opens the log with the manifest and waits until every node has it.
-    pub async fn initialize(&self) -> anyhow::Result<()> {
+    pub async fn open_log(&self) -> anyhow::Result<()> {
         self.wait_for_answers().await?;
         let start = self.founding_call()?;
         let clock = SystemClock::start();
@@ -268,7 +268,7 @@ impl Cluster {
     }
 
     /// The folder with a node's configuration, keys and data.
-    pub fn folder(&self, ordinal: u64) -> anyhow::Result<PathBuf> {
+    pub fn node_folder(&self, ordinal: u64) -> anyhow::Result<PathBuf> {
         let config = &self.node(ordinal)?.config;
         Ok(config
             .parent()
@@ -292,9 +292,9 @@ impl Cluster {
     }
 
     fn launch(&self, ordinal: u64, words: &[&str], binary: &Path) -> anyhow::Result<()> {
-        let log = self.folder(ordinal)?.join("node.log");
+        let log = self.node_folder(ordinal)?.join("node.log");
         let mut prefix = match &self.network {
-            Some(network) => network.prefix(ordinal)?,
+            Some(network) => network.command_prefix(ordinal)?,
             None => Vec::new(),
         };
         prefix.extend(words.iter().map(|word| (*word).to_owned()));
@@ -317,7 +317,7 @@ impl Cluster {
 
     /// Waits for a node that is expected to exit by itself. Also returns its output.
     pub async fn wait_for_exit(&self, ordinal: u64) -> anyhow::Result<(ExitStatus, String)> {
-        let log = self.folder(ordinal)?.join("node.log");
+        let log = self.node_folder(ordinal)?.join("node.log");
         let exit = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.wait_for_exit());
         let status = exit.await.context("the node still runs")??;
         Ok((status, std::fs::read_to_string(log)?))
@@ -475,7 +475,7 @@ impl Cluster {
     fn last_warnings(&self) -> String {
         let mut text = String::new();
         for ordinal in 1.. {
-            let Ok(folder) = self.folder(ordinal) else {
+            let Ok(folder) = self.node_folder(ordinal) else {
                 break;
             };
             let log = std::fs::read_to_string(folder.join("node.log")).unwrap_or_default();
@@ -549,7 +549,7 @@ fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
             Ok(NodePlan {
                 ordinal,
                 id: NodeId::parse(&format!("n{ordinal}")).context("name a node")?,
-                api,
+                api_address: api,
                 peer_address: peers,
                 operations_address: operations,
             })

@@ -40,7 +40,7 @@ impl Collector {
     }
 
     /// Its line in the section `[log]` of a node's configuration.
-    pub fn setting(&self) -> String {
+    pub fn config_line(&self) -> String {
         format!("collector = \"http://{}\"\n", self.address)
     }
 

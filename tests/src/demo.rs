@@ -44,7 +44,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         night.rules.with_newest_safeguards()
     };
     let folder = NightFolder::make(options.keep)?;
-    options.say(&format!(
+    options.print_progress(&format!(
         "a night of {} units: making keys, starting {} nodes",
         night.reports.len(),
         options.nodes
@@ -69,7 +69,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         anstream::print!("{}", summary.night_text());
     }
     if let Some(recount) = recount {
-        options.say("\nrecounting with the second verifier");
+        options.print_progress("\nrecounting with the second verifier");
         summary.recount = Some(recount.await??);
     }
     let mut watchers = None;
@@ -118,10 +118,10 @@ fn prepare_cluster(
     };
     let cluster = Cluster::prepare(spec)?;
     // The nodes share a laptop that may be busy, so a slow leader gets as much time as in a rehearsal.
-    cluster.configure(
+    cluster.append_config(
         "\n[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n",
     )?;
-    cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
+    cluster.append_config("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
     Ok(cluster)
 }
 
@@ -202,7 +202,7 @@ fn keep_running(
         .plan
         .nodes
         .iter()
-        .map(|node| node.api.to_string())
+        .map(|node| node.api_address.to_string())
         .collect();
     let operations: Vec<String> = cluster
         .keyed_election
@@ -216,7 +216,7 @@ fn keep_running(
     let node = format!("http://{node}");
     let chair = cluster.keyed_election.units.values().next();
     let chair = chair.context("there are no units")?;
-    let chair = chair::page_url_with_key(&node, &chair.a, cluster.keyed_election.fingerprint);
+    let chair = chair::page_url_with_key(&node, &chair.chair, cluster.keyed_election.fingerprint);
     let (health, top) = serve_health(&cluster, pages)?;
     let mut processes = cluster.leave_running()?;
     processes.push(top.leave_running()?);
@@ -238,19 +238,19 @@ fn keep_running(
         apis,
         operations,
         commands: vec![
-            format!(". {}", shell::path(environment)),
-            format!("{} status", shell::path(&tally)),
-            format!("{} results", shell::path(&tally)),
+            format!(". {}", shell::quote_path(environment)),
+            format!("{} status", shell::quote_path(&tally)),
+            format!("{} results", shell::quote_path(&tally)),
             format!(
                 "{} receipt verify {}",
-                shell::path(&tally),
-                shell::path(receipt)
+                shell::quote_path(&tally),
+                shell::quote_path(receipt)
             ),
         ],
         stop: format!(
             "kill {} && sleep 2 && rm -r {}",
             ids.join(" "),
-            shell::path(&folder.path)
+            shell::quote_path(&folder.path)
         ),
     });
     drop(folder.temporary);

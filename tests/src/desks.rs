@@ -84,7 +84,7 @@ impl Headquarters {
     }
 
     /// Adds a person whose card is listed in the format of the previous release. Returns the card's number.
-    pub async fn add_unproven(
+    pub async fn add_unproven_person(
         &mut self,
         cluster: &Cluster,
         name: &str,
@@ -117,7 +117,7 @@ impl Headquarters {
             let Some(key) = card.signing_key(&self.election) else {
                 continue;
             };
-            let header = chair::header(&self.election, &mut SystemRandom, self.clock.unix());
+            let header = chair::new_header(&self.election, &mut SystemRandom, self.clock.unix());
             let leaf = enrolment_leaf(header, card.role, key.verifier().clone());
             let note = chair::sign(&leaf, &registrars)?;
             let Delivery::Receipted(_) = client.submit_signed(&note).await else {
@@ -174,7 +174,7 @@ impl Headquarters {
         request: ChairRequestKind,
     ) -> anyhow::Result<Desk> {
         let keys = cluster.keyed_election.units.get(unit);
-        let key = &keys.context("a unit without keys")?.a;
+        let key = &keys.context("a unit without keys")?.chair;
         let desk_request = chair_request(&cluster.election, unit, request, self.clock.unix(), key)?;
         Ok(self.desks.ask(None, &desk_request).await?)
     }

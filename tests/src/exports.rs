@@ -44,21 +44,21 @@ pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<V
         let views = if Download::Data(format).has_all_contests() {
             vec![View::new(tables)]
         } else {
-            whole_view.contests()?
+            whole_view.contest_views()?
         };
         for view in views {
             let file = fetch_contest(cluster, format, view.contest()).await?;
             let info = match format {
                 Format::Json => publication_info(&file)?,
                 Format::Nist => PublicationInfo {
-                    generated: generated_in_nist(&file)?,
+                    generated_at: generated_in_nist(&file)?,
                     ..info.clone()
                 },
                 Format::CsvTidy | Format::CsvWide => info.clone(),
             };
             let publication = Publication::of(&view, info)?;
             let publication = publication.context("the log has no manifest")?;
-            results::reimport(format, &publication, &file)?;
+            results::check_file(format, &publication, &file)?;
         }
         checked.push(format.as_str());
     }
@@ -90,7 +90,7 @@ fn publication_info(file: &[u8]) -> anyhow::Result<PublicationInfo> {
             state: field("title")?.to_owned(),
         },
         day: Day::parse(field("day")?).context("a day")?,
-        generated: Moment::parse(field("generated")?).context("a moment")?,
+        generated_at: Moment::parse(field("generated")?).context("a moment")?,
         build: field("build")?.to_owned(),
     })
 }

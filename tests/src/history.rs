@@ -20,9 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Op {
     pub client: u64,
-    pub invoked: u64,
+    pub invoked_at: u64,
     /// When it returned; `None` if the outcome is unknown.
-    pub returned: Option<u64>,
+    pub returned_at: Option<u64>,
     pub kind: OperationKind,
 }
 
@@ -43,7 +43,7 @@ pub enum OperationKind {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum WriteOutcome {
     /// The note is this leaf.
-    At(u64),
+    Leaf(u64),
     /// The note was refused. It was not a leaf at that time, and this request will not make it one.
     Refused,
     Unknown,
@@ -61,7 +61,7 @@ pub struct FinalLog {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
     /// The history is linearizable. The number is the count of operations that were checked.
-    Ok(usize),
+    Linearizable(usize),
     /// The history is not linearizable, for this reason.
     Violated(String),
     /// The history cannot be checked, for this reason.
@@ -104,14 +104,15 @@ fn why_uncheckable(ops: &[Op]) -> Option<String> {
         OperationKind::Read { size, .. } => *size > 0,
         OperationKind::Write {
             outcome: written, ..
-        } => matches!(written, WriteOutcome::At(_)),
+        } => matches!(written, WriteOutcome::Leaf(_)),
     });
     if !has_seen_leaves {
         return Some("no client was shown a leaf".to_owned());
     }
-    let backwards = ops
-        .iter()
-        .find(|op| op.returned.is_some_and(|returned| returned < op.invoked));
+    let backwards = ops.iter().find(|op| {
+        op.returned_at
+            .is_some_and(|returned| returned < op.invoked_at)
+    });
     backwards.map(|op| format!("the clock of client {} went back", op.client))
 }
 
@@ -129,7 +130,7 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
     let size = u64::try_from(log.leaves.len()).unwrap_or(u64::MAX);
     let point = |rank, writes, returned| Point {
         rank,
-        invoked: op.invoked,
+        invoked: op.invoked_at,
         returned,
         written_note: writes,
     };
@@ -158,7 +159,11 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
                 }
             }
             // A read comes after the last leaf that it saw and before the next one.
-            Ok(Some(point(read_size.saturating_mul(2), None, op.returned)))
+            Ok(Some(point(
+                read_size.saturating_mul(2),
+                None,
+                op.returned_at,
+            )))
         }
         OperationKind::Write {
             id,
@@ -166,16 +171,18 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
         } => {
             let leaf = leaves.get(id).copied();
             match (written, leaf) {
-                (WriteOutcome::At(index), None) if *index >= size => Err(Verdict::Unknown(
+                (WriteOutcome::Leaf(index), None) if *index >= size => Err(Verdict::Unknown(
                     format!("note {id} was acknowledged as leaf {index}, but this log has {size}"),
                 )),
-                (WriteOutcome::At(index), leaf) if leaf != Some(*index) => Err(Verdict::Violated(
-                    format!("note {id} was acknowledged as leaf {index} and is {leaf:?}"),
-                )),
-                (WriteOutcome::At(_) | WriteOutcome::Unknown, Some(leaf)) => Ok(Some(point(
+                (WriteOutcome::Leaf(index), leaf) if leaf != Some(*index) => {
+                    Err(Verdict::Violated(format!(
+                        "note {id} was acknowledged as leaf {index} and is {leaf:?}"
+                    )))
+                }
+                (WriteOutcome::Leaf(_) | WriteOutcome::Unknown, Some(leaf)) => Ok(Some(point(
                     leaf.saturating_mul(2).saturating_add(1),
                     Some(*id),
-                    op.returned,
+                    op.returned_at,
                 ))),
                 // A refused write is placed as early as its client allows, so its response time
                 // restricts nothing. But an operation that shows the leaf must not have returned
@@ -183,7 +190,7 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
                 (WriteOutcome::Refused, Some(leaf)) => {
                     Ok(Some(point(leaf.saturating_mul(2), None, None)))
                 }
-                (WriteOutcome::At(_) | WriteOutcome::Refused | WriteOutcome::Unknown, _) => {
+                (WriteOutcome::Leaf(_) | WriteOutcome::Refused | WriteOutcome::Unknown, _) => {
                     Ok(None)
                 }
             }
@@ -251,7 +258,7 @@ fn check_order(mut points: Vec<Point>, first_sent_at: &BTreeMap<u64, u64>) -> Ve
         });
         latest = latest.max(start_time.max().unwrap_or(0));
     }
-    Verdict::Ok(count)
+    Verdict::Linearizable(count)
 }
 
 #[cfg(test)]

@@ -51,7 +51,7 @@ pub struct LoadReceipts {
 
 impl LoadReceipts {
     /// Time from the first receipt to the last.
-    pub fn lasted(&self) -> Duration {
+    pub fn duration(&self) -> Duration {
         let first = self.receipt_times.first();
         let last = self.receipt_times.last();
         let times = first.zip(last);
@@ -68,7 +68,7 @@ pub struct LoadProgress {
 
 impl LoadProgress {
     /// Receipts so far.
-    pub fn count(&self) -> usize {
+    pub fn receipt_count(&self) -> usize {
         self.receipts().len()
     }
 
@@ -79,9 +79,9 @@ impl LoadProgress {
 
     /// Waits for `extra_count` further receipts. Returns false if they take longer than `wait_limit`.
     pub async fn wait_for_receipts(&self, extra_count: usize, wait_limit: Duration) -> bool {
-        let target_count = self.count() + extra_count;
+        let target_count = self.receipt_count() + extra_count;
         let deadline = tokio::time::Instant::now() + wait_limit;
-        while self.count() < target_count {
+        while self.receipt_count() < target_count {
             if tokio::time::Instant::now() > deadline {
                 return false;
             }
@@ -172,7 +172,7 @@ impl Load {
             report.seq = seq;
             report.supersedes = supersedes;
             let note = stage.client.sign(report, key, SEED)?;
-            let sent = stage.client.send(&note).await?.receipted();
+            let sent = stage.client.send(&note).await?.expect_receipt();
             let receipted = sent.with_context(|| format!("report {seq} of `{unit}`"))?;
             ensure!(
                 !matches!(receipted.effect, Effect::Rival),

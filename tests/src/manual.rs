@@ -6,7 +6,7 @@ pub struct Block<'a> {
     /// The heading above it.
     pub section: &'a str,
     /// The text after the opening fence, such as `sh desk`.
-    pub info: &'a str,
+    pub fence_label: &'a str,
     pub text: String,
 }
 
@@ -20,7 +20,7 @@ pub fn blocks(page: &str) -> Vec<Block<'_>> {
         open = match (open, fence) {
             (None, Some(info)) => Some(Block {
                 section,
-                info,
+                fence_label: info,
                 text: String::new(),
             }),
             (None, None) => {
@@ -59,7 +59,7 @@ pub enum Step {
 /// command, and the other lines are its output.
 pub fn steps(page: &str) -> Vec<Step> {
     let steps = blocks(page).into_iter().flat_map(|block| {
-        if let Some((language, path)) = block.info.split_once(' ')
+        if let Some((language, path)) = block.fence_label.split_once(' ')
             && language != "sh"
         {
             let path = path.to_owned();
@@ -70,7 +70,7 @@ pub fn steps(page: &str) -> Vec<Step> {
             .text
             .lines()
             .filter_map(|line| line.strip_prefix("$ "));
-        let commands = commands.filter(|_| block.info == "console");
+        let commands = commands.filter(|_| block.fence_label == "console");
         commands
             .map(|line| Step::Command(line.to_owned()))
             .collect()

@@ -78,20 +78,22 @@ impl Network {
     }
 
     /// The words to put before a command so that it runs in a node's namespace.
-    pub fn prefix(&self, ordinal: u64) -> anyhow::Result<Vec<String>> {
+    pub fn command_prefix(&self, ordinal: u64) -> anyhow::Result<Vec<String>> {
         let index = usize::try_from(ordinal)?.checked_sub(1);
         let namespace = index.and_then(|index| self.namespaces.get(index));
-        Ok(namespace.context("a node without a namespace")?.prefix())
+        Ok(namespace
+            .context("a node without a namespace")?
+            .command_prefix())
     }
 
     /// Sets the link from one party to another. The other direction is unchanged.
-    pub fn set(&self, from: u64, to: u64, link: Link) {
+    pub fn set_link(&self, from: u64, to: u64, link: Link) {
         self.links.set(from, to, link);
     }
 
     pub fn set_both(&self, one: u64, other: u64, link: Link) {
-        self.set(one, other, link);
-        self.set(other, one, link);
+        self.set_link(one, other, link);
+        self.set_link(other, one, link);
     }
 
     /// Cuts a node off from the other nodes. The test can still reach it.
@@ -113,7 +115,7 @@ impl Network {
 
     /// The packet counts so far, over all links.
     pub fn packet_counts(&self) -> PacketCounts {
-        self.links.count()
+        self.links.packet_counts()
     }
 }
 

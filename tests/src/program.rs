@@ -22,7 +22,7 @@ impl Cluster {
     /// The variables that tell `tally` the nodes and the election.
     pub(crate) fn variables(&self) -> [(&'static str, OsString); 4] {
         let nodes = self.keyed_election.plan.nodes.iter();
-        let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
+        let nodes: Vec<String> = nodes.map(|node| node.api_address.to_string()).collect();
         [
             ("TALLY_NODES", nodes.join(",").into()),
             ("TALLY_BUNDLE", self.paths.bundle.clone().into()),

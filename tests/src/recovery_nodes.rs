@@ -46,7 +46,7 @@ impl RecoveryNodes {
             let plan = NodePlan {
                 ordinal,
                 id: NodeId::parse(&format!("r{ordinal}")).context("name a node")?,
-                api: port()?,
+                api_address: port()?,
                 peer_address: port()?,
                 operations_address: port()?,
             };
@@ -62,7 +62,7 @@ impl RecoveryNodes {
         let mut bundle = cluster.keyed_election.bundle.clone();
         bundle.manifests.push(BundledManifest {
             note: SignedNote::assemble(&text, lines)?,
-            leaf: None,
+            leaf_index: None,
             receipt: None,
         });
         for file in &recovery.policies {
@@ -85,14 +85,14 @@ impl RecoveryNodes {
         for (plan, keys) in &nodes {
             let folder = folder.join(plan.id.as_str());
             configs.push(write_node(&folder, &dev_cluster, plan, keys, now)?);
-            addresses.push(NodeAddress::parse(&plan.api.to_string())?);
+            addresses.push(NodeAddress::parse(&plan.api_address.to_string())?);
         }
         Ok(Self {
             manifest: recovery.manifest,
             bundle,
             configs,
             addresses,
-            ca_pem: authority.pair().certificate.clone(),
+            ca_pem: authority.certificate_and_key().certificate.clone(),
         })
     }
 

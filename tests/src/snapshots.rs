@@ -40,7 +40,7 @@ impl Cluster {
         signal(Signal::STOP)?;
         nodes
             .iter()
-            .try_for_each(|node| take(&self.folder(*node)?))?;
+            .try_for_each(|node| take(&self.node_folder(*node)?))?;
         signal(Signal::CONT)
     }
 
@@ -48,7 +48,7 @@ impl Cluster {
     pub async fn restore_disks(&self, nodes: &[u64]) -> anyhow::Result<()> {
         for node in nodes {
             self.kill(*node).await?;
-            put_back(&self.folder(*node)?)?;
+            put_back(&self.node_folder(*node)?)?;
         }
         nodes.iter().try_for_each(|node| self.start_node(*node))
     }

@@ -65,7 +65,7 @@ impl Spares {
             let plan = NodePlan {
                 ordinal: *ordinal,
                 id: NodeId::parse(&format!("n{ordinal}")).context("name a node")?,
-                api,
+                api_address: api,
                 peer_address: peers,
                 operations_address: operations,
             };
@@ -86,7 +86,7 @@ impl Spares {
             nodes.push(Spare {
                 keys,
                 config,
-                address: NodeAddress::parse(&plan.api.to_string())?,
+                address: NodeAddress::parse(&plan.api_address.to_string())?,
                 process: None,
             });
         }
@@ -185,7 +185,7 @@ pub fn next_version(
     content.spares = sorted(spares);
     let policies = [
         Policy::of_receipt_level(&content).to_string(),
-        Policy::final_file(&content),
+        Policy::final_policy_file(&content),
     ];
     content.receipt_policy_hash = tlog::sha256(policies[0].as_bytes());
     content.final_policy_hash = tlog::sha256(policies[1].as_bytes());

@@ -92,8 +92,8 @@ impl Stage {
     }
 
     /// Adds these lines to the configuration of every node.
-    pub fn configure(&self, lines: &str) -> anyhow::Result<()> {
-        self.cluster.configure(lines)
+    pub fn append_config(&self, lines: &str) -> anyhow::Result<()> {
+        self.cluster.append_config(lines)
     }
 
     /// Starts every node and opens the log.
@@ -112,7 +112,7 @@ impl Stage {
     pub fn prepare_stable_leader(units: u64) -> anyhow::Result<Self> {
         let stage = Self::prepare(units, 3)?;
         if !is_nightly() {
-            stage.configure(LONG_RAFT_TIMEOUTS)?;
+            stage.append_config(LONG_RAFT_TIMEOUTS)?;
         }
         Ok(stage)
     }
@@ -195,6 +195,10 @@ impl Stage {
         Ok((report.unit.clone(), report.worksheet.clone()))
     }
 
+    pub fn unit_id(&self, n: usize) -> anyhow::Result<UnitId> {
+        self.unit(n).map(|(unit, _)| unit)
+    }
+
     pub fn chair_key(&self, unit: &UnitId) -> anyhow::Result<&SignerKey> {
         Ok(&self
             .cluster
@@ -202,7 +206,7 @@ impl Stage {
             .units
             .get(unit)
             .context("a unit without keys")?
-            .a)
+            .chair)
     }
 
     /// The keys of the people with a role.
@@ -216,7 +220,7 @@ impl Stage {
     }
 
     /// Signs the first report of the unit with index `n`.
-    pub fn note(&self, n: usize) -> anyhow::Result<SignedNote> {
+    pub fn first_report_note(&self, n: usize) -> anyhow::Result<SignedNote> {
         let (unit, worksheet) = self.unit(n)?;
         let key = self.chair_key(&unit)?;
         self.client
@@ -225,18 +229,21 @@ impl Stage {
 
     /// Sends the first report of the unit with index `n`, until it has its receipt.
     pub async fn send_report(&self, n: usize) -> anyhow::Result<ReceiptedNote> {
-        self.client.send(&self.note(n)?).await?.receipted()
+        self.client
+            .send(&self.first_report_note(n)?)
+            .await?
+            .expect_receipt()
     }
 
     /// Corrects the first report of unit 0. It gets the figures of unit 1.
-    pub async fn correct(&self, first: &ReceiptedNote) -> anyhow::Result<ReceiptedNote> {
+    pub async fn send_correction(&self, first: &ReceiptedNote) -> anyhow::Result<ReceiptedNote> {
         let (unit, _) = self.unit(0)?;
         let (_, worksheet) = self.unit(1)?;
         let mut report = chair::Report::first(unit.clone(), worksheet);
         report.seq = 2;
         report.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
         let note = self.client.sign(report, self.chair_key(&unit)?, SEED)?;
-        let receipted = self.client.send(&note).await?.receipted()?;
+        let receipted = self.client.send(&note).await?.expect_receipt()?;
         let effect = &receipted.effect;
         ensure!(matches!(effect, Effect::Corrected), "{effect:?}");
         Ok(receipted)

@@ -10,7 +10,7 @@ pub use rules::{CheckCounts, Checker, Violation};
 /// Checks the lines of all nodes of a run. They may be in any order. `voters` is the number of
 /// voting nodes.
 pub fn check(mut lines: Vec<Line>, voters: usize) -> Result<CheckCounts, Violation> {
-    lines.sort_by_key(|line| line.at);
+    lines.sort_by_key(|line| line.at_micros);
     let mut checker = Checker::new(voters);
     for line in &lines {
         checker.check_line(line)?;

@@ -56,12 +56,12 @@ impl Volume {
 
     /// The words to put before a command so that it sees the file system. `nsenter` executes the command, so its
     /// process id is the command's.
-    pub fn prefix(&self) -> Vec<String> {
+    pub fn command_prefix(&self) -> Vec<String> {
         vec!["nsenter".to_owned(), self.namespace()]
     }
 
     /// Fills the file system until `leave` bytes are free.
-    pub fn fill(&self, leave: u64) -> anyhow::Result<()> {
+    pub fn fill_until_free(&self, leave: u64) -> anyhow::Result<()> {
         let path = self.outside_path();
         let ballast = std::fs::File::options()
             .create(true)

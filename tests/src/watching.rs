@@ -69,7 +69,7 @@ pub struct Notification {
     pub runbook_url: String,
     /// Whether the alert is active. False if it has ended.
     pub firing: bool,
-    /// When it arrived, by [`Monitoring::now`].
+    /// When it arrived, by [`Monitoring::elapsed`].
     pub at: Duration,
 }
 
@@ -189,7 +189,7 @@ impl Monitoring {
     }
 
     /// Time since the start, by the same clock as [`Notification::at`].
-    pub fn now(&self) -> Duration {
+    pub fn elapsed(&self) -> Duration {
         self.clock.monotonic()
     }
 
@@ -314,7 +314,7 @@ fn configure_prometheus(
     fs::write(folder.join("prometheus.yml"), config_text)?;
     let targets = cluster.ordinals().into_iter().zip(&cluster.keyed_election.plan.nodes).map(|(node, plan)| {
         let address = cluster.operations_address(node)?.to_string();
-        Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))
+        Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api_address) } }))
     });
     let targets: Vec<Value> = targets.collect::<anyhow::Result<_>>()?;
     // JSON is also valid YAML.

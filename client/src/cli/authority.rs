@@ -343,7 +343,7 @@ fn print_result(
         .plan
         .nodes
         .iter()
-        .map(|node| node.api.to_string());
+        .map(|node| node.api_address.to_string());
     let facts = Facts::default()
         .with("election", keyed_election.plan.election.as_str())
         .with("kind", keyed_election.plan.kind.to_string())
@@ -353,10 +353,10 @@ fn print_result(
         .with("folder", &written.folder)
         .with("nodes", nodes.collect::<Vec<_>>())
         .with("node_configs", &written.node_configs);
-    output.result("tally.election/v1", &facts, || {
+    output.print_result("tally.election/v1", &facts, || {
         let Plan { election, kind, .. } = &keyed_election.plan;
         let precincts =
-            caucus::counted(keyed_election.plan.roster.real_units().count(), "precinct");
+            caucus::count_with_noun(keyed_election.plan.roster.real_units().count(), "precinct");
         let nodes = keyed_election.plan.nodes.len();
         let fingerprint = &keyed_election.fingerprint;
         format!("{election} ({kind}), {precincts}, {nodes} nodes\nfingerprint {fingerprint}")
@@ -364,12 +364,12 @@ fn print_result(
     output.say(&format!(
         "written to {folder}\nnext:\n  start each node:  tally-node --config {}\n  \
          then:             . {} && tally cluster init --key {}",
-        shell::path(format!("{folder}/nodes/n1/node.toml")),
-        shell::path(format!("{folder}/tally.env")),
-        shell::path(format!("{folder}/keys/admin/admin-1.key")),
+        shell::quote_path(format!("{folder}/nodes/n1/node.toml")),
+        shell::quote_path(format!("{folder}/tally.env")),
+        shell::quote_path(format!("{folder}/keys/admin/admin-1.key")),
     ));
     if keyed_election.plan.rules.has_embargo() {
-        let key = shell::path(format!("{folder}/keys/reader/reader-1.key"));
+        let key = shell::quote_path(format!("{folder}/keys/reader/reader-1.key"));
         output.say(&format!(
             "  to read unpublished figures: export TALLY_READ_KEY={key}"
         ));
@@ -398,7 +398,7 @@ impl FetchBundle {
 
 fn fetch_failure(error: &FetchError) -> CliError {
     match error {
-        FetchError::NoAnswer(error) => trust::no_answer("fetch the bundle", error),
+        FetchError::NoAnswer(error) => trust::no_answer_failure("fetch the bundle", error),
         FetchError::Malformed | FetchError::Untrusted(_) => {
             CliError::invalid("the nodes serve another election").caused_by(error)
         }
@@ -416,14 +416,14 @@ impl ShowFingerprint {
             .with("short_code", fingerprint.short_code().to_string())
             .with("genesis", b64::encode_hash(genesis));
         let text = || format!("{fingerprint}\n{}", b64::encode_hash(genesis));
-        output.result("tally.fingerprint/v1", &facts, text)
+        output.print_result("tally.fingerprint/v1", &facts, text)
     }
 }
 
 impl ShowElection {
     fn run(self, output: Output) -> CliResult {
         let election = amendments::open_latest(&self.remote)?;
-        let latest = election.latest();
+        let latest = election.latest_version();
         let rules = latest.rules();
         let fingerprint = Fingerprint::of(*election.genesis());
         let edits = election.edits().iter().map(|it| it.in_words(rules));
@@ -432,7 +432,7 @@ impl ShowElection {
             let manifest = version.manifest();
             let previous = |hash| election.version_of(&hash).map(Version::manifest);
             manifest_facts(manifest, manifest.previous_hash.and_then(previous))
-                .with_nonempty("leaf", version.leaf().map(tlog::LeafIndex::get))
+                .with_nonempty("leaf", version.leaf_index().map(tlog::LeafIndex::get))
                 .only_in_json(&["leaf"])
         });
         let mut facts = Facts::default()
@@ -449,7 +449,7 @@ impl ShowElection {
             .with("safeguards", rules.has_safeguards())
             .with_nonempty("amended", edits.collect::<Vec<_>>())
             .with("units", latest.roster().unit_count())
-            .with_text("precincts", latest.roster().real_units().count())
+            .with_screen_only("precincts", latest.roster().real_units().count())
             .only_in_json(&["groups", "units", "unit_lines"])
             .with_list("versions", versions.collect());
         if self.units {
@@ -458,7 +458,7 @@ impl ShowElection {
             let texts = units.map(|it| describe::roster_line(&election, it));
             facts = facts
                 .with_nonempty("unit_lines", lines.collect::<Vec<_>>())
-                .with_text("roster", texts.collect::<Vec<_>>());
+                .with_screen_only("roster", texts.collect::<Vec<_>>());
         }
         output.print_facts("tally.election-shown/v1", "", &facts)
     }
@@ -490,8 +490,8 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
         .with("people", people)
         .with("receipt_quorum", manifest.receipt_quorum())
         .with("final_quorum", manifest.final_quorum())
-        .with("opens", timestamp(manifest.opens).to_string())
-        .with("closes", timestamp(manifest.closes).to_string())
+        .with("opens", timestamp(manifest.opens_at).to_string())
+        .with("closes", timestamp(manifest.closes_at).to_string())
         .with_nonempty("changes", changes)
 }
 

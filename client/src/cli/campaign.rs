@@ -9,8 +9,8 @@ use caucus::{ContestId, ContestRules, ElectionRules, Roster, UnitId};
 use clap::Args;
 use cluster_client::connection::Connections;
 use import::comparison::{
-    AddedRows, Choices, ClaimedFigures, Comparison, ContestListing, Headings, Layout, Listing,
-    PLACE_KINDS, PublishedSheets, contest_template, template,
+    AddedRows, ClaimedFigures, Comparison, ContestListing, Headings, Layout, LayoutChoices,
+    Listing, PLACE_KINDS, PublishedSheets, contest_template, template,
 };
 use import::election::ColumnChoice;
 use import::table::check_table;
@@ -104,7 +104,7 @@ impl Compare {
             Headings::with_default_contest(&published.rules, contest.and_then(contest_id));
         let table = headings.read_table(&self.file, self.sheet.as_deref(), &self.columns);
         let table = check_table(table, &self.file, "figures", warn)?;
-        let choices = Choices {
+        let choices = LayoutChoices {
             precinct_choices: self.columns.clone(),
             sheet_column: self.figures.clone(),
         };
@@ -125,18 +125,21 @@ impl Compare {
             tree_size,
             layout: &layout,
             left_out: &counts.left_out,
-            added: &summed_rows,
+            added_rows: &summed_rows,
             contests: contests.collect(),
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
-            None => output.result(SCHEMA, &listing, || listing.text_with_next_step()),
+            None => output.print_result(SCHEMA, &listing, || listing.text_with_next_step()),
         }
     }
 
     /// Opens the election, and the key only if it will sign.
     async fn open(&mut self, output: Output) -> CliResult<SigningSession> {
-        let NetworkAndBundleFlags { network, trust } = &self.remote;
+        let NetworkAndBundleFlags {
+            network,
+            bundle_flags: trust,
+        } = &self.remote;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
             return Err(CliError::usage("no election to compare with")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
@@ -170,9 +173,9 @@ impl Compare {
             let what = "this election has only one list of candidates";
             return Err(CliError::usage(what).advise("leave out --contest"));
         }
-        let ids = rules.parts().filter_map(contest_id);
+        let ids = rules.contests_in_order().filter_map(contest_id);
         let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
-        let contest_rules = rules.part_named(name).map(Some);
+        let contest_rules = rules.contest_named(name).map(Some);
         contest_rules.ok_or_else(|| CliError::unknown_name("contest", name, ids.iter()))
     }
 
@@ -184,12 +187,12 @@ impl Compare {
         contest: Option<&ContestRules>,
     ) -> CliResult<Vec<(ClaimedFigures, PublishedSheets)>> {
         let PublishedSheets { rules, roster, .. } = published;
-        let selected = rules.parts().filter(|contest_rules| {
+        let selected = rules.contests_in_order().filter(|contest_rules| {
             contest.is_none_or(|contest| contest_id(contest) == contest_id(contest_rules))
         });
         let contests = selected.filter_map(|contest_rules| {
-            let counts = counts.part(rules, roster, contest_rules, contest.is_some());
-            (!counts.units.is_empty()).then(|| (counts, published.part(contest_rules)))
+            let counts = counts.for_contest(rules, roster, contest_rules, contest.is_some());
+            (!counts.units.is_empty()).then(|| (counts, published.for_contest(contest_rules)))
         });
         let contests: Vec<_> = contests.collect();
         if contests.is_empty() {
@@ -214,7 +217,7 @@ impl Compare {
         let advice = "give a new name, or leave out --template to compare this file";
         file_io::expect_absent(&self.file, advice)?;
         let rules = session.rules();
-        let roster = session.election.latest().roster();
+        let roster = session.election.latest_version().roster();
         let bytes = match contest {
             Some(contest_rules) => contest_template(rules, roster, contest_rules),
             None => template(rules, roster),
@@ -265,7 +268,7 @@ impl Compare {
 }
 
 fn contest_id(contest_rules: &ContestRules) -> Option<ContestId> {
-    contest_rules.contest().map(|contest| contest.id)
+    contest_rules.contest_heading().map(|contest| contest.id)
 }
 
 /// Fetches the published sheets, and the size of the log that they are from.
@@ -293,14 +296,15 @@ async fn fetch(
         let why = format!("they are of the election `{}`", results.election);
         return Err(unusable_results(why));
     }
-    let rules = election.latest().rules();
-    let roster = election.latest().roster();
+    let rules = election.latest_version().rules();
+    let roster = election.latest_version().roster();
     let mut added_units = Vec::new();
     let ids = results.units.iter().flat_map(|it| UnitId::parse(&it.unit));
     for id in ids.filter(|id| roster.unit(id).is_none()) {
         let unit = current_report::fetch_unit(connections, &id).await;
-        added_units
-            .extend(unit.map_err(|error| trust::no_answer("fetch an added precinct", &error))?);
+        added_units.extend(
+            unit.map_err(|error| trust::no_answer_failure("fetch an added precinct", &error))?,
+        );
     }
     let published = PublishedSheets::of(rules, roster, added_units, &results.units)
         .map_err(unusable_results)?;

@@ -104,14 +104,14 @@ fn sign_or_save(
         output.say("nothing was signed and nothing was sent");
         return Ok(None);
     }
-    let signatures = [earlier_signatures, session.signatures(text)?].concat();
+    let signatures = [earlier_signatures, session.sign_text(text)?].concat();
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;
     let Some(file) = &session.options.sign_only else {
         return Ok(Some(note));
     };
     file_io::write_new(file, note.bytes())?;
-    let next_command = next_command(&shell::path(file));
+    let next_command = next_command(&shell::quote_path(file));
     output.say(&format!("signed; the other person runs `{next_command}`"));
     Ok(None)
 }

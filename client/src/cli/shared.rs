@@ -46,7 +46,7 @@ pub(crate) use args::{BundleFlags, NetworkAndBundleFlags, NetworkFlags, OutboxFo
 pub(crate) use cluster_client::cause::causes;
 pub(crate) use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, file_io};
 pub(crate) use facts::Facts;
-pub(crate) use output::{Joined, Output, hex, print, unanswered, warn};
+pub(crate) use output::{Joined, Output, hex, print, unanswered_failure, warn};
 pub(crate) use progress::Progress;
 pub(crate) use read_key::ReadKeyFlag;
 pub(crate) use secrets::{Passphrases, SessionKey};

@@ -54,18 +54,18 @@ impl Generator<'_, '_> {
         self.report_by_phone("other figures by telephone", &unit, sheet)?;
 
         let unit = self.next_precinct()?;
-        let operator = self.replayer.keys.one(Role::Operator)?;
+        let operator = self.replayer.keys.first_signer(Role::Operator)?;
         let sheet = self.sheet(&unit)?;
         self.attest("a photograph keyed again", &unit, operator, sheet)?;
         let unit = self.next_precinct()?;
-        let secretary = &self.replayer.keys.unit(&unit)?.s;
+        let secretary = &self.replayer.keys.unit_keys(&unit)?.secretary;
         let sheet = self.sheet(&unit)?;
         self.attest("the secretary's record", &unit, secretary, sheet)?;
         // Another person's record differs, and headquarters decides that the chair is right.
         let unit = self.next_precinct()?;
         let sheet = self.changed_sheet(&unit)?;
         self.attest("another photograph", &unit, operator, sheet)?;
-        self.accept(&unit, FindingCode::AttestDiffers)
+        self.accept_finding(&unit, FindingCode::AttestDiffers)
     }
 
     /// A reviewer accepts another record, asks a question, and puts a unit under review.
@@ -85,7 +85,7 @@ impl Generator<'_, '_> {
         let other_unit = self.next_precinct()?;
         let right_sheet = self.sheet(&unit)?;
         let wrong_sheet = self.sheet(&other_unit)?;
-        let key = &self.replayer.keys.unit(&unit)?.a;
+        let key = &self.replayer.keys.unit_keys(&unit)?.chair;
         self.submit("another unit's figures", &unit, &[key], wrong_sheet)?;
         self.void("reported under a wrong unit", &unit)?;
         self.submit("the right figures", &unit, &[key], right_sheet)?;
@@ -102,11 +102,11 @@ impl Generator<'_, '_> {
         self.dispute("a dispute left open", &unit)?;
         let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
-        self.answer(dispute, YesNo::No)?;
+        self.answer_dispute(dispute, YesNo::No)?;
 
         let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
-        self.answer(dispute, YesNo::Yes)?;
+        self.answer_dispute(dispute, YesNo::Yes)?;
         self.recount("a recanvass adopted", &unit, YesNo::Yes, Leaf::Recanvass)?;
         let unit = self.next_precinct()?;
         self.recount("a recanvass noted", &unit, YesNo::No, Leaf::Recanvass)?;
@@ -117,14 +117,14 @@ impl Generator<'_, '_> {
     /// A sealed spare is used and the chair's key is enrolled again; another key was stolen.
     fn replace_keys(&mut self) -> Result<(), Error> {
         let unit = self.next_precinct()?;
-        let keys = self.replayer.keys.unit(&unit)?;
+        let keys = self.replayer.keys.unit_keys(&unit)?;
         let sheet = self.changed_sheet(&unit)?;
-        self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
-        self.enrol(&unit, &keys.a)?;
+        self.submit("the spare key's report", &unit, &[&keys.spare], sheet)?;
+        self.enrol(&unit, &keys.chair)?;
 
         let unit = self.next_precinct()?;
-        let key = KeyReference::from(self.replayer.keys.unit(&unit)?.a.verifier());
-        self.record_as_two(Role::Registrar, "a stolen key", |header| {
+        let key = KeyReference::from(self.replayer.keys.unit_keys(&unit)?.chair.verifier());
+        self.record_signed_by_two(Role::Registrar, "a stolen key", |header| {
             Leaf::Revoke(Revoke {
                 header,
                 key,
@@ -132,7 +132,7 @@ impl Generator<'_, '_> {
                 reason: reason("the telephone with the key was stolen"),
             })
         })?;
-        self.accept(&unit, FindingCode::KeyDoubted)
+        self.accept_finding(&unit, FindingCode::KeyDoubted)
     }
 
     /// Results are shown, and one county's are withheld. A published unit is corrected. A unit whose
@@ -147,13 +147,13 @@ impl Generator<'_, '_> {
         if let Some(county) = self.county_of(&unit) {
             self.publish_or_hold("a county held back", Scope::County(county), Leaf::Hold)?;
         }
-        self.record_as_two(Role::Publisher, "the close", |header| {
+        self.record_signed_by_two(Role::Publisher, "the close", |header| {
             Leaf::Close(Close {
                 header,
                 reason: reason("all sites have reported but one"),
             })
         })?;
-        let key = &self.replayer.keys.unit(&late_unit)?.a;
+        let key = &self.replayer.keys.unit_keys(&late_unit)?.chair;
         self.submit("a late report", &late_unit, &[key], sheet)
     }
 
@@ -204,7 +204,7 @@ impl Generator<'_, '_> {
             }
         };
         let delegates_of = |unit: &UnitId| {
-            let size = self.roster.unit(unit).and_then(Unit::size);
+            let size = self.roster.unit(unit).and_then(Unit::delegates_or_voters);
             size.map_or(Delegates::ZERO, Delegates::of_sum)
         };
         let delegates = delegates_of(&from).checked_add(delegates_of(&target_unit));
@@ -226,7 +226,7 @@ impl Generator<'_, '_> {
     }
 
     fn edit_roster(&mut self, what: &'static str, edit: RosterEdit) -> Result<(), Error> {
-        self.record_as_two(Role::Registrar, what, |header| {
+        self.record_signed_by_two(Role::Registrar, what, |header| {
             Leaf::Roster(RosterChange {
                 header,
                 edit,

@@ -83,7 +83,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     /// Records an act that two people of this role sign.
-    pub(super) fn record_as_two(
+    pub(super) fn record_signed_by_two(
         &mut self,
         role: Role,
         what: &'static str,
@@ -102,7 +102,7 @@ impl<'d, 'k> Generator<'d, 'k> {
 
     pub(super) fn correct(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit)?;
-        let key = &self.replayer.keys.unit(unit)?.a;
+        let key = &self.replayer.keys.unit_keys(unit)?.chair;
         self.submit(what, unit, &[key], sheet)
     }
 
@@ -131,8 +131,14 @@ impl<'d, 'k> Generator<'d, 'k> {
         unit: &UnitId,
         sheet: Worksheet,
     ) -> Result<(), Error> {
-        let voucher = self.replayer.keys.unit(unit)?.vouchers.first().cloned();
-        self.record_as_two(Role::Operator, what, |header| {
+        let voucher = self
+            .replayer
+            .keys
+            .unit_keys(unit)?
+            .vouchers
+            .first()
+            .cloned();
+        self.record_signed_by_two(Role::Operator, what, |header| {
             Leaf::from(Submission {
                 channel: Some(Channel::Phone),
                 voucher,
@@ -144,7 +150,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     /// Two operators enter other figures from the paper sheet.
     pub(super) fn report_by_paper(&mut self, unit: &UnitId) -> Result<LeafHash, Error> {
         let sheet = self.changed_sheet(unit)?;
-        self.record_as_two(Role::Operator, "other figures from paper", |header| {
+        self.record_signed_by_two(Role::Operator, "other figures from paper", |header| {
             let mut report = first_report(header, unit, sheet);
             report.channel = Some(Channel::Paper);
             report.figures.evidence.extend(photo(unit));
@@ -165,12 +171,12 @@ impl<'d, 'k> Generator<'d, 'k> {
                 header,
                 unit: unit.clone(),
                 channel: Channel::Photo,
-                figures: figures(sheet).attested(),
+                figures: figures(sheet).to_attested(),
             }))
         })
     }
 
-    pub(super) fn accept(&mut self, unit: &UnitId, code: FindingCode) -> Result<(), Error> {
+    pub(super) fn accept_finding(&mut self, unit: &UnitId, code: FindingCode) -> Result<(), Error> {
         let findings = FindingName::parse(code.as_str()).into_iter().collect();
         self.review("accepted by a reviewer", unit, Decision::Accept, findings)
     }
@@ -183,7 +189,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         findings: Vec<FindingName>,
     ) -> Result<(), Error> {
         let report_hash = self.report_hash(unit)?;
-        let reviewer = self.replayer.keys.one(Role::Reviewer)?;
+        let reviewer = self.replayer.keys.first_signer(Role::Reviewer)?;
         self.replayer.record(what, &[reviewer], |header| {
             Leaf::Review(Review {
                 header,
@@ -198,7 +204,7 @@ impl<'d, 'k> Generator<'d, 'k> {
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let report_hash = self.report_hash(unit)?;
-        self.record_as_two(Role::Registrar, what, |header| {
+        self.record_signed_by_two(Role::Registrar, what, |header| {
             Leaf::Void(Void {
                 header,
                 unit: unit.clone(),
@@ -211,7 +217,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
         let report_hash = self.report_hash(unit)?;
         let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
-        let observer = self.replayer.keys.one(Role::Observer)?;
+        let observer = self.replayer.keys.first_signer(Role::Observer)?;
         self.replayer.record(what, &[observer], |header| {
             Leaf::Dispute(Dispute {
                 header,
@@ -227,8 +233,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         self.last_hash()
     }
 
-    pub(super) fn answer(&mut self, dispute: LeafHash, upheld: YesNo) -> Result<(), Error> {
-        let reviewer = self.replayer.keys.one(Role::Reviewer)?;
+    pub(super) fn answer_dispute(&mut self, dispute: LeafHash, upheld: YesNo) -> Result<(), Error> {
+        let reviewer = self.replayer.keys.first_signer(Role::Reviewer)?;
         self.replayer.record("an answer", &[reviewer], |header| {
             Leaf::Answer(receipt::leaf::Answer {
                 header,
@@ -247,7 +253,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit)?;
-        self.record_as_two(Role::Reviewer, what, |header| {
+        self.record_signed_by_two(Role::Reviewer, what, |header| {
             make_leaf(Box::new(NewCount {
                 header,
                 unit: unit.clone(),
@@ -259,7 +265,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn enrol(&mut self, unit: &UnitId, key: &SignerKey) -> Result<(), Error> {
-        self.record_as_two(Role::Registrar, "a key enrolled", |header| {
+        self.record_signed_by_two(Role::Registrar, "a key enrolled", |header| {
             Leaf::Enrol(Enrol {
                 header,
                 purpose: KeyPurpose::Slot {
@@ -279,7 +285,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         scope: Scope,
         make_leaf: impl Fn(Gate) -> Leaf,
     ) -> Result<(), Error> {
-        self.record_as_two(Role::Publisher, what, |header| {
+        self.record_signed_by_two(Role::Publisher, what, |header| {
             make_leaf(Gate {
                 header,
                 scope,

@@ -39,7 +39,7 @@ impl Keys {
     /// `election new --development` wrote.
     pub fn read(folder: &Path, election: &Election, roster: &Roster) -> Result<Keys, Error> {
         let mut people = BTreeMap::new();
-        for role in Role::of_rules(election.latest().rules()) {
+        for role in Role::of_rules(election.latest_version().rules()) {
             let role_folder = folder.join("keys").join(role.as_str());
             people.insert(role, read_keys(&role_folder).map_err(Error::Key)?);
         }
@@ -65,13 +65,13 @@ impl Keys {
         }
     }
 
-    pub fn one(&self, role: Role) -> Result<&SignerKey, Error> {
+    pub fn first_signer(&self, role: Role) -> Result<&SignerKey, Error> {
         let keys = self.people.get(&role);
         keys.and_then(|keys| keys.first())
             .ok_or(Error::TooFewKeys(role))
     }
 
-    pub fn unit(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
+    pub fn unit_keys(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
         let keys = self.units.get(unit);
         keys.ok_or_else(|| Error::NoUnitKey(unit.clone()))
     }

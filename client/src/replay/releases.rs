@@ -20,8 +20,8 @@ pub fn replay_release(
     let sheets = InferredSheets::infer(rules, roster, &step.snapshot);
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
-        if let Some(sheet) = sheet.filter(|_| step.added.contains(&arrival.unit)) {
-            let key = &replayer.keys.unit(&arrival.unit)?.a;
+        if let Some(sheet) = sheet.filter(|_| step.added_units.contains(&arrival.unit)) {
+            let key = &replayer.keys.unit_keys(&arrival.unit)?.chair;
             let report = |header| Leaf::from(first_report(header, &arrival.unit, sheet.clone()));
             replayer.record("a report", &[key], report)?;
         }

@@ -14,7 +14,7 @@ use super::{Error, Keys};
 #[derive(Debug, Clone)]
 pub struct AppliedNote {
     /// A few words that describe it.
-    pub what: &'static str,
+    pub description: &'static str,
     pub unit: Option<UnitId>,
     pub note: SignedNote,
     pub outcome: Outcome,
@@ -105,7 +105,7 @@ impl<'a> Replayer<'a> {
         let command = Command::note(self.now(), note.bytes());
         let outcome = self.apply(what, unit.as_ref(), &command)?;
         self.notes.push(AppliedNote {
-            what,
+            description: what,
             unit,
             note,
             outcome,

@@ -1,6 +1,6 @@
 //! The printed cards as a viewer shows them, and the size of a state's PDFs.
 
-use super::sheets::poppler;
+use super::sheets::run_poppler;
 use super::steps::CeremonyStage;
 
 const CARDS: &str = "key cards desk/chairs --bundle desk/bundle --out cards.pdf \
@@ -48,7 +48,7 @@ fn both_codes_of_each_card_scan_back_to_its_key() {
 /// The sorted texts of the codes at the left of a page, at 200 dpi.
 fn scan_codes(stage: &CeremonyStage, page: usize) -> Vec<String> {
     let command = format!("pdftoppm -gray -r 200 -f {page} -l {page} -W 660 -H 2200 cards.pdf");
-    let picture = poppler(stage, &command);
+    let picture = run_poppler(stage, &command);
     let pixels = picture.strip_prefix(b"P5\n660 2200\n255\n").unwrap();
     let mut image =
         rqrr::PreparedImage::prepare_from_greyscale(660, 2200, |x, y| pixels[y * 660 + x]);

@@ -22,9 +22,9 @@ fn import_summary(stage: &CeremonyStage) -> String {
     let rules = ElectionRules::parse(&stage.text("caucus/rules.txt")).unwrap();
     let roster = Roster::parse(&stage.text("caucus/roster.txt")).unwrap();
     roster.check(&rules).unwrap();
-    let contests = rules.parts().map(|part| {
+    let contests = rules.contests_in_order().map(|part| {
         let ids: Vec<&str> = part.groups().iter().map(|it| it.id.as_str()).collect();
-        let contest = part.contest().unwrap();
+        let contest = part.contest_heading().unwrap();
         let method = part.method().to_string().trim_end().replace('\n', ", ");
         let method = format!(" [{method}]").replace(" []", "");
         format!("{} {}{method}: {}", contest.id, contest.name, ids.join(" "))

@@ -245,7 +245,7 @@ impl Night {
         );
         let leaf = Leaf::parse_text(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
         let known_leaf = view.leaf_to_name(&leaf, &[]).unwrap();
-        leaf.naming(&known_leaf.hash)
+        leaf.naming_seen_leaf(&known_leaf.hash)
     }
 
     /// The state after an act, if it is recorded.
@@ -297,13 +297,13 @@ impl Night {
         }
         let policies = [
             Policy::of_receipt_level(&manifest).to_string(),
-            Policy::final_file(&manifest),
+            Policy::final_policy_file(&manifest),
         ];
         [manifest.receipt_policy_hash, manifest.final_policy_hash] =
             policies.each_ref().map(|text| sha256(text.as_bytes()));
         let authority = keys
             .iter()
-            .filter(|it| it.0 == KeyPurpose::Role(Role::Authority));
+            .filter(|(purpose, _)| *purpose == KeyPurpose::Role(Role::Authority));
         let authority: Vec<_> = authority.map(|(_, key)| key).collect();
         let note = fake_signed_note(&manifest.text(), &authority)?;
         let files = policies.map(String::into_bytes).into();
@@ -417,7 +417,7 @@ impl Election {
         let registrars = holders[..2]
             .iter()
             .flatten()
-            .filter(|it| it.0 == KeyPurpose::Role(Role::Registrar));
+            .filter(|(purpose, _)| *purpose == KeyPurpose::Role(Role::Registrar));
         let registrars: Vec<_> = registrars.map(|(_, key)| key).collect();
         let mut enrol = |role: Role, name: &str| {
             let seed = *sha256(name.as_bytes()).as_bytes();
@@ -592,13 +592,13 @@ fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
     let chair = &election.card("a");
     let operators = cards
         .iter()
-        .filter(|it| it.0 == KeyPurpose::Role(Role::Operator));
+        .filter(|(purpose, _)| *purpose == KeyPurpose::Role(Role::Operator));
     let operators: Vec<_> = operators.map(|(_, key)| key).take(2).collect();
     let (_, kind, lines) = election
         .night
         .acts()
         .into_iter()
-        .find(|it| it.0 == "call")
+        .find(|(name, ..)| *name == "call")
         .unwrap();
     let call = election.night.leaf(kind, &lines);
     assert!(election.night.after_leaf(&call, &operators).is_none());

@@ -52,7 +52,7 @@ fn election(rules: &ElectionRules, roster: &str) -> (CeremonyStage, Election) {
     (stage, Election::open(&bundle, fingerprint).unwrap())
 }
 
-pub(crate) fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
+pub(crate) fn run_poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
     let mut words = line.split(' ');
     let output = Command::new(words.next().unwrap())
         .args(words)
@@ -65,7 +65,7 @@ pub(crate) fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
 
 /// The words of the code in the upper right of a page, at 150 dpi.
 fn scan_qr_code(stage: &CeremonyStage, page: usize) -> Vec<String> {
-    let picture = poppler(
+    let picture = run_poppler(
         stage,
         &format!("pdftoppm -gray -r 150 -f {page} -l {page} -x 720 -W 500 -H 500 s.pdf"),
     );
@@ -78,7 +78,7 @@ fn scan_qr_code(stage: &CeremonyStage, page: usize) -> Vec<String> {
 
 /// The words of a page from left to right. None leaves the sheet or touches another word, a mark or the code.
 fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Edges, String)> {
-    let tsv = poppler(
+    let tsv = run_poppler(
         stage,
         &format!("pdftotext -tsv -f {page} -l {page} s.pdf -"),
     );
@@ -127,7 +127,7 @@ fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
     let edges =
         |x: u16, y: u16, width: u16, height: u16| [x, y, x + width, y + height].map(f32::from);
     let mut cells = Vec::new();
-    for (position, column) in (0..).zip(rules.form().room()).filter(|_| page == 1) {
+    for (position, column) in (0..).zip(rules.form().room_columns()).filter(|_| page == 1) {
         cells.push((
             Cell::total(column.id),
             edges(
@@ -161,7 +161,7 @@ fn check_sheet(
         rules,
         &format!("county c {worth} - {name}\nunit {id} precinct c 6 {name}"),
     );
-    let roster = election.latest().roster();
+    let roster = election.latest_version().roster();
     let figures = Worksheet::new(rules.cells().zip(1..), Vec::new());
     let sheet = pdf::ReportingSheet {
         unit: roster.units().next(),
@@ -253,18 +253,18 @@ const CONTESTS: &str = "precinct-tally/rules/v1\ntitle Straw polls\nroom ballots
 fn contest_rows(rules: &ElectionRules) -> Vec<(String, Vec<Cell>)> {
     let form = rules.form();
     let mut rows = Vec::new();
-    for part in rules.parts() {
-        let contest = part.contest().unwrap();
+    for part in rules.contests_in_order() {
+        let contest = part.contest_heading().unwrap();
         rows.push((contest.name.clone(), Vec::new()));
         for group in part.groups() {
-            let id = part.whole_group(&group.id);
+            let id = part.group_in_report(&group.id);
             let cells = form.group_columns().iter().map(|it| Cell::of(it.id, &id));
             rows.push((group.name.clone(), cells.collect()));
         }
         if !form.checks().is_empty() {
             rows.push(("Total".to_owned(), Vec::new()));
         }
-        for column in form.each() {
+        for column in form.per_contest_columns() {
             rows.push((
                 column.name.clone(),
                 vec![Cell::of(column.id, &contest.id.row_id())],
@@ -281,8 +281,8 @@ fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
         "a_1Z".repeat(8)
     );
     let (stage, election) = election(&ElectionRules::parse(text).unwrap(), &roster);
-    let unit = election.latest().roster().units().next().unwrap();
-    let rules = election.latest().rules().of_unit(unit);
+    let unit = election.latest_version().roster().units().next().unwrap();
+    let rules = election.latest_version().rules().of_unit(unit);
     let figures = Worksheet::new(rules.cells().zip(1..), Vec::new());
     let sheet = pdf::ReportingSheet {
         unit: Some(unit),
@@ -386,7 +386,7 @@ fn print(stage: &CeremonyStage, options: &str) -> Vec<String> {
     stage.tally(&format!(
         "election sheets --bundle e/bundle --out s.pdf {options}"
     ));
-    let text = String::from_utf8(poppler(stage, "pdftotext -raw s.pdf -")).unwrap();
+    let text = String::from_utf8(run_poppler(stage, "pdftotext -raw s.pdf -")).unwrap();
     text.split_terminator('\x0c').map(str::to_owned).collect()
 }
 

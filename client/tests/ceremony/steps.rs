@@ -9,7 +9,7 @@ use receipt::{Election, Fingerprint, VersionStart};
 use serde_json::Value;
 use testkit::ProgramOutput;
 
-use super::sheets::poppler;
+use super::sheets::run_poppler;
 use crate::tally;
 
 /// The folder in which the program runs.
@@ -162,7 +162,7 @@ fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
     let stage = CeremonyStage::new();
     let fingerprint = stage.create_election();
     let election = stage.open(fingerprint);
-    let manifest = election.latest().manifest();
+    let manifest = election.latest_version().manifest();
     assert_eq!(manifest.nodes.len(), 3);
     assert_eq!(manifest.authority.threshold, 2);
     assert_eq!(election.kind(), receipt::ElectionKind::Live);
@@ -313,12 +313,12 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
     ));
     let election = stage.open(fingerprint);
     assert_eq!(election.versions().len(), 25);
-    assert_eq!(election.latest().manifest().version, 1);
+    assert_eq!(election.latest_version().manifest().version, 1);
     for version in election.versions().iter().skip(1) {
         let manifest = version.manifest();
         assert_eq!(manifest.takes_effect, VersionStart::OnceActivated);
         assert_eq!(manifest.nodes.len(), 3);
-        assert_eq!(version.leaf(), None);
+        assert_eq!(version.leaf_index(), None);
     }
 }
 
@@ -411,10 +411,10 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
     };
     let old = open("rehearsal/bundle");
     let new = open("live/bundle");
-    assert_eq!(old.latest().roster(), new.latest().roster());
+    assert_eq!(old.latest_version().roster(), new.latest_version().roster());
     assert_eq!(
-        setup::person_names(old.latest().manifest()),
-        setup::person_names(new.latest().manifest())
+        setup::person_names(old.latest_version().manifest()),
+        setup::person_names(new.latest_version().manifest())
     );
     let addresses = |folder: &str| {
         let text = stage.text(&format!("{folder}/nodes/n2/node.toml"));
@@ -436,7 +436,7 @@ fn cards_on_both_sides_keep_people_apart() {
     let stage = CeremonyStage::new();
     stage.tally("election new --development desk --units 2");
     stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf");
-    let text = String::from_utf8(poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
+    let text = String::from_utf8(run_poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
     let kinds = [
         "Cover",
         "Chair's key card",
@@ -514,7 +514,7 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
     let printed =
         stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf --paper a4");
     assert_eq!(printed[0]["cards"], 8);
-    let text = String::from_utf8(poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
+    let text = String::from_utf8(run_poppler(&stage, "pdftotext -raw cards.pdf -")).unwrap();
     assert_eq!(text.matches("REHEARSAL / ENSAYO").count(), 8);
     let secret = stage.text("desk/chairs/P-0001.s.key");
     let key = tlog::SignerKey::from_secret_text(secret.trim_end()).unwrap();

@@ -84,8 +84,8 @@ fn counts_read_each_row_within_its_contest() {
             .starts_with("`mayor` does not name one contest")
     );
     let part = |id, is_only_contest| {
-        let part = rules.part(ContestId::parse(id).unwrap()).unwrap();
-        cells(&counts.part(&rules, &roster, part, is_only_contest))
+        let part = rules.contest_rules(ContestId::parse(id).unwrap()).unwrap();
+        cells(&counts.for_contest(&rules, &roster, part, is_only_contest))
     };
     assert_eq!(part("governor", false), [""; 0]);
     assert_eq!(
@@ -122,7 +122,9 @@ fn template_has_the_cells_of_each_sheet() {
             .collect::<Vec<_>>()
     };
     assert_eq!(cell_counts(template(&rules, &roster).unwrap()), [10, 4]);
-    let dues = rules.part(ContestId::parse("dues").unwrap()).unwrap();
+    let dues = rules
+        .contest_rules(ContestId::parse("dues").unwrap())
+        .unwrap();
     assert_eq!(
         cell_counts(contest_template(&rules, &roster, dues).unwrap()),
         [4]

@@ -19,7 +19,7 @@ fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> Vec<UnitResult
 }
 
 fn effects(comparison: &Comparison<'_>) -> Vec<String> {
-    let units = comparison.differing.iter().map(|it| {
+    let units = comparison.differing_units.iter().map(|it| {
         let shifts = it.effect.shifts.iter().map(|(group, shift)| match shift {
             Shift::Gain(more) => format!("{group} +{}", more.decimal(2)),
             Shift::Loss(less) => format!("{group} -{}", less.decimal(2)),
@@ -81,7 +81,7 @@ fn comparison_completes_or_questions_one_candidates_delegates() {
         let counts = counts(&published, &format!("{HEADER}{own_rows}"));
         let comparison = Comparison::of(&counts, &published).unwrap();
         assert_eq!(effects(&comparison), [effect]);
-        assert_eq!(comparison.differing[0].effect.delegate_sums, sums);
+        assert_eq!(comparison.differing_units[0].effect.delegate_sums, sums);
     }
 }
 
@@ -132,7 +132,7 @@ fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
     let comparison = Comparison::of(&counts, &published).unwrap();
     assert_eq!(effects(&comparison), ["s1: biden -0.25"]);
     assert_eq!(lead(comparison.rankings[0].as_ref()), "biden 0.25");
-    let others = [&comparison.withheld, &comparison.unreported]
+    let others = [&comparison.withheld_units, &comparison.unreported_units]
         .map(|units| units.iter().map(|it| it.id.as_str()).collect::<String>());
     assert_eq!(others, ["s2", "p1"]);
 }

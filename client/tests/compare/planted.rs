@@ -38,7 +38,7 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
     for &seed in seeds {
         let (file, planted_mistakes) = copy_with_slips(&night, seed);
         let comparison = Comparison::of(&counts(&published, &file), &published).unwrap();
-        let listed_mistakes = comparison.differing.iter().flat_map(|unit| {
+        let listed_mistakes = comparison.differing_units.iter().flat_map(|unit| {
             unit.cells.iter().map(|it| {
                 (
                     unit.unit.id.clone(),

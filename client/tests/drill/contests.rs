@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Cell, ColumnId, ElectionRules, Roster, Worksheet};
-use drill::sheets::{complete, first_error};
+use drill::sheets::{complete_sheet, first_error};
 use drill::{Channel, Mistake};
 use testkit::Night;
 
@@ -43,10 +43,11 @@ fn plan_with_contests_has_every_kind_of_mistake_and_each_in_one_contest() {
         assert!(typed.lists_cells_of(rules.of_unit(&unit.unit)), "{unit:?}");
         if mistake != Mistake::WrongPrecinct {
             let wrong_contests = rules
-                .parts()
-                .filter(|it| typed.part(it) != unit.paper.part(it));
-            let wrong_contests: Vec<_> =
-                wrong_contests.map(|it| it.contest().unwrap().id).collect();
+                .contests_in_order()
+                .filter(|it| typed.of_contest(it) != unit.paper.of_contest(it));
+            let wrong_contests: Vec<_> = wrong_contests
+                .map(|it| it.contest_heading().unwrap().id)
+                .collect();
             assert_eq!(wrong_contests.len(), 1, "{unit:?}");
             with_mistakes.extend(wrong_contests);
         }
@@ -83,7 +84,7 @@ fn complete_takes_the_ballots_from_the_contest_with_the_most_votes() {
         |column, row: &str| Cell::of(ColumnId::parse(column).unwrap(), &row.parse().unwrap());
     let known_cells = [("governor.ash", 7), ("house13.yew", 9), ("levy.no", 4)];
     let known_cells = BTreeMap::from(known_cells.map(|(row, votes)| (cell("votes", row), votes)));
-    let sheet: Worksheet = complete(night.rules.of_unit(unit), &known_cells);
+    let sheet: Worksheet = complete_sheet(night.rules.of_unit(unit), &known_cells);
     assert!(sheet.lists_cells_of(night.rules.of_unit(unit)));
     assert_eq!(first_error(unit, &night.rules, &sheet), None);
     let rejected = ["governor", "house13", "levy"].map(|row| sheet.get(&cell("rejected", row)));

@@ -3,9 +3,9 @@
 use std::net::TcpListener;
 
 use caucus::{ElectionRules, Roster, Worksheet};
-use drill::sheets::{complete, first_error, generate};
+use drill::sheets::{complete_sheet, first_error, generate};
 use drill::{Channel, Mistake, Plan};
-use import::comparison::{Choices, ClaimedFigures, Headings, Layout};
+use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices};
 use import::election::{BallotOptions, NightTemplate as Template, WinningRule};
 use testkit::{Night, NightKind, NightSize, shared_data};
 
@@ -68,7 +68,7 @@ pub(super) fn check_plan(rules: &ElectionRules, plan: &Plan) {
         .filter(|unit_plan| unit_plan.mistake.is_some())
         .count();
     assert!(mistakes.abs_diff(plan.units.len() / 6) <= 1);
-    assert!(plan.steps().iter().all(|step| step.at < plan.length()));
+    assert!(plan.steps().iter().all(|step| step.at < plan.duration()));
 }
 
 #[test]
@@ -76,8 +76,8 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
     let candidates = ["Ana Ruiz", "Jo Park", "Bo Best"].map(str::to_owned);
     for template in Template::ALL {
         let ballot = BallotOptions {
-            blank: true,
-            write_ins: !template.elects_delegates(),
+            has_blank_line: true,
+            has_write_ins: !template.elects_delegates(),
             ..BallotOptions::default()
         };
         let rules = template
@@ -193,7 +193,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
         &table,
         &headings,
         &rules,
-        &Choices {
+        &LayoutChoices {
             precinct_choices: Vec::new(),
             sheet_column: None,
         },
@@ -202,7 +202,12 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
     let cells_by_unit = ClaimedFigures::read(&layout, &roster).0.units;
     let sheets: Vec<_> = cells_by_unit
         .iter()
-        .map(|(id, cells)| (roster.unit(id).unwrap().clone(), complete(&rules, cells)))
+        .map(|(id, cells)| {
+            (
+                roster.unit(id).unwrap().clone(),
+                complete_sheet(&rules, cells),
+            )
+        })
         .collect();
     let mut plan = plan_of(1, &rules, &sheets, true);
     check_plan(&rules, &plan);

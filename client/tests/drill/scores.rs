@@ -42,7 +42,7 @@ impl PlayedDrill {
             Leaf::Publish(gate("show", Scope::All)),
             Leaf::Hold(gate("hide", Scope::Unit(plan.units[0].unit.id.clone()))),
         ];
-        let mut notes = vec![fixture.manifest.clone()];
+        let mut notes = vec![fixture.manifest_note.clone()];
         let mut journal = Journal::default();
         let mut heads = std::collections::BTreeMap::new();
         for step in plan.steps() {
@@ -109,8 +109,8 @@ impl PlayedDrill {
                 abbreviation,
                 state,
             },
-            day: generated.day(),
-            generated,
+            day: generated.utc_day(),
+            generated_at: generated,
             build,
         };
         let publication = Publication::of(&View::new(&self.state).of_contest(contest), info)

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use admin::auditor::log::archive::{Archive, ArchiveError, ArchiveUpdate};
-use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::folder::{CHECKPOINT_FILE, Folder};
 use admin::auditor::log::{folder_bundle, verify};
 use receipt::Election;
 use testkit::Fixture;
@@ -19,7 +19,10 @@ fn open(path: &Path) -> Archive {
 
 async fn follow(path: &Path, server: &FolderServer, election: &Election) -> Archive {
     let mut archive = open(path);
-    archive.follow(&server.source(), election).await.unwrap();
+    archive
+        .update_from(&server.source(), election)
+        .await
+        .unwrap();
     let bundle = server.source().bundle().await.unwrap();
     archive.write_bundle(&bundle, election).unwrap();
     archive
@@ -136,11 +139,11 @@ async fn a_source_that_is_behind_shows_the_same_log() {
     let before = contents(new.path());
     let lagging_server = serve(old.path()).await;
     let follow_result = archive
-        .follow(&lagging_server.source(), &election)
+        .update_from(&lagging_server.source(), &election)
         .await
         .unwrap();
     assert!(
-        matches!(follow_result, ArchiveUpdate::Same { size } if size == TreeSize::new(100)),
+        matches!(follow_result, ArchiveUpdate::NoNewLeaves { size } if size == TreeSize::new(100)),
         "{follow_result:?}"
     );
     assert_eq!(contents(new.path()), before);
@@ -166,9 +169,9 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
         });
         writer.finish(&fixture);
         let server = serve(other.path()).await;
-        let checkpoint = std::fs::read(own_folder.path().join(CHECKPOINT)).unwrap();
+        let checkpoint = std::fs::read(own_folder.path().join(CHECKPOINT_FILE)).unwrap();
         let error = open(own_folder.path())
-            .follow(&server.source(), &election)
+            .update_from(&server.source(), &election)
             .await
             .unwrap_err();
         let ArchiveError::Forked(fork) = error else {
@@ -177,7 +180,7 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
         assert_eq!(fork.ours.to_bytes(), checkpoint);
         assert_eq!(fork.theirs.checkpoint().size, TreeSize::new(count - 1));
         assert_eq!(
-            std::fs::read(own_folder.path().join(CHECKPOINT)).unwrap(),
+            std::fs::read(own_folder.path().join(CHECKPOINT_FILE)).unwrap(),
             checkpoint
         );
         verify_folder(own_folder.path(), &fixture);
@@ -194,14 +197,14 @@ async fn a_checkpoint_without_a_majority_is_not_followed() {
     let checkpoint = signed.checkpoint();
     let cosigned_by_one = fixture.checkpoint(checkpoint.size, checkpoint.root, &[1]);
     std::fs::write(
-        source_dir.path().join(CHECKPOINT),
+        source_dir.path().join(CHECKPOINT_FILE),
         cosigned_by_one.to_bytes(),
     )
     .unwrap();
     let server = serve(source_dir.path()).await;
     let copy = tempfile::tempdir().unwrap();
     let error = open(copy.path())
-        .follow(&server.source(), &election)
+        .update_from(&server.source(), &election)
         .await
         .unwrap_err();
     assert!(matches!(error, ArchiveError::Checkpoint(_)), "{error}");

@@ -53,7 +53,7 @@ fn backup_reads_back_and_its_log_verifies() {
     let copy = Folder::in_memory(&file);
     let read = read(&file, FileRetention::Write(&copy)).unwrap();
     assert_eq!(read, inventory);
-    assert_eq!(read.size, TreeSize::new(300));
+    assert_eq!(read.leaf_count, TreeSize::new(300));
     for item in &inventory.files {
         assert_eq!(
             copy.read(&item.path).unwrap(),
@@ -181,7 +181,8 @@ fn the_damage_is_said_as_what_it_is() {
     let inventory_blocks = inventory.text().len().div_ceil(512) + 1;
     let header_start = inventory_blocks * 512;
     let name = format!("`{}`", inventory.files[0].path);
-    let padding_start = header_start + 512 + usize::try_from(inventory.files[0].bytes).unwrap();
+    let padding_start =
+        header_start + 512 + usize::try_from(inventory.files[0].byte_count).unwrap();
     for (byte, damage) in [
         (header_start + 300, Damage::Header),
         (header_start + 512, Damage::Contents),

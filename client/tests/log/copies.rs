@@ -6,7 +6,7 @@ use std::path::Path;
 use testkit::Fixture;
 
 use crate::log::made::{fixture, write_log};
-use crate::log::serve::{START_PAGE, ZONE_FAULT, serve};
+use crate::log::serve::{START_PAGE_FILE, ZONE_FAULT_FILE, serve};
 use crate::log::verify::files;
 use crate::tally;
 
@@ -130,7 +130,7 @@ async fn verify_refuses_changed_content_in_such_a_copy() {
 async fn verify_reads_a_pasted_address_on_a_host_with_a_start_page() {
     let (fixture, folder) = archive();
     let server = serve(folder.path()).await;
-    fs::write(folder.path().join(START_PAGE), "\n<!DOCTYPE html>\n").unwrap();
+    fs::write(folder.path().join(START_PAGE_FILE), "\n<!DOCTYPE html>\n").unwrap();
     for end in ["", "/", "/index.html", "/index.html?lang=es#polk"] {
         verify(&format!("{}{end}", server.url), &fixture, 0);
     }
@@ -232,7 +232,7 @@ async fn statement_and_archive_fail_if_the_request_for_the_zone_fails() {
         let program = tally().folder(work.path()).arg_line(&line);
         program.run().exits(exit).stderr
     };
-    fs::write(source.path().join(ZONE_FAULT), "").unwrap();
+    fs::write(source.path().join(ZONE_FAULT_FILE), "").unwrap();
     let text = run("statement", 3);
     assert!(text.contains("give --time-zone"), "{text}");
     assert!(!work.path().join("statement.pdf").exists());
@@ -241,7 +241,7 @@ async fn statement_and_archive_fail_if_the_request_for_the_zone_fails() {
     assert!(text.contains("time zone"), "{text}");
 
     // The server answers now, and has no zone.
-    fs::remove_file(source.path().join(ZONE_FAULT)).unwrap();
+    fs::remove_file(source.path().join(ZONE_FAULT_FILE)).unwrap();
     run("log archive copy", 0);
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use admin::auditor::log::archive::Archive;
-use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::folder::{CHECKPOINT_FILE, Folder};
 use admin::auditor::log::hashes::HashTree;
 use caucus::{ColumnId, UnitId, Worksheet};
 use receipt::{Bundle, Election};
@@ -27,7 +27,7 @@ pub(crate) fn election(fixture: &Fixture) -> Election {
 /// Calls `visit` with `count` leaves in order: the manifest, every unit's report, and then repeated
 /// corrections of every unit.
 pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut visit: impl FnMut(&[u8])) {
-    visit(fixture.manifest.bytes());
+    visit(fixture.manifest_note.bytes());
     let mut heads: BTreeMap<UnitId, LeafHash> = BTreeMap::new();
     let mut leaf_count = 1;
     for seq in 1.. {
@@ -37,7 +37,7 @@ pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut visit: impl FnMut
             }
             let sheet = sheet_of(&report.worksheet, seq);
             let before = heads.get(&report.unit).copied();
-            let note = fixture.report(&report.unit, sheet, seq, before);
+            let note = fixture.report_note(&report.unit, sheet, seq, before);
             heads.insert(report.unit.clone(), note.leaf_hash());
             visit(note.bytes());
             leaf_count += 1;
@@ -112,7 +112,9 @@ impl Writer {
         }
         let root = self.tree.root_at(size).unwrap();
         let signed = fixture.checkpoint(size, root, cosigners);
-        self.folder.write(CHECKPOINT, &signed.to_bytes()).unwrap();
+        self.folder
+            .write(CHECKPOINT_FILE, &signed.to_bytes())
+            .unwrap();
         let archive = Archive::open(self.folder).unwrap();
         archive.write_bundle(bundle, election).unwrap();
         signed

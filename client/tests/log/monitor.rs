@@ -10,7 +10,7 @@ use testkit::Fixture;
 use tlog::{SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
 use crate::log::made::{Writer, election, fixture, for_each_leaf, write_log};
-use crate::log::serve::{EMBARGO, FolderServer, serve};
+use crate::log::serve::{EMBARGO_FILE, FolderServer, serve};
 
 fn watch(
     path: &Path,
@@ -228,7 +228,7 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
     let signed = write_log(&fixture, 40, node.path());
     let server = serve(node.path()).await;
     let election = election(&fixture);
-    let policy = election.latest().receipt_policy();
+    let policy = election.latest_version().receipt_policy();
     let cosigned_at = policy
         .evaluate(&signed)
         .cosigners
@@ -236,8 +236,8 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
         .max()
         .unwrap()
         .get();
-    let manifest = election.latest().manifest();
-    let open_hours = manifest.opens.get()..manifest.closes.get();
+    let manifest = election.latest_version().manifest();
+    let open_hours = manifest.opens_at.get()..manifest.closes_at.get();
     assert!(
         open_hours.contains(&(cosigned_at + 61)),
         "{open_hours:?} {cosigned_at}"
@@ -270,7 +270,7 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
     write_log(&fixture, 30, first.path());
     let other = write_log_without(&fixture, 5, 40, rewritten.path());
     for folder in [&first, &rewritten] {
-        std::fs::write(folder.path().join(EMBARGO), "").unwrap();
+        std::fs::write(folder.path().join(EMBARGO_FILE), "").unwrap();
     }
     let honest = serve(first.path()).await;
     let lying_server = serve(rewritten.path()).await;
@@ -301,7 +301,7 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
     send_proof(&proof.hashes);
     assert!(matches!(find_fork(&poll(&mut monitor).await), (30, 40, _)));
 
-    std::fs::remove_file(rewritten.path().join(EMBARGO)).unwrap();
+    std::fs::remove_file(rewritten.path().join(EMBARGO_FILE)).unwrap();
     assert!(matches!(find_fork(&poll(&mut monitor).await), (40, 30, _)));
 }
 
@@ -314,12 +314,17 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
         write_log(&fixture, size, first.path());
         let other = write_log_without(&fixture, 5, 40, rewritten.path());
         for folder in [&first, &rewritten] {
-            std::fs::write(folder.path().join(EMBARGO), "").unwrap();
+            std::fs::write(folder.path().join(EMBARGO_FILE), "").unwrap();
         }
         let honest = serve(first.path()).await;
         let lying_server = serve(rewritten.path()).await;
         let mut monitor = watch(archive_dir.path(), &fixture, &[&honest, &lying_server], &[]);
-        assert!(poll(&mut monitor).await.iter().any(Event::is_unproven));
+        assert!(
+            poll(&mut monitor)
+                .await
+                .iter()
+                .any(Event::lacks_consistency_proof)
+        );
         assert!(
             archive_dir
                 .path()

@@ -30,14 +30,14 @@ impl ReplacedNodeLog {
         let mut bundle = fixture.bundle();
         let mut second = next_version(&fixture, &fixture.parsed_manifest);
         second.spares = second.nodes.split_off(3);
-        let second = sign_version(&fixture, second, &mut bundle);
-        let mut third = next_version(&fixture, &second.0);
+        let (second, second_note) = sign_version(&fixture, second, &mut bundle);
+        let mut third = next_version(&fixture, &second);
         third.takes_effect = VersionStart::OnceActivated;
         third.nodes.truncate(2);
         third.nodes.append(&mut third.spares);
-        let third = sign_version(&fixture, third, &mut bundle);
+        let (_, third_note) = sign_version(&fixture, third, &mut bundle);
         Self {
-            versions: [fixture.manifest.clone(), second.1, third.1],
+            versions: [fixture.manifest_note.clone(), second_note, third_note],
             fixture,
             bundle,
         }
@@ -47,7 +47,7 @@ impl ReplacedNodeLog {
     fn write_log(&self, activated: bool, path: &Path) {
         let [first, second, third] = &self.versions;
         let reports = &self.fixture.night.reports;
-        let report = |n: usize| self.fixture.submission(&reports[n]).bytes().to_vec();
+        let report = |n: usize| self.fixture.first_report_note(&reports[n]).bytes().to_vec();
         let activate = Leaf::Activate(Activate {
             header: self.fixture.header("activate"),
             manifest: third.text_hash(),
@@ -64,7 +64,7 @@ impl ReplacedNodeLog {
         for version in &mut bundle.manifests {
             let index = leaves.iter().position(|leaf| leaf == version.note.bytes());
             let index = u64::try_from(index.unwrap()).unwrap();
-            version.leaf = Some(LeafIndex::new(index));
+            version.leaf_index = Some(LeafIndex::new(index));
         }
         let election = Election::open(&bundle, self.fixture.fingerprint()).unwrap();
         let mut writer = Writer::at(path);
@@ -91,7 +91,7 @@ fn sign_version(
 ) -> (Manifest, SignedNote) {
     let policies = [
         Policy::of_receipt_level(&next).to_string(),
-        Policy::final_file(&next),
+        Policy::final_policy_file(&next),
     ];
     [next.receipt_policy_hash, next.final_policy_hash] =
         policies.each_ref().map(|it| sha256(it.as_bytes()));
@@ -103,7 +103,7 @@ fn sign_version(
     let note = fixture.sign(&Leaf::from(next.clone()), &authority);
     bundle.manifests.push(BundledManifest {
         note: note.clone(),
-        leaf: None,
+        leaf_index: None,
         receipt: None,
     });
     (next, note)

@@ -8,13 +8,13 @@ use axum::http::{HeaderMap, StatusCode, Uri};
 use proto::embargo::EmbargoNotice;
 
 /// While the folder has a file of this name, its tiles are refused as under an embargo.
-pub(crate) const EMBARGO: &str = "embargo";
+pub(crate) const EMBARGO_FILE: &str = "embargo";
 
 /// If the folder has a file of this name, it is the answer for every path that has no file.
-pub(crate) const START_PAGE: &str = "start.html";
+pub(crate) const START_PAGE_FILE: &str = "start.html";
 
 /// While the folder has a file of this name, the request for the time zone fails.
-pub(crate) const ZONE_FAULT: &str = "zone-fault";
+pub(crate) const ZONE_FAULT_FILE: &str = "zone-fault";
 
 /// Serves a folder on the loopback address until it is dropped.
 pub(crate) struct FolderServer {
@@ -37,14 +37,14 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> FolderServer {
         let file = Some(folder.join(uri.to_string().trim_start_matches('/')))
             .filter(|file| file.exists())
             .unwrap_or_else(|| folder.join(uri.path().trim_start_matches('/')));
-        let is_closed = uri.path().starts_with("/tile/") && folder.join(EMBARGO).exists();
+        let is_closed = uri.path().starts_with("/tile/") && folder.join(EMBARGO_FILE).exists();
         std::future::ready(if is_closed {
             Err((StatusCode::FORBIDDEN, notice().to_headers()))
-        } else if uri.path() == "/time-zone" && folder.join(ZONE_FAULT).exists() {
+        } else if uri.path() == "/time-zone" && folder.join(ZONE_FAULT_FILE).exists() {
             Err((StatusCode::SERVICE_UNAVAILABLE, HeaderMap::new()))
         } else {
             std::fs::read(file)
-                .or_else(|_| std::fs::read(folder.join(START_PAGE)))
+                .or_else(|_| std::fs::read(folder.join(START_PAGE_FILE)))
                 .map_err(|_| (StatusCode::NOT_FOUND, HeaderMap::new()))
         })
     };
@@ -62,7 +62,7 @@ fn notice() -> EmbargoNotice {
         election: "caucus".to_owned(),
         genesis: tlog::sha256(b""),
         node_time: tlog::UnixSeconds::new(0),
-        leaf: None,
+        requested_leaf: None,
     }
 }
 

@@ -341,7 +341,7 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     // Only the four precincts of Alder report. Birch has the fifth of house district 13.
     let reports = fixture.night.reports.iter();
     for report in reports.filter(|it| it.unit.as_str().starts_with("alder")) {
-        log.push(&fixture.submission(report));
+        log.push(&fixture.first_report_note(report));
     }
     log.certify();
     let first = log.copy_cosigned_by(&[1, 2]);
@@ -444,7 +444,7 @@ impl<'f> Log<'f> {
     fn new(fixture: &'f Fixture, bundle: &'f Bundle) -> Self {
         let replay = Replay::new(&bundle.files, Memory::new());
         let mut log = Self { fixture, replay };
-        log.push(&fixture.manifest);
+        log.push(&fixture.manifest_note);
         log
     }
 
@@ -482,7 +482,11 @@ impl<'f> Log<'f> {
     }
 
     fn report(&mut self, unit: u64, votes: Votes) {
-        self.push(&self.fixture.report(&id(unit), self.sheet(votes), 1, None));
+        self.push(
+            &self
+                .fixture
+                .report_note(&id(unit), self.sheet(votes), 1, None),
+        );
     }
 
     fn attest_paper(&mut self, unit: u64, votes: Votes) -> LeafHash {
@@ -495,7 +499,7 @@ impl<'f> Log<'f> {
                 header,
                 unit: id(unit),
                 channel: Channel::Paper,
-                figures: figures.attested(),
+                figures: figures.to_attested(),
             }))
         })
     }

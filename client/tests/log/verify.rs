@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::folder::{CHECKPOINT_FILE, Folder};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::hashes::HashTree;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
@@ -86,7 +86,10 @@ fn a_night_in_files_is_the_night_in_memory() {
         verified.reported_units,
         view.unit_counts().unwrap().reported
     );
-    assert_eq!(verified.held_units, view.unit_counts().unwrap().held);
+    assert_eq!(
+        verified.units_under_review,
+        view.unit_counts().unwrap().held
+    );
     let results = view.results(caucus::Basis::Reported).unwrap().unwrap();
     assert_eq!(verified.statewide, results.statewide);
     assert!(!verified.statewide.is_empty());
@@ -246,7 +249,7 @@ fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
             let error = verify_folder(folder.path(), &fixture)
                 .expect_err(&name)
                 .to_string();
-            let names_file = error.contains(&format!("`{name}`")) || name == CHECKPOINT;
+            let names_file = error.contains(&format!("`{name}`")) || name == CHECKPOINT_FILE;
             assert!(names_file, "{name} gone: {error}");
         }
         std::fs::write(&path, bytes).unwrap();
@@ -262,7 +265,7 @@ fn no_byte_of_the_checkpoint_can_change() {
     let fixture = fixture(20);
     let folder = tempfile::tempdir().unwrap();
     write_log(&fixture, 40, folder.path());
-    let path = folder.path().join(CHECKPOINT);
+    let path = folder.path().join(CHECKPOINT_FILE);
     let bytes = std::fs::read(&path).unwrap();
     for at in 0..bytes.len() {
         let mut changed = bytes.clone();

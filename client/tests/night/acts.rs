@@ -30,15 +30,19 @@ impl ActsFixture {
         let path = folder.path();
         let fingerprint = {
             let night = night.lock().unwrap();
-            for (role, keys) in &night.setup.people {
+            for (role, keys) in &night.keyed_election.people {
                 for (number, key) in (1..).zip(keys) {
                     let file = path.join(format!("{role}-{number}.key"));
                     std::fs::write(file, key.to_secret_text()).unwrap();
                 }
             }
-            night.setup.fingerprint.to_string()
+            night.keyed_election.fingerprint.to_string()
         };
-        std::fs::write(path.join("ca.crt"), &authority.pair().certificate).unwrap();
+        std::fs::write(
+            path.join("ca.crt"),
+            &authority.certificate_and_key().certificate,
+        )
+        .unwrap();
         ActsFixture {
             night,
             node,
@@ -81,7 +85,7 @@ impl ActsFixture {
         assert_eq!(note.signatures().len(), numbers.len());
         let night = self.night.lock().unwrap();
         for number in numbers {
-            let key = night.setup.people[&role][*number].verifier();
+            let key = night.keyed_election.people[&role][*number].verifier();
             let line = note
                 .signatures()
                 .iter()
@@ -278,7 +282,7 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
             cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
         let json = serde_json::to_vec(&sheet).unwrap();
         std::fs::write(stage.path().join("sheet.json"), json).unwrap();
-        night.setup.units[&submission.unit].vouchers[0].to_string()
+        night.keyed_election.units[&submission.unit].vouchers[0].to_string()
     };
     let mut submit = vec!["submit", "sheet.json", "--channel", "phone", "--yes"];
     submit.extend(["--key", "operator-1.key", "--key", "operator-2.key"]);
@@ -358,14 +362,13 @@ async fn every_act_reaches_the_log() {
         let mut all = words.to_vec();
         all.extend(["--reason", "because", "--yes"]);
         all.extend(keys.iter().flat_map(|key| ["--key", key]));
-        let answer = stage.tally("box", &all);
+        let (code, answer) = stage.tally("box", &all);
         assert_eq!(
-            (answer.0, &answer.1["state"]),
+            (code, &answer["state"]),
             (0, &"receipted".into()),
-            "{words:?}: {}",
-            answer.1
+            "{words:?}: {answer}"
         );
-        answer.1
+        answer
     };
     let reviewers = ["reviewer-1.key", "reviewer-2.key"];
     let registrars = ["registrar-1.key", "registrar-2.key"];

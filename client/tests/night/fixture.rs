@@ -14,7 +14,7 @@ pub(crate) const OPENS: u64 = 1_706_576_400;
 
 /// The ledger of a cluster without nodes. It records notes as a node would.
 pub(crate) struct LedgerNight {
-    pub(crate) setup: KeyedElection,
+    pub(crate) keyed_election: KeyedElection,
     pub(crate) election: Election,
     pub(crate) state: Memory,
     random: SeededRandom,
@@ -49,13 +49,19 @@ pub(crate) fn night_with(seed: u64, roster: Roster, rules: ElectionRules) -> Led
     let setup = make(plan, &mut random, UnixSeconds::new(OPENS - 86_400)).unwrap();
     let election = Election::open(&setup.bundle, setup.fingerprint).unwrap();
     let mut night = LedgerNight {
-        setup,
+        keyed_election: setup,
         election,
         state: Memory::new(),
         random,
     };
-    let files = night.setup.bundle.files.values().cloned().collect();
-    let note = night.setup.manifest.bytes().to_vec();
+    let files = night
+        .keyed_election
+        .bundle
+        .files
+        .values()
+        .cloned()
+        .collect();
+    let note = night.keyed_election.manifest_note.bytes().to_vec();
     let outcome = night.apply(CommandBody::Manifest { note, files });
     assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
     night
@@ -74,7 +80,7 @@ impl LedgerNight {
 
     pub(crate) fn unit(&self, index: usize) -> Unit {
         self.election
-            .latest()
+            .latest_version()
             .roster()
             .units()
             .nth(index)
@@ -85,7 +91,7 @@ impl LedgerNight {
     /// The report of a unit with `people` people in each of two groups.
     pub(crate) fn signed_report(&mut self, unit_index: usize, people: i64) -> SignedNote {
         let unit = self.unit(unit_index);
-        let rules = self.election.latest().rules();
+        let rules = self.election.latest_version().rules();
         let row = |count: i64| {
             let delegates = i64::from(count > 0);
             let cells = [("first", count), ("final", count), ("delegates", delegates)];
@@ -106,8 +112,8 @@ impl LedgerNight {
         };
         let worksheet = raw.check(&unit, rules).unwrap();
         let now = UnixSeconds::new(OPENS + 60);
-        let header = chair::header(&self.election, &mut self.random, now);
-        let key = &self.setup.units[&unit.id].a;
+        let header = chair::new_header(&self.election, &mut self.random, now);
+        let key = &self.keyed_election.units[&unit.id].chair;
         chair::sign_report(header, Report::first(unit.id, worksheet), key).unwrap()
     }
 
@@ -124,7 +130,7 @@ impl LedgerNight {
         let view = View::new(&self.state);
         let size = view.tree_size().unwrap();
         let root = view.root().unwrap();
-        let proof = view.inclusion(leaf, size).unwrap();
+        let proof = view.inclusion_proof(leaf, size).unwrap();
         let signed = self.checkpoint(size, root, cosigners);
         UnverifiedReceipt::build(view.leaf(leaf).unwrap().unwrap(), leaf, proof, signed)
     }
@@ -136,15 +142,19 @@ impl LedgerNight {
         root: Hash,
         cosigners: &[usize],
     ) -> SignedCheckpoint {
-        let origin = self.setup.plan.origin.clone();
+        let origin = self.keyed_election.plan.origin.clone();
         let checkpoint = Checkpoint { origin, size, root };
-        let log = self.setup.nodes[cosigners[0]]
+        let log = self.keyed_election.nodes[cosigners[0]]
             .log_key
             .sign(&checkpoint.text());
         let mut signed = SignedCheckpoint::new(checkpoint.clone(), log);
         for node in cosigners {
             let time = UnixSeconds::new(OPENS + 61);
-            signed = signed.with_line(self.setup.nodes[*node].cosigner.cosign(&checkpoint, time));
+            signed = signed.with_line(
+                self.keyed_election.nodes[*node]
+                    .cosigner
+                    .cosign(&checkpoint, time),
+            );
         }
         signed
     }

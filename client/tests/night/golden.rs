@@ -88,17 +88,29 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
         &tampered(&valid_receipt.to_bytes(), &entry, &figures),
     );
     check("torn.receipt", &valid_receipt.to_bytes()[..200]);
-    check("bundle/manifest-1.note", night.setup.manifest.bytes());
-    check("bundle/roster.txt", night.setup.files.roster.as_bytes());
-    check("bundle/rules.txt", night.setup.files.rules.as_bytes());
-    check("bundle/roll.txt", night.setup.files.roll.as_bytes());
+    check(
+        "bundle/manifest-1.note",
+        night.keyed_election.manifest_note.bytes(),
+    );
+    check(
+        "bundle/roster.txt",
+        night.keyed_election.files.roster.as_bytes(),
+    );
+    check(
+        "bundle/rules.txt",
+        night.keyed_election.files.rules.as_bytes(),
+    );
+    check(
+        "bundle/roll.txt",
+        night.keyed_election.files.roll.as_bytes(),
+    );
     check(
         "bundle/policy.receipt.txt",
-        night.setup.files.receipt_policy.as_bytes(),
+        night.keyed_election.files.receipt_policy.as_bytes(),
     );
     check(
         "bundle/policy.final.txt",
-        night.setup.files.final_policy.as_bytes(),
+        night.keyed_election.files.final_policy.as_bytes(),
     );
 }
 
@@ -106,13 +118,13 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
 fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
     let released = |text| Fingerprint::parse(text).unwrap();
     for (name, pinned, one_log_key) in [
-        ("golden", night().setup.fingerprint, true),
+        ("golden", night().keyed_election.fingerprint, true),
         ("second-release", released(SECOND_RELEASE), true),
         ("cmd/receipt.in", released(FIRST_RELEASE), false),
     ] {
         let bundle = cluster_client::bundle::read_folder(&folder(name).join("bundle")).unwrap();
         let election = Election::open(&bundle, pinned).unwrap();
-        let log_key = election.latest().manifest().log_key();
+        let log_key = election.latest_version().manifest().log_key();
         assert_eq!(log_key.is_some(), one_log_key, "{name}");
         for (file, expected) in [
             ("good", true),
@@ -134,13 +146,13 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
 fn a_bundle_survives_folder_and_wire() {
     let night = night();
     let folder = tempfile::tempdir().unwrap();
-    cluster_client::bundle::write_folder(&night.setup.bundle, folder.path()).unwrap();
+    cluster_client::bundle::write_folder(&night.keyed_election.bundle, folder.path()).unwrap();
     let read = cluster_client::bundle::read_folder(folder.path()).unwrap();
-    assert_eq!(read.files, night.setup.bundle.files);
+    assert_eq!(read.files, night.keyed_election.bundle.files);
     let round_tripped =
         cluster_client::bundle::from_wire(cluster_client::bundle::to_wire(&read)).unwrap();
     assert_eq!(round_tripped.files, read.files);
-    assert!(Election::open(&round_tripped, night.setup.fingerprint).is_ok());
+    assert!(Election::open(&round_tripped, night.keyed_election.fingerprint).is_ok());
 }
 
 /// The state recomputed from the leaves and the bundle equals the original one.
@@ -155,7 +167,8 @@ fn the_leaves_alone_lead_to_the_same_state() {
     let entries: Vec<Vec<u8>> = (0..6)
         .map(|index| view.leaf(LeafIndex::new(index)).unwrap().unwrap())
         .collect();
-    let recomputed_state = auditor::log::fetch::recompute(&night.setup.bundle, &entries).unwrap();
+    let recomputed_state =
+        auditor::log::fetch::recompute(&night.keyed_election.bundle, &entries).unwrap();
     let recomputed = View::new(&recomputed_state);
     assert_eq!(recomputed.root().unwrap(), view.root().unwrap());
     for basis in caucus::Basis::ALL {
@@ -166,5 +179,5 @@ fn the_leaves_alone_lead_to_the_same_state() {
     }
     let mut changed = entries;
     changed[3].reverse();
-    assert!(auditor::log::fetch::recompute(&night.setup.bundle, &changed).is_err());
+    assert!(auditor::log::fetch::recompute(&night.keyed_election.bundle, &changed).is_err());
 }

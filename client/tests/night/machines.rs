@@ -17,14 +17,19 @@ fn start_cluster(folder: &Path) -> [Node; 3] {
     let authority = certificate_authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);
     write_admin_files(folder, &night.lock().unwrap());
-    std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
+    std::fs::write(
+        folder.join("ca.crt"),
+        &authority.certificate_and_key().certificate,
+    )
+    .unwrap();
     nodes
 }
 
 fn write_admin_files(folder: &Path, night: &LedgerNight) {
-    let admin = &night.setup.people[&Role::Admin][0];
+    let admin = &night.keyed_election.people[&Role::Admin][0];
     std::fs::write(folder.join("admin.key"), admin.to_secret_text()).unwrap();
-    cluster_client::bundle::write_folder(&night.setup.bundle, &folder.join("bundle")).unwrap();
+    cluster_client::bundle::write_folder(&night.keyed_election.bundle, &folder.join("bundle"))
+        .unwrap();
 }
 
 /// Runs `tally cluster` with the options that every order needs.

@@ -43,7 +43,7 @@ pub(crate) enum NodeBehaviour {
     /// Refuses every note with this text.
     Refusing(&'static str),
     /// Answers every note with this response.
-    Claiming(v1::SubmitResponse),
+    SameResponse(v1::SubmitResponse),
 }
 
 /// The answers of a node. They are correct until a test changes them.
@@ -103,7 +103,7 @@ impl Node {
 
 /// Creates an authority for certificates, which clients can pin.
 pub(crate) fn certificate_authority(night: &LedgerNight) -> CertificateAuthority {
-    CertificateAuthority::new(&night.setup.plan.election, now()).unwrap()
+    CertificateAuthority::new(&night.keyed_election.plan.election, now()).unwrap()
 }
 
 pub(crate) fn now() -> UnixSeconds {
@@ -151,7 +151,7 @@ fn start_as(
     issued_at: UnixSeconds,
     ordinal: u64,
 ) -> Node {
-    let election = night.lock().unwrap().setup.plan.election.clone();
+    let election = night.lock().unwrap().keyed_election.plan.election.clone();
     let name = NodeName {
         election: &election,
         id: &format!("n{ordinal}"),

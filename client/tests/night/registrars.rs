@@ -21,13 +21,18 @@ fn start_cluster(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
     let nodes = start_three(&night, &authority);
     {
         let night = night.lock().unwrap();
-        for (number, key) in (1..).zip(&night.setup.people[&KeyRole::Registrar]) {
+        for (number, key) in (1..).zip(&night.keyed_election.people[&KeyRole::Registrar]) {
             let file = folder.join(format!("registrar-{number}.key"));
             std::fs::write(file, key.to_secret_text()).unwrap();
         }
-        cluster_client::bundle::write_folder(&night.setup.bundle, &folder.join("bundle")).unwrap();
+        cluster_client::bundle::write_folder(&night.keyed_election.bundle, &folder.join("bundle"))
+            .unwrap();
     }
-    std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
+    std::fs::write(
+        folder.join("ca.crt"),
+        &authority.certificate_and_key().certificate,
+    )
+    .unwrap();
     (night, nodes)
 }
 

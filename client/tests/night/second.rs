@@ -38,10 +38,10 @@ pub(crate) struct SecondVerifier {
 
 impl SecondVerifier {
     fn open(night: &LedgerNight) -> Self {
-        let bundle = &night.setup.bundle;
+        let bundle = &night.keyed_election.bundle;
         let manifests = bundle.manifests.iter().map(|it| it.note.bytes().to_vec());
         let files: Vec<Vec<u8>> = bundle.files.values().cloned().chain(manifests).collect();
-        Self::open_files(&files, night.setup.fingerprint)
+        Self::open_files(&files, night.keyed_election.fingerprint)
     }
 
     /// Starts it with the files of a bundle.
@@ -238,7 +238,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 
 /// The receipt of any text as the leaf after the manifest.
 fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
-    let first = night.setup.manifest.leaf_hash();
+    let first = night.keyed_election.manifest_note.leaf_hash();
     let own_hash = leaf_hash(entry.as_bytes());
     let root = tlog::node_hash(first.as_hash(), own_hash.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
@@ -272,10 +272,13 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     let receipts =
         cases.map(|(kind, election, nodes, _)| receipt_of(&night, &entry(kind, election), nodes));
     // A later release may put the receipt of its leaf into the bundle.
-    let bundle = &night.setup.bundle;
+    let bundle = &night.keyed_election.bundle;
     let mut files: Vec<Vec<u8>> = bundle.files.values().cloned().collect();
-    files.extend([night.setup.manifest.bytes().to_vec(), receipts[0].clone()]);
-    let fingerprint = night.setup.fingerprint;
+    files.extend([
+        night.keyed_election.manifest_note.bytes().to_vec(),
+        receipts[0].clone(),
+    ]);
+    let fingerprint = night.keyed_election.fingerprint;
     let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
     let answers =
         SecondVerifier::open_files(&files, fingerprint).assert_agrees(&receipts, &election);
@@ -309,7 +312,7 @@ fn the_second_verifier_refuses_a_bundle_that_is_not_the_pinned_one() {
     let night = night();
     let mut second = SecondVerifier::open(&night);
     let other = Fingerprint::of(tlog::sha256(b"another"));
-    let manifest = b64::encode(night.setup.manifest.bytes());
+    let manifest = b64::encode(night.keyed_election.manifest_note.bytes());
     let question = json!({ "bundle": [manifest], "fingerprint": other.to_string() });
     assert_eq!(second.ask(&[question])[0]["verdict"], "bad_bundle");
 }

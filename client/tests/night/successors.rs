@@ -32,24 +32,24 @@ struct NightWithSpares {
 impl NightWithSpares {
     fn new() -> Self {
         let mut night = night();
-        let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.setup.nodes);
+        let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.keyed_election.nodes);
         let mut random = SeededRandom::new(11);
         for plan in &NodePlan::on_loopback(5, 7_100).unwrap()[3..] {
             let spare = make_node_keys(&nodes[0].log_key, plan, &mut random).unwrap();
             nodes.push(spare);
         }
-        let mut bundle = night.setup.bundle.clone();
+        let mut bundle = night.keyed_election.bundle.clone();
         let lines =
             |ordinals: [usize; 3]| ordinals.map(|it| nodes[it - 1].manifest_line()).to_vec();
         let (second, second_note) = successor(
             &night,
-            &night.setup.parsed_manifest,
+            &night.keyed_election.parsed_manifest,
             lines([1, 2, 4]),
             &mut bundle,
         );
         let (_, third_note) = successor(&night, &second, lines([1, 4, 5]), &mut bundle);
         let report = night.signed_report(0, 30);
-        let first_note = night.setup.manifest.clone();
+        let first_note = night.keyed_election.manifest_note.clone();
         Self {
             leaves: [first_note, second_note, third_note, report],
             night,
@@ -65,7 +65,7 @@ impl NightWithSpares {
             tree.push(leaf_hash(note.bytes()));
         }
         let checkpoint = Checkpoint {
-            origin: self.night.setup.plan.origin.clone(),
+            origin: self.night.keyed_election.plan.origin.clone(),
             size: tree.size(),
             root: tree.root_at(tree.size()).unwrap(),
         };
@@ -100,7 +100,7 @@ fn successor(
     bundle: &mut Bundle,
 ) -> (Manifest, SignedNote) {
     let mut next = before.clone();
-    next.header.genesis = Some(night.setup.genesis);
+    next.header.genesis = Some(night.keyed_election.genesis);
     next.header.id = SubmissionId::from_bytes([u8::try_from(before.version).unwrap(); 16]);
     next.version = before.version + 1;
     next.previous_hash = Some(sha256(before.text().as_bytes()));
@@ -108,7 +108,7 @@ fn successor(
     next.nodes = nodes;
     for (policy, final_one) in [
         (Policy::of_receipt_level(&next).to_string(), false),
-        (Policy::final_file(&next), true),
+        (Policy::final_policy_file(&next), true),
     ] {
         let hash = sha256(policy.as_bytes());
         bundle.files.insert(hash, policy.into_bytes());
@@ -119,12 +119,12 @@ fn successor(
         }
     }
     let text = Leaf::from(next.clone()).text();
-    let authority = &night.setup.people[&Role::Authority];
+    let authority = &night.keyed_election.people[&Role::Authority];
     let lines = authority.iter().take(2).map(|key| key.sign(&text));
     let note = SignedNote::assemble(&text, lines.collect()).unwrap();
     bundle.manifests.push(BundledManifest {
         note: note.clone(),
-        leaf: None,
+        leaf_index: None,
         receipt: None,
     });
     (next, note)
@@ -136,7 +136,7 @@ fn successor(
 #[test]
 fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
     let scene = NightWithSpares::new();
-    let fingerprint = scene.night.setup.fingerprint;
+    let fingerprint = scene.night.keyed_election.fingerprint;
     let forged = [1, 2].map(|leaf| scene.receipt(leaf, 4, &[4, 5]));
     let early = scene.receipt(1, 2, &[1, 2, 4]);
     let genuine = [early.clone(), scene.receipt(2, 3, &[4, 1])];
@@ -150,7 +150,7 @@ fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
     ] {
         let files = scene.files(&version_receipts);
         let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
-        assert_eq!(election.in_force_count(), in_force);
+        assert_eq!(election.versions_in_force(), in_force);
         let answers =
             SecondVerifier::open_files(&files, fingerprint).assert_agrees(&receipts, &election);
         let accepted = answers.iter().enumerate();
@@ -170,7 +170,7 @@ fn a_leaf_that_a_node_states_puts_no_version_in_force() {
     wire.manifests[2].leaf_index = Some(2);
     let open = |wire| {
         let bundle = from_wire(wire).unwrap();
-        Election::open(&bundle, scene.night.setup.fingerprint).unwrap()
+        Election::open(&bundle, scene.night.keyed_election.fingerprint).unwrap()
     };
     let report = scene.receipt(3, 4, &[4, 5]);
     let verdict = report.verify(&open(wire.clone())).verdict;

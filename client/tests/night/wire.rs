@@ -30,13 +30,17 @@ fn connect(addresses: &[SocketAddr], authority: &CertificateAuthority) -> Connec
         .iter()
         .map(|address| NodeAddress::parse(&address.to_string()).unwrap())
         .collect();
-    Connections::open(&addresses, authority.pair().certificate.as_bytes()).unwrap()
+    Connections::open(
+        &addresses,
+        authority.certificate_and_key().certificate.as_bytes(),
+    )
+    .unwrap()
 }
 
 fn impatient_client(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Client {
     let election = Arc::new(night.lock().unwrap().election.clone());
     Client::new(connections, election).with_schedule(RetrySchedule {
-        budget: Duration::from_secs(2),
+        time_limit: Duration::from_secs(2),
         hedge_delay: Duration::from_millis(100),
         ..RetrySchedule::default()
     })
@@ -71,7 +75,7 @@ async fn a_node_of_another_authority_never_sees_a_note() {
     let stranger = start(&night, &other_authority, NodeBehaviour::Honest);
     let client = impatient_client(connect(&[stranger.address], &own_authority), &night);
     let note = night.lock().unwrap().signed_report(0, 30);
-    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
+    let Delivery::NoReceiptYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
     };
     assert_eq!(stranger.submit_count(), 0);
@@ -87,7 +91,7 @@ async fn a_clock_that_is_a_year_off_is_named() {
     let node = start_at(&night, &authority, NodeBehaviour::Honest, next_year);
     let client = impatient_client(connect(&[node.address], &authority), &night);
     let note = night.lock().unwrap().signed_report(0, 30);
-    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
+    let Delivery::NoReceiptYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
     };
     let failure = not_yet.failures[&0].to_string();
@@ -109,7 +113,7 @@ async fn a_receipt_for_another_note_is_not_believed() {
     let liar = start(&night, &authority, NodeBehaviour::SameReceipt(old));
     let client = impatient_client(connect(&[liar.address], &authority), &night);
     let note = night.lock().unwrap().signed_report(1, 20);
-    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
+    let Delivery::NoReceiptYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was believed")
     };
     let failure = not_yet.failures[&0].to_string();
@@ -131,13 +135,13 @@ async fn an_outcome_without_a_receipt_is_a_claim() {
         result: Some(v1::submit_response::Result::Recorded(recorded)),
         head: None,
     };
-    let liar = start(&night, &authority, NodeBehaviour::Claiming(claim));
+    let liar = start(&night, &authority, NodeBehaviour::SameResponse(claim));
     let client = impatient_client(connect(&[liar.address], &authority), &night);
     let note = night.lock().unwrap().signed_report(0, 30);
-    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
+    let Delivery::NoReceiptYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was believed")
     };
-    assert!(not_yet.recorded.is_some());
+    assert!(not_yet.claimed_record.is_some());
 }
 
 /// Headquarters' answers come from the same port as all others. Requests may be refused there.
@@ -147,7 +151,7 @@ async fn headquarters_is_asked_where_the_nodes_are() {
     let authority = certificate_authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let address = NodeAddress::parse(&node.address.to_string()).unwrap();
-    let ca = authority.pair().certificate.as_bytes();
+    let ca = authority.certificate_and_key().certificate.as_bytes();
     let desk_client = desks::DeskClient::open(&[address], ca).unwrap();
     assert!(desk_client.desk(None).await.unwrap().rehearsal);
     let note = "a list".to_owned();
@@ -168,9 +172,9 @@ async fn a_bundle_of_another_election_is_refused() {
     let authority = certificate_authority(&own_night);
     let node = start(&other_night, &authority, NodeBehaviour::Honest);
     let connections = connect(&[DEAD_ADDRESS, node.address], &authority);
-    let fetched = fetch(&connections, own_night.setup.fingerprint).await;
+    let fetched = fetch(&connections, own_night.keyed_election.fingerprint).await;
     assert!(matches!(fetched, Err(FetchError::Untrusted(_))));
-    let other_fingerprint = other_night.lock().unwrap().setup.fingerprint;
+    let other_fingerprint = other_night.lock().unwrap().keyed_election.fingerprint;
     assert!(fetch(&connections, other_fingerprint).await.is_ok());
 }
 
@@ -183,7 +187,7 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
     let liar = start(&other_night, &authority, NodeBehaviour::Honest);
     let honest = start(&own_night, &authority, NodeBehaviour::Honest);
     let connections = connect(&[liar.address, honest.address], &authority);
-    let fingerprint = own_night.lock().unwrap().setup.fingerprint;
+    let fingerprint = own_night.lock().unwrap().keyed_election.fingerprint;
     let (_, election) = fetch(&connections, fingerprint).await.unwrap();
     assert!(fingerprint.matches(election.genesis()));
     // Later answers cannot be verified like the bundle.
@@ -212,14 +216,18 @@ fn write_chair_files(
         panic!("a report")
     };
     let sheet = Sheet::of(&submission.unit, &submission.figures.worksheet);
-    let keys = &night.setup.units[&submission.unit];
+    let keys = &night.keyed_election.units[&submission.unit];
     std::fs::write(
         folder.join("sheet.json"),
         serde_json::to_vec(&sheet).unwrap(),
     )
     .unwrap();
-    std::fs::write(folder.join("a.key"), keys.a.to_secret_text()).unwrap();
-    std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
+    std::fs::write(folder.join("a.key"), keys.chair.to_secret_text()).unwrap();
+    std::fs::write(
+        folder.join("ca.crt"),
+        &authority.certificate_and_key().certificate,
+    )
+    .unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -230,7 +238,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = format!("{DEAD_ADDRESS},{}", node.address);
-    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint.to_string();
     let submit = [
         "submit",
         "sheet.json",
@@ -264,7 +272,12 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let receipt = answer["receipt"].as_str().unwrap();
     let bundle = format!(
         "box/bundle-{}",
-        night.lock().unwrap().setup.fingerprint.short_code()
+        night
+            .lock()
+            .unwrap()
+            .keyed_election
+            .fingerprint
+            .short_code()
     );
     let (exit, verified) = run_json_in(
         folder.path(),
@@ -292,7 +305,7 @@ async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
     let node = start(&night, &authority, NodeBehaviour::SameReceipt(Vec::new()));
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let fingerprint = night.lock().unwrap().setup.fingerprint;
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint;
     let options = format!(
         "--outbox box --nodes {} --ca ca.crt --fingerprint {fingerprint} --yes",
         node.address
@@ -326,7 +339,7 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     let nodes = node.address.to_string();
-    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint.to_string();
     let submit = |outbox: &str, people: i64| {
         write_chair_files(
             folder.path(),
@@ -376,11 +389,11 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
 async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     let [old, night] = [(); 2].map(|()| Arc::new(Mutex::new(night())));
     let authority = certificate_authority(&night.lock().unwrap());
-    let no_outcome = NodeBehaviour::Claiming(proto::v1::SubmitResponse::default());
+    let no_outcome = NodeBehaviour::SameResponse(proto::v1::SubmitResponse::default());
     let stale = start(&old, &authority, no_outcome);
     let current = [(); 2].map(|()| start(&night, &authority, NodeBehaviour::Honest));
     let folder = tempfile::tempdir().unwrap();
-    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint.to_string();
     let send = |command: &str, people: i64, nodes: &str| {
         let mut night = night.lock().unwrap();
         write_chair_files(folder.path(), &mut night, &authority, people);
@@ -410,7 +423,7 @@ async fn a_nodes_words_steer_no_terminal() {
     let node = start(&night, &authority, NodeBehaviour::Refusing(forged));
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint.to_string();
     let submit = |nodes: &str, json: &[&str]| {
         let words = format!(
             "submit sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
@@ -454,7 +467,7 @@ async fn the_program_sends_nothing_to_another_election() {
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = node.address.to_string();
-    let fingerprint = night_with_seed(1).setup.fingerprint.to_string();
+    let fingerprint = night_with_seed(1).keyed_election.fingerprint.to_string();
     let (exit, error) = run_json_in(
         folder.path(),
         &[
@@ -500,8 +513,11 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
         24,
     );
     let kept_path = folder.path().join("kept");
-    cluster_client::bundle::write_folder(&own_night.lock().unwrap().setup.bundle, &kept_path)
-        .unwrap();
+    cluster_client::bundle::write_folder(
+        &own_night.lock().unwrap().keyed_election.bundle,
+        &kept_path,
+    )
+    .unwrap();
     let liar = start(&other_night, &authority, NodeBehaviour::Honest);
     let (exit, output) = run_json_in(
         folder.path(),

@@ -22,14 +22,14 @@ pub(super) fn totals(ledger: &Ledger, download: Download) -> Totals {
         return nist_totals(&export_file(&ledger.whole(), download));
     }
     let mut totals = Totals::new();
-    for view in ledger.whole().contests().unwrap() {
+    for view in ledger.whole().contest_views().unwrap() {
         let part = view.rules().unwrap().unwrap();
         for (name, votes) in contest_totals(
             part.first_contest(),
             download,
             &export_file(&view, download),
         ) {
-            totals.insert((part.contest().unwrap().name.clone(), name), votes);
+            totals.insert((part.contest_heading().unwrap().name.clone(), name), votes);
         }
     }
     totals

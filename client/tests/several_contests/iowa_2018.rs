@@ -28,8 +28,10 @@ fn night_of(contests: &[&str]) -> Night {
 
 fn contests_of<'n>(night: &'n Night, unit: &str) -> Vec<&'n str> {
     let unit = night.roster.unit(&unit.parse().unwrap()).unwrap();
-    let parts = night.rules.of_unit(unit).parts();
-    parts.map(|it| it.contest().unwrap().id.as_str()).collect()
+    let parts = night.rules.of_unit(unit).contests_in_order();
+    parts
+        .map(|it| it.contest_heading().unwrap().id.as_str())
+        .collect()
 }
 
 pub(super) fn published_totals(data: &str) -> files::Totals {
@@ -77,7 +79,10 @@ fn reporting_counts(ledger: &Ledger, contest: &str) -> [u64; 2] {
 fn every_export_has_all_57_totals_and_no_unit_is_under_review() {
     let ledger = Ledger::of(night());
     let Night { rules, roster, .. } = &ledger.fixture.night;
-    assert_eq!((rules.parts().count(), rules.sheets().count()), (21, 21));
+    assert_eq!(
+        (rules.contests_in_order().count(), rules.sheets().count()),
+        (21, 21)
+    );
     let counts = ledger.whole().unit_counts().unwrap();
     assert_eq!((counts.reported, counts.held), (1_681, 0));
     let findings = roster

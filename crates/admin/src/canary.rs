@@ -49,9 +49,9 @@ pub struct ReceiptedReport {
 impl<'k> Reporter<'k> {
     /// Fails unless the unit's county sends no delegates, so that a sheet of zeros changes no result.
     pub fn new(key: &'k SignerKey, unit: Unit, client: Client) -> CliResult<Self> {
-        let roster = client.election().latest().roster();
+        let roster = client.election().latest_version().roster();
         let is_test_unit = matches!(&unit.kind, UnitKind::Precinct { county, .. }
-            if roster.county(county).is_some_and(|it| it.worth_ratio().0 == 0));
+            if roster.county(county).is_some_and(caucus::County::is_worth_nothing));
         if !is_test_unit {
             return Err(CliError::usage(format!("people may meet at `{}`", unit.id))
                 .why("the canary needs a precinct whose county sends no delegates to the state convention")
@@ -99,7 +99,7 @@ impl<'k> Reporter<'k> {
     /// refuse the second. With an id of its own, that one would be a rival, which puts the test line under review.
     fn sign_next(&self, current: Option<LastReport>) -> CliResult<SignedNote> {
         let election = self.client.election();
-        let rules = election.latest().rules().of_unit(&self.unit);
+        let rules = election.latest_version().rules().of_unit(&self.unit);
         let unit = &self.unit.id;
         if let Some(current) = &current
             && !current.worksheet.is_zero()
@@ -108,7 +108,7 @@ impl<'k> Reporter<'k> {
             let advice = "give the key of a precinct that exists only for the canary";
             return Err(CliError::usage(what).advise(advice));
         }
-        let mut header = chair::header(election, &mut SystemRandom, self.clock.unix());
+        let mut header = chair::new_header(election, &mut SystemRandom, self.clock.unix());
         let previous = current
             .as_ref()
             .map_or_else(|| election.genesis().as_bytes(), |it| it.hash.as_bytes());
@@ -131,7 +131,7 @@ fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
         Delivery::Refused { refusal, .. } => {
             Err(CliError::new(Exit::Refused, "the report was refused").why(refusal.message))
         }
-        Delivery::NotYet(pending) => {
+        Delivery::NoReceiptYet(pending) => {
             let failure = CliError::new(Exit::NoAnswer, "no receipt came in time");
             Err(failure.why_each(pending.failures.values()))
         }
@@ -143,7 +143,7 @@ pub fn state(runs: &Runs, every_seconds: u64) -> CanaryState {
     let stats = runs.counts();
     CanaryState {
         every_seconds,
-        last_receipt: stats.last_success.map(|(time, _)| time.get()),
+        last_receipt_at: stats.last_success.map(|(time, _)| time.get()),
         failure_streak: stats.failure_streak,
     }
 }
@@ -180,10 +180,10 @@ mod tests {
     #[test]
     fn prometheus_sees_how_often_it_failed_since_the_last_receipt() {
         let stats = Runs::default();
-        stats.add(None, UnixSeconds::new(10));
-        stats.add(Some(1_045), UnixSeconds::new(20));
-        stats.add(None, UnixSeconds::new(30));
-        stats.add(None, UnixSeconds::new(40));
+        stats.record(None, UnixSeconds::new(10));
+        stats.record(Some(1_045), UnixSeconds::new(20));
+        stats.record(None, UnixSeconds::new(30));
+        stats.record(None, UnixSeconds::new(40));
         let text = encode_metrics(&stats);
         for line in [
             "tally_canary_reports_total{result=\"receipted\"} 1",

@@ -87,7 +87,7 @@ impl CertificateAuthority {
         Ok(CertificateAuthority { issuer, pair })
     }
 
-    pub fn pair(&self) -> &CertificateAndKey {
+    pub fn certificate_and_key(&self) -> &CertificateAndKey {
         &self.pair
     }
 
@@ -265,7 +265,7 @@ mod tests {
         let now = UnixSeconds::new(1_700_000_000);
         let old = CertificateAuthority::new(&election, UnixSeconds::new(1_000_000_000)).unwrap();
         let own_certificate = old.issue_peer(&node(&election), now).unwrap().certificate;
-        let issuer = &old.pair().certificate;
+        let issuer = &old.certificate_and_key().certificate;
         assert!(pem_expiry(issuer).unwrap() < pem_expiry(&own_certificate).unwrap());
         let chain = format!("{own_certificate}{issuer}");
         assert_eq!(pem_expiry(&chain).unwrap(), pem_expiry(issuer).unwrap());
@@ -286,7 +286,11 @@ mod tests {
         );
         assert_eq!(description.not_before, "2023-11-13T00:00:00Z");
         assert!(!description.authority);
-        assert!(describe(&authority.pair().certificate).unwrap().authority);
+        assert!(
+            describe(&authority.certificate_and_key().certificate)
+                .unwrap()
+                .authority
+        );
     }
 
     #[test]
@@ -294,7 +298,7 @@ mod tests {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
         let original = CertificateAuthority::new(&election, now).unwrap();
-        let reopened = CertificateAuthority::open(original.pair().clone()).unwrap();
+        let reopened = CertificateAuthority::open(original.certificate_and_key().clone()).unwrap();
         let api = reopened
             .issue_api(&node(&election), &["tally.example".to_owned()], now)
             .unwrap();
@@ -318,6 +322,8 @@ mod tests {
     fn a_key_never_shows_in_debug_output() {
         let election = ElectionId::parse("e").unwrap();
         let authority = CertificateAuthority::new(&election, UnixSeconds::new(0)).unwrap();
-        assert!(!format!("{authority:?} {:?}", authority.pair()).contains("PRIVATE"));
+        assert!(
+            !format!("{authority:?} {:?}", authority.certificate_and_key()).contains("PRIVATE")
+        );
     }
 }

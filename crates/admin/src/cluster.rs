@@ -40,16 +40,16 @@ impl ClusterStart<'_> {
     /// has it as leaf 0. Nodes that already run this election are not changed.
     pub async fn initialize(&self, clock: &impl Clock) -> Result<(), Error> {
         let connections = self.connections;
-        let nodes = &self.election.first().manifest().nodes;
+        let nodes = &self.election.first_version().manifest().nodes;
         let members = fetch_members(connections, nodes, clock).await?;
         if !has_started(connections, 1).await {
             // Later versions that were signed before the night have no part in the start.
-            let bundle = first_version(self.bundle, self.election.first().manifest());
+            let bundle = first_version(self.bundle, self.election.first_version().manifest());
             let first_start = ClusterStart {
                 bundle: &bundle,
                 ..*self
             };
-            let request = first_start.request(members, clock)?;
+            let request = first_start.init_request(members, clock)?;
             admit_founders(connections, &request).await?;
             check_init_answer(connections, send_start(connections, &request, clock).await)?;
         }
@@ -69,7 +69,7 @@ impl ClusterStart<'_> {
         let size = u64::try_from(leaves.len()).map_or(u64::MAX, |it| it.saturating_add(1));
         let members = fetch_members(connections, &manifest.nodes, clock).await?;
         if !has_started(connections, size).await {
-            let start = self.request(members, clock)?;
+            let start = self.init_request(members, clock)?;
             admit_all(connections, &start).await?;
             let requests = recovery_requests(start, leaves);
             let replay = TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX));
@@ -99,13 +99,13 @@ impl ClusterStart<'_> {
         let leaf_hashes = hashes.collect();
         let request = v1::InitRequest {
             refill: Some(v1::Refill { leaf_hashes }),
-            ..self.request(members, clock)?
+            ..self.init_request(members, clock)?
         };
         admit_all(self.connections, &request).await
     }
 
     /// The request that starts a node with these members. The order in it is signed now.
-    pub fn request(
+    pub fn init_request(
         &self,
         members: Vec<v1::Member>,
         clock: &impl Clock,
@@ -249,7 +249,7 @@ async fn send_start(
     clock: &impl Clock,
 ) -> Result<v1::InitResponse, NodeFailure> {
     let send = async || match connections.ask_one(0, INIT_TIMEOUT, request).await {
-        Err(failure) if failure.may_pass() => Err(failure),
+        Err(failure) if failure.is_transient() => Err(failure),
         answer => Ok(answer),
     };
     poll_until(clock, INIT_TIMEOUT, send).await?
@@ -278,5 +278,6 @@ fn check_refusal(response: v1::InitResponse) -> Result<(), Error> {
 /// Whether every node has applied that many leaves.
 async fn has_started(connections: &Connections, size: u64) -> bool {
     let view = View::fetch(connections).await;
-    view.silent().next().is_none() && view.statuses().all(|status| status.tree_size >= size)
+    view.silent_addresses().next().is_none()
+        && view.statuses().all(|status| status.tree_size >= size)
 }

@@ -27,7 +27,7 @@ pub(crate) struct RunCounts {
 pub struct Runs(Arc<Mutex<RunCounts>>);
 
 impl Runs {
-    pub fn add(&self, success: Option<u64>, now: UnixSeconds) {
+    pub fn record(&self, success: Option<u64>, now: UnixSeconds) {
         let mut counts = self.0.lock();
         if let Some(measure) = success {
             counts.succeeded = counts.succeeded.saturating_add(1);

@@ -26,7 +26,7 @@ use cluster_client::connection::{self, NodeAddress};
 use cluster_client::{CliError, Exit};
 use tlog::NoteError;
 
-pub use orders::Controls;
+pub use orders::AdminControls;
 pub use view::View;
 
 /// The remedy for a member whose data directory is empty. `NODE` stands for its id.

@@ -13,7 +13,7 @@ use cluster_client::{Advise, CliError, CliResult, Exit, OrFail, bundle};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Manifest};
 use tlog::{Frontier, Hash, LeafIndex, leaf_hash};
 
-use crate::auditor::log::folder::{BUNDLE, Folder};
+use crate::auditor::log::folder::{BUNDLE_FOLDER, Folder};
 
 pub use list::CopySummary;
 pub use lost_notes::{ParsedNote, SurvivingData, certifies, describe};
@@ -43,7 +43,10 @@ impl LogCopy {
             election,
             leaves,
         };
-        if let Some(own_bundle) = folder.map(|it| it.join(BUNDLE)).filter(|it| it.is_dir()) {
+        if let Some(own_bundle) = folder
+            .map(|it| it.join(BUNDLE_FOLDER))
+            .filter(|it| it.is_dir())
+        {
             copy.add_bundle(&own_bundle)?;
         }
         Ok(copy)
@@ -63,7 +66,7 @@ impl LogCopy {
         for bundled in &mut indexed_bundle.manifests {
             let mut leaves = (0..).zip(&self.leaves);
             if let Some((index, _)) = leaves.find(|(_, it)| it.as_slice() == bundled.note.bytes()) {
-                bundled.leaf = Some(LeafIndex::new(index));
+                bundled.leaf_index = Some(LeafIndex::new(index));
                 bundled.receipt = None;
             }
         }
@@ -77,7 +80,7 @@ impl LogCopy {
 
     /// The version that continues from this copy. The nodes store the leaves before they can compare them with the
     /// version, so a wrong copy would spoil them.
-    pub fn signed_version(&self) -> CliResult<&Manifest> {
+    pub fn continuing_version(&self) -> CliResult<&Manifest> {
         let manifest = recovering_version(&self.election)?;
         let recovered_prefix = manifest.recovered_prefix.as_ref();
         let Some(other) = recovered_prefix.filter(|it| it.root != root_of(&self.leaves)) else {

@@ -58,10 +58,10 @@ pub async fn serve(Path(name): Path<String>, RawQuery(query): RawQuery) -> Respo
 
 /// A runbook with the id of `node` in the place of `ID`. Each runbook names its alerts as code.
 fn page(name: &str, node: Option<&str>) -> Option<String> {
-    let has_alert = |text: &str| is_id(name) && text.contains(&format!("`{name}`"));
+    let has_alert = |text: &str| is_node_id(name) && text.contains(&format!("`{name}`"));
     let file = RUNBOOKS.iter().find(|(it, _)| *it == name);
     let (_, text) = file.or_else(|| RUNBOOKS.iter().find(|(_, text)| has_alert(text)))?;
-    let node = node.filter(|node| is_id(node)).unwrap_or("ID");
+    let node = node.filter(|node| is_node_id(node)).unwrap_or("ID");
     let words = text.split_inclusive(|c: char| !c.is_alphanumeric());
     let pieces = words.map(|word| match word.strip_prefix("ID") {
         Some(end) if !end.contains(char::is_alphanumeric) => format!("{node}{end}"),
@@ -79,7 +79,7 @@ fn page(name: &str, node: Option<&str>) -> Option<String> {
 }
 
 /// Whether this can be a node's id. People paste a runbook's commands, so nothing else gets into them.
-pub fn is_id(text: &str) -> bool {
+pub fn is_node_id(text: &str) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
     text.starts_with(|first: char| first.is_ascii_alphanumeric()) && text.chars().all(is_plain)
 }

@@ -143,9 +143,9 @@ fn increment(criterion: &mut Criterion) {
                     let sheet = basis
                         .sheet(&night.rules, unit, sheet, Standing::Confirmed)
                         .unwrap();
-                    county.change(&sheet, Sign::Add).unwrap();
-                    district.change(&sheet, &ratio, Sign::Add).unwrap();
-                    state.change(&sheet, &ratio, Sign::Add).unwrap();
+                    county.add_or_remove(&sheet, Sign::Add).unwrap();
+                    district.add_or_remove(&sheet, &ratio, Sign::Add).unwrap();
+                    state.add_or_remove(&sheet, &ratio, Sign::Add).unwrap();
                 }
             });
         });

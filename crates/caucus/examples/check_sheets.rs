@@ -66,7 +66,7 @@ fn parse_sheet(block: &str, rules: &ElectionRules) -> Result<(Unit, Worksheet), 
                 kind: TieKind::parse(kind).ok_or("unknown kind of tie")?,
                 groups: groups.split(',').map(str::to_owned).collect(),
                 settled_for: settled_for.to_owned(),
-                by: Chance::parse(chance).ok_or("unknown game of chance")?,
+                chance: Chance::parse(chance).ok_or("unknown game of chance")?,
             }),
             _ => return Err(format!("`{line}` is not a line of a sheet").into()),
         }

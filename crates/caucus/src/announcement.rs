@@ -9,7 +9,7 @@ use core::iter::once;
 use crate::headline::{Sentence, format_margin};
 use crate::id::GroupId;
 use crate::outlook::OpenReason;
-use crate::phrases::{counted, listed, with_commas};
+use crate::phrases::{count_with_noun, list_in_words, with_commas};
 use crate::quantity::Delegates;
 use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
 
@@ -26,7 +26,7 @@ impl Ranking {
         let (cause, names) = match precincts.len() {
             0 => ("A later change".to_string(), Vec::new()),
             1..=MAX_NAMED => {
-                let names = listed(precincts, "and");
+                let names = list_in_words(precincts, "and");
                 (format!("A correction in {names}"), precincts.to_vec())
             }
             _ => (format!("A correction in {count} precincts"), Vec::new()),
@@ -63,11 +63,11 @@ impl Ranking {
         let units = self.doubtful_units().iter();
         let units: Vec<String> = units.map(|it| it.name.clone()).collect();
         if !units.is_empty() {
-            let names = listed(&units, "and");
+            let names = list_in_words(&units, "and");
             let text = format!("The figures of {names} cannot be right, and decide the outcome");
             sentences.push(Sentence::plain("cannot_be_right", &text).with_template_args(units));
         }
-        if self.method().is_partial() {
+        if self.method().is_partial_count() {
             // Such a count gives no seats.
             sentences.retain(|it| it.kind != "last_seat");
             if let Some((title, replacement)) = sentences.first_mut().zip(self.most_votes_title())
@@ -85,15 +85,15 @@ impl Ranking {
     /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
     /// the most votes.
     pub fn elects_winners(&self) -> bool {
-        !self.method().is_partial()
+        !self.method().is_partial_count()
             && self.measure != Measure::Answers
             && !self.is_vote_for_delegates()
     }
 
     /// Whether these figures leave the party nothing to settle.
-    pub fn is_settled(&self) -> bool {
+    pub fn leaves_nothing_open(&self) -> bool {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
-        !self.method().is_partial()
+        !self.method().is_partial_count()
             && (is_filled || !self.elects_winners())
             && !self.has_open_delegates()
             && self.doubtful_sheet_count == 0
@@ -120,7 +120,7 @@ impl Ranking {
             return vec![Sentence::plain("none_reported", "No votes were reported")];
         }
         if let Some(yes_line) = self.yes_line() {
-            let title = match winners.passed {
+            let title = match winners.question_passed {
                 Some(true) => Sentence::plain("passed", "Passed"),
                 Some(false) | None => Sentence::plain("failed", "Failed"),
             };
@@ -193,7 +193,7 @@ impl Ranking {
             .candidates()
             .iter()
             .filter(|it| it.seat == Seat::Winning);
-        let (kind, title) = match (self.method().is_partial(), self.measure) {
+        let (kind, title) = match (self.method().is_partial_count(), self.measure) {
             (true, Measure::Delegates) => {
                 ("most_delegates_here", "Most state delegates in this count")
             }
@@ -228,7 +228,7 @@ impl Ranking {
             let text = format!("{last} has the most {noun}, {number} more than {next}");
             return Some(Sentence::new(kind, pair, number, text));
         }
-        let votes = counted(&number, "vote");
+        let votes = count_with_noun(&number, "vote");
         let text = format!("{last} won the last seat by {votes} over {next}");
         Some(Sentence::new("won_last_seat", pair, number, text))
     }
@@ -287,10 +287,10 @@ impl Ranking {
                 names => format!(" from {}", names.trim_end_matches('.')),
             };
             let votes = with_commas(&self.write_in_votes());
-            let (subject, lines) = self.unnamed_subject();
+            let (subject, lines) = self.unnamed_lines_subject();
             let text = format!(
                 "{subject} have {}, and could take a seat{losers}. The party must count them by name",
-                counted(&votes, "vote")
+                count_with_noun(&votes, "vote")
             );
             let challenged_lines = self.candidates_among(&winners.write_ins_may_beat);
             causes.push(
@@ -367,7 +367,7 @@ impl Sentence {
         let causes = open
             .iter()
             .map(|(it, count)| format!("{} {}", with_commas(count), it.noun(*count)));
-        let causes = match listed(&causes.collect::<Vec<_>>(), "and") {
+        let causes = match list_in_words(&causes.collect::<Vec<_>>(), "and") {
             none if none.is_empty() => "An unrecorded game of chance".to_string(),
             one if open.values().eq([&1]) => one.replacen('1', "The", 1),
             causes => format!("The {causes}"),

@@ -214,11 +214,11 @@ impl fmt::Display for MixedFraction {
 
 /// `1 person`, `16 people`.
 pub(crate) fn people_text(people: People) -> String {
-    crate::counted_as(people.get(), "person", "people")
+    crate::count_with_plural(people.get(), "person", "people")
 }
 
 /// `biden`, `biden and sanders`, `biden, sanders and warren`.
 pub(crate) fn join_groups(groups: &[GroupId]) -> String {
     let names: Vec<String> = groups.iter().map(|id| id.as_str().into()).collect();
-    crate::phrases::listed(&names, "and")
+    crate::phrases::list_in_words(&names, "and")
 }

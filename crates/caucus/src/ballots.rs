@@ -51,7 +51,7 @@ impl ContestRules {
     pub fn method_in_words(&self) -> Vec<String> {
         let method = self.method();
         let seats = method.seats();
-        let marks = method.marks();
+        let marks = method.marks_per_ballot();
         let threshold = method.threshold();
         let seats_text = match (seats, marks) {
             (1, _) => None,
@@ -89,7 +89,7 @@ impl ContestRules {
     }
 
     /// What one sheet of this count adds to the base of its threshold.
-    pub fn base_of(&self, sheet: &Worksheet) -> u64 {
+    pub fn threshold_base_of(&self, sheet: &Worksheet) -> u64 {
         self.base_terms_of(sheet).net()
     }
 
@@ -102,7 +102,10 @@ impl ContestRules {
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
     pub fn has_more_ballots_than_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
         let ballots = self.base_terms_of(sheet).gross;
-        self.threshold_counts_ballots() && unit.size().is_some_and(|voters| ballots > voters)
+        self.threshold_counts_ballots()
+            && unit
+                .delegates_or_voters()
+                .is_some_and(|voters| ballots > voters)
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
@@ -114,7 +117,7 @@ impl ContestRules {
     pub(crate) fn base_terms_in(&self, rows: &[ResultRow]) -> BaseTerms {
         let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
         let room_total = |column| {
-            let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
+            let mut numbers = self.form().room_columns().iter().zip(&row(None)?.numbers);
             numbers.find_map(|(it, number)| (it.id == column).then_some(*number))
         };
         self.base_terms(
@@ -146,11 +149,14 @@ impl ContestRules {
     /// The fewest ballots that can carry a sheet's votes in these columns. No ballot marks a candidate twice.
     pub(crate) fn min_ballots(&self, sheet: &Worksheet, votes: &Sum) -> u64 {
         let total = sheet.total(votes);
-        if self.method().marks() == 1 {
+        if self.method().marks_per_ballot() == 1 {
             return total;
         }
         let groups = self.groups().iter().filter(|it| !it.id.is_write_ins());
         let per_group = groups.map(|group| sheet.sum_of_group(votes, &group.id));
-        per_group.fold(total.div_ceil(self.method().marks().into()), u64::max)
+        per_group.fold(
+            total.div_ceil(self.method().marks_per_ballot().into()),
+            u64::max,
+        )
     }
 }

@@ -89,7 +89,7 @@ impl Basis {
         }
         // With an award the numbers of the room are not added up.
         if rules.award().is_none() {
-            let precinct_columns = form.room().iter();
+            let precinct_columns = form.room_columns().iter();
             push_rows(
                 &mut rows,
                 precinct_columns.map(|it| worksheet.number(it.id, None)),

@@ -76,7 +76,7 @@ impl SheetFingerprints {
             columns.len() > 1
                 && first_column_total.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
-        let is_rare = rules.level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
+        let is_rare = rules.rule_level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
         fingerprints.whole = (is_distinct || is_rare).then_some(all_text);
         fingerprints
     }
@@ -108,12 +108,15 @@ fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
 fn is_unlikely_by_chance(rules: &ElectionRules, worksheet: &Worksheet) -> bool {
-    let sheet = rules.parts().find_map(|part| worksheet.part(part));
+    let sheet = rules
+        .contests_in_order()
+        .find_map(|part| worksheet.of_contest(part));
     let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result_sum()));
     let columns = rules.form().group_columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled_count = cells.filter(|(_, number)| *number > 0).count();
-    let has_several_columns = rules.parts().count() > 1 || rules.form().group_columns().len() > 1;
+    let has_several_columns =
+        rules.contests_in_order().count() > 1 || rules.form().group_columns().len() > 1;
     has_several_columns
         && votes > CHANCE_SHEET_PEOPLE
         && (filled_count >= SHEET_MIN_CELLS || votes > MANY_VOTES)

@@ -53,7 +53,7 @@ pub struct TieToBreak {
     /// How many of them win, lose or must realign: at least one.
     pub prizes: u64,
     /// Delegates by group before the tie is settled; for a merge, one for every group in it.
-    pub so_far: BTreeMap<GroupId, Delegates>,
+    pub awarded_so_far: BTreeMap<GroupId, Delegates>,
 }
 
 /// The delegates that the unit elects with this attendance. A precinct's number is fixed; a satellite's depends on the
@@ -67,11 +67,11 @@ pub fn delegates_to_elect(rules: &SheetRules, unit: &Unit, attendees: People) ->
 
 pub fn award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Award {
     let counts = Alignments::of(rules, worksheet);
-    settled_award(rules, unit, &counts, &mut StepLog::discarding())
+    award_after_ties(rules, unit, &counts, &mut StepLog::discarding())
 }
 
 /// The award after the games of chance that the sheet records.
-pub(crate) fn settled_award(
+pub(crate) fn award_after_ties(
     rules: &SheetRules,
     unit: &Unit,
     counts: &Alignments,
@@ -128,18 +128,18 @@ impl TieToBreak {
             kind,
             groups,
             prizes,
-            so_far,
+            awarded_so_far: so_far,
         })
     }
 
     /// Whether some way of settling the tie leads to this award.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
-        let so_far = |group: &GroupId| self.so_far.get(group).copied().unwrap_or_default();
+        let so_far = |group: &GroupId| self.awarded_so_far.get(group).copied().unwrap_or_default();
         let is_chosen_by_chance = |group: &GroupId| {
             self.groups.contains(group)
                 && adjust_by_one(so_far(group), self.kind) == Some(reported.get(group))
         };
-        let mut groups = self.so_far.keys().chain(reported.groups());
+        let mut groups = self.awarded_so_far.keys().chain(reported.groups());
         let winners = self.groups.iter().filter(|it| is_chosen_by_chance(it));
         groups.all(|group| reported.get(group) == so_far(group) || is_chosen_by_chance(group))
             && u64::try_from(winners.count()) == Ok(self.prizes)
@@ -163,16 +163,17 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments, log: &mut StepLog) 
             continue;
         }
         let group = record.settled_for().clone();
-        let before = tie.so_far.get(&group).copied().unwrap_or_default();
+        let before = tie.awarded_so_far.get(&group).copied().unwrap_or_default();
         let after = adjust_by_one(before, tie.kind).unwrap_or(before);
-        tie.so_far.insert(group.clone(), after);
+        tie.awarded_so_far.insert(group.clone(), after);
         tie.groups.retain(|tied| *tied != group);
         log.add(|| award_steps::chance_text(record));
         tie.prizes = tie.prizes.saturating_sub(1);
         if tie.prizes == 0 {
-            tie.so_far.retain(|_, count| *count > Delegates::ZERO);
+            tie.awarded_so_far
+                .retain(|_, count| *count > Delegates::ZERO);
             return Award::Settled {
-                by_group: tie.so_far,
+                by_group: tie.awarded_so_far,
             };
         }
     }

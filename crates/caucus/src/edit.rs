@@ -44,7 +44,7 @@ pub enum EditSubject {
 pub struct AppliedEdit {
     pub edit: Edit,
     /// `None` for a new group, and for the first telephone number.
-    pub before: Option<String>,
+    pub replaced_text: Option<String>,
 }
 
 impl Edit {
@@ -94,7 +94,7 @@ impl Edit {
             EditSubject::Telephone => rules.replace_telephone(Telephone::parse(text)),
             EditSubject::Title => Some(rules.replace_title(text)),
             EditSubject::Unit(id) => Some(roster.rename_unit(id, text)?),
-            EditSubject::District(_) if rules.level() == 0 => {
+            EditSubject::District(_) if rules.rule_level() == 0 => {
                 let what = "a precinct can move only in an election that this release has made with safeguards";
                 return Err(what.into());
             }
@@ -107,7 +107,10 @@ impl Edit {
             return Err(format!("{} is `{text}` already", self.subject));
         }
         let edit = self.clone();
-        Ok(AppliedEdit { edit, before })
+        Ok(AppliedEdit {
+            edit,
+            replaced_text: before,
+        })
     }
 
     /// Another group that has or had the name which this edit gives to a group. Names are the same if `fold` makes them
@@ -127,7 +130,7 @@ impl Edit {
                 .edit
                 .subject
                 .group()
-                .zip(applied_edit.before.as_ref())
+                .zip(applied_edit.replaced_text.as_ref())
         });
         let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
         let mut names = current.iter().copied().chain(former);
@@ -141,14 +144,14 @@ fn sibling_names<'a>(rules: &'a ElectionRules, row: &GroupId) -> Vec<(&'a GroupI
         None => rules.only_contest(),
         Some((_, None)) => {
             return rules
-                .parts()
+                .contests_in_order()
                 .filter_map(ContestRules::contest_row)
                 .collect();
         }
-        Some((contest, Some(_))) => rules.part(contest),
+        Some((contest, Some(_))) => rules.contest_rules(contest),
     };
     let rows = rules.groups().iter().filter_map(|entry| {
-        let group = contest_rules?.group(&contest_rules?.part_group(&entry.id)?)?;
+        let group = contest_rules?.group(&contest_rules?.group_in_contest(&entry.id)?)?;
         Some((&entry.id, &group.name))
     });
     rows.collect()
@@ -216,7 +219,7 @@ impl AppliedEdit {
             Some(row) if is_contest(row) => format!("contest {row}"),
             Some(_) | None => subject.to_string(),
         };
-        match &self.before {
+        match &self.replaced_text {
             Some(before) => format!("{subject}: `{before}` becomes `{text}`"),
             None => format!("{subject}: `{text}`"),
         }

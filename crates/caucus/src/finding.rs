@@ -69,7 +69,7 @@ impl Finding {
 
     /// As [`Finding::for_chair`], but with the fixed sentence of the code, whatever else the sheet shows. Recorded
     /// findings are shown with this text, so it must stay the same in every version.
-    pub fn fixed_text(&self) -> String {
+    pub fn fixed_text_for_chair(&self) -> String {
         self.with_groups(self.code.message())
     }
 

@@ -31,7 +31,7 @@ pub fn findings(unit: &Unit, rules: &ElectionRules, worksheet: &Worksheet) -> Ve
         return contest_findings(unit, contest, worksheet);
     }
     let unit_rules = rules.of_unit(unit);
-    let parts = unit_rules.parts();
+    let parts = unit_rules.contests_in_order();
     let findings = parts.flat_map(|part| part_findings(unit, part, worksheet));
     let across_parts = split_contests::split_findings(unit, unit_rules, worksheet);
     findings.chain(across_parts).collect()
@@ -49,12 +49,12 @@ pub fn contest_findings(unit: &Unit, rules: &ContestRules, worksheet: &Worksheet
 
 /// The findings about one contest, with the cells of the whole sheet. Their figures begin with the contest's name.
 fn part_findings(unit: &Unit, part: &ContestRules, sheet: &Worksheet) -> Vec<Finding> {
-    let (Some(contest), Some(worksheet)) = (part.contest(), sheet.part(part)) else {
+    let (Some(contest), Some(worksheet)) = (part.contest_heading(), sheet.of_contest(part)) else {
         return Vec::new();
     };
     let findings = contest_findings(unit, part, &worksheet).into_iter();
     let findings = findings.map(|finding| {
-        let cells = finding.cells.iter().map(|cell| part.whole_cell(cell));
+        let cells = finding.cells.iter().map(|cell| part.cell_in_report(cell));
         let detail = alloc::format!("{}: {}", contest.name, finding.detail);
         Finding::new(finding.code, cells.collect(), detail)
     });

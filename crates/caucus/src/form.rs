@@ -9,7 +9,7 @@ use core::fmt;
 use crate::column::{Column, ColumnId};
 
 /// The most numbers of the room that a form may have, those for each contest included.
-pub const MAX_ROOM: usize = 16;
+pub const MAX_ROOM_COLUMNS: usize = 16;
 
 /// The most numbers of each group that a form may have. More would not fit next to each other on a phone or on paper.
 pub const MAX_COLUMNS: usize = 8;
@@ -77,12 +77,12 @@ impl Form {
     }
 
     /// The numbers of the whole room, in the order of the paper.
-    pub fn room(&self) -> &[Column] {
+    pub fn room_columns(&self) -> &[Column] {
         &self.precinct_columns
     }
 
     /// The numbers that each contest has once, in the order of the paper. Empty without contests.
-    pub fn each(&self) -> &[Column] {
+    pub fn per_contest_columns(&self) -> &[Column] {
         &self.contest_columns
     }
 
@@ -133,11 +133,11 @@ impl Form {
     }
 
     /// Whether the rule file states the form. The form of Iowa 2020 is implied.
-    pub(crate) fn is_explicit(&self) -> bool {
+    pub(crate) fn is_in_rule_file(&self) -> bool {
         self.column(ColumnId::ATTENDEES).is_none()
     }
 
-    pub(crate) fn names(&self, sum: &Sum) -> String {
+    pub(crate) fn column_names(&self, sum: &Sum) -> String {
         let columns = sum.columns().filter_map(|id| self.column(id));
         let names: Vec<&str> = columns.map(|column| column.name.as_str()).collect();
         names.join(" + ")

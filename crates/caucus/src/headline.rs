@@ -5,7 +5,9 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 
 use crate::id::GroupId;
-use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
+use crate::phrases::{
+    count_with_noun, count_with_plural, list_in_words, with_commas, with_full_stops,
+};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::rules::RequiredShare;
 use crate::sde::Score;
@@ -45,7 +47,7 @@ impl Ranking {
         let write_ins: Score = self.unnamed_lines().map(|it| it.total.clone()).sum();
         if !self.doubtful_units().is_empty() {
             let number = with_commas(&self.doubtful_units().len());
-            let subject = counted_as(&number, "precinct is", "precincts are");
+            let subject = count_with_plural(&number, "precinct is", "precincts are");
             let text = format!("No leader yet: {subject} being checked");
             return vec![Sentence::new("being_checked", &[], number, text)];
         }
@@ -62,7 +64,7 @@ impl Ranking {
             let names = self.join_names(trailing_lines, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
-            let (subject, lines) = self.unnamed_subject();
+            let (subject, lines) = self.unnamed_lines_subject();
             let text =
                 format!("{subject} have more votes than {names}. They are not counted by name");
             Sentence::new("write_ins_ahead", trailing_lines, String::new(), text)
@@ -83,11 +85,12 @@ impl Ranking {
     }
 
     fn no_leader_sentence(&self) -> Sentence {
+        let (_, line_names) = self.unnamed_lines_subject();
         let (kind, text) = match (self.never_wins_sentence(), self.write_in_votes()) {
             (Some(sentence), _) => return sentence,
             (None, 0) if self.omits_reports => ("not_published", "No votes are published"),
             (None, 0) => ("no_votes", "No votes have been reported yet"),
-            (None, _) if self.unnamed_subject().1.is_empty() => {
+            (None, _) if line_names.is_empty() => {
                 ("only_write_ins", "All votes so far are write-ins")
             }
             (None, _) => ("only_unnamed", "No named candidate has a vote so far"),
@@ -96,14 +99,14 @@ impl Ranking {
     }
 
     /// What sentences call the lines for several people. Unless only write-ins have votes, it gives their names too.
-    pub(crate) fn unnamed_subject(&self) -> (String, Vec<String>) {
+    pub(crate) fn unnamed_lines_subject(&self) -> (String, Vec<String>) {
         let lines = self.unnamed_lines().filter(|it| it.total > Score::zero());
         if lines.clone().all(|it| it.group.is_write_ins()) {
             return ("Write-ins".into(), Vec::new());
         }
         let quoted_names: Vec<String> = lines.clone().map(|it| format!("“{}”", it.name)).collect();
         (
-            format!("The people under {}", listed(&quoted_names, "and")),
+            format!("The people under {}", list_in_words(&quoted_names, "and")),
             lines.map(|it| it.name.clone()).collect(),
         )
     }
@@ -184,12 +187,12 @@ impl Ranking {
         let pair = all.get(seats.saturating_sub(1)..=seats).unwrap_or_default();
         if !tied_lines.is_empty() {
             let vacant = seats.saturating_sub(leaders.len()).to_string();
-            let open = counted(&vacant, "seat");
+            let open = count_with_noun(&vacant, "seat");
             let text = format!("{} are tied for {open}", self.join_names(tied_lines, "and"));
             sentences.push(Sentence::new("tied_for_seats", tied_lines, vacant, text));
         } else if let ([last, next], true) = (pair, leaders.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
-            let votes = counted(&margin, "vote");
+            let votes = count_with_noun(&margin, "vote");
             let [last, next] = [last, next].map(|it| self.join_names([it], ""));
             let text = format!("Last seat: {last} leads {next} by {votes}");
             sentences.push(Sentence::new("last_seat", pair, margin, text));
@@ -232,7 +235,7 @@ impl Ranking {
         let units = self.doubtful_units().iter();
         let units: Vec<String> = units.map(|it| format!("{} ({})", it.name, it.id)).collect();
         if !units.is_empty() {
-            let units = listed(&units, "and");
+            let units = list_in_words(&units, "and");
             sentences.push(format!(
                 "The figures of {units} cannot be right, and decide who leads."
             ));
@@ -285,7 +288,7 @@ impl Ranking {
                 crate::name_with_withdrawal(&line.name, line.withdrawn)
             }
         });
-        listed(&names.collect::<Vec<_>>(), conjunction)
+        list_in_words(&names.collect::<Vec<_>>(), conjunction)
     }
 }
 

@@ -90,7 +90,9 @@ pub use delegates::{Award, TieToBreak, award, delegates_to_elect, is_award_permi
 pub use edit::{AppliedEdit, Edit, EditSubject};
 pub use finding::{Finding, FindingCode, Severity};
 pub use findings::{contest_findings, findings};
-pub use form::{Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum};
+pub use form::{
+    Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM_COLUMNS, Relation, Sum,
+};
 pub use headline::Sentence;
 pub use id::{
     BadToken, ContestId, CountyId, DistrictId, ElectionId, GroupId, PoolId, SheetId, SubmissionId,
@@ -100,17 +102,18 @@ pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, allocate_national};
 pub use outlook::{
-    Claims, Decision, OpenQuestion, OpenReason, OpenSizes, Outlook, OutlookArea, Rival, UnitInput,
-    lead_and_delegates_can_change, outlook,
+    Claims, Decision, OpenQuestion, OpenReason, Outlook, OutlookArea, Rival, SwingByReason,
+    UnitInput, lead_and_delegates_can_change, outlook,
 };
 pub use phrases::{
-    counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,
+    count_with_noun, count_with_plural, list_in_words, name_with_withdrawal, with_commas,
+    with_full_stops,
 };
 pub use published_checks::{
     PublishedFigure, PublishedRow, SiteExplanation, changed_after_publication, empty_row_finding,
     explain_precinct, explain_site, pool_total_finding,
 };
-pub use quantity::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
+pub use quantity::{Delegates, MAX_DELEGATES, MAX_WRITTEN_COUNT, People, parse_number};
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
 pub use recomputed_award::{AwardByRules, recompute_award};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::id::{DistrictId, GroupId};
-use crate::phrases::listed;
+use crate::phrases::list_in_words;
 use crate::quantity::Delegates;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
@@ -117,7 +117,7 @@ pub(crate) struct Apportionment {
 impl ContestRules {
     /// How this count or caucus divides its national delegates.
     pub fn national_rule(&self) -> Option<DelegateRule> {
-        let from_award = self.national().map(|it| DelegateRule {
+        let from_award = self.national_rules().map(|it| DelegateRule {
             districts: it.districts.clone(),
             at_large: it.at_large,
             party_leaders: it.party_leaders,
@@ -198,19 +198,19 @@ impl DelegateRule {
     }
 
     /// The groups that share a part, the most votes first.
-    pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Score)> {
+    pub(crate) fn qualified_groups<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Score)> {
         let total = votes.values().cloned().sum();
         let has_enough = |count: &Score| {
             *count > Score::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
         let mut qualified_votes: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
         qualified_votes.retain(|(id, _)| !self.never_winning.contains(id));
-        qualified_votes.sort_by(|one, other| other.1.cmp(one.1));
+        qualified_votes.sort_by(|(_, one), (_, other)| other.cmp(one));
         qualified_votes
     }
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
-        let mut qualified_votes = self.qualified(votes);
+        let mut qualified_votes = self.qualified_groups(votes);
         if let Some(&(_, top_votes)) = qualified_votes
             .first()
             .filter(|_| !self.rounding.is_proportional())
@@ -261,7 +261,9 @@ impl DelegateRule {
 fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> OpenSeats {
     let mut vacant = seats.get();
     let mut open = OpenSeats::None;
-    for equal_shares in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
+    for equal_shares in shares.chunk_by_mut(|(_, whole, rest), (_, next_whole, next_rest)| {
+        (whole, rest) == (next_whole, next_rest)
+    }) {
         let count = u64::try_from(equal_shares.len()).unwrap_or(u64::MAX);
         let mut undivided_seats = vacant;
         let mut claimed_seats = 0;
@@ -292,8 +294,9 @@ impl Roster {
         rules: &'r ElectionRules,
         part: &ContestRules,
     ) -> BTreeSet<&'r DistrictId> {
-        let contest = part.contest().map(|contest| contest.id);
-        let has_part = |it: &&Unit| contest.is_none_or(|id| rules.of_unit(it).part(id).is_some());
+        let contest = part.contest_heading().map(|contest| contest.id);
+        let has_part =
+            |it: &&Unit| contest.is_none_or(|id| rules.of_unit(it).contest_rules(id).is_some());
         let units = self.real_units().filter(has_part);
         units.filter_map(|it| self.district_of(rules, it)).collect()
     }
@@ -321,7 +324,7 @@ impl Roster {
         }
         Err(format!(
             "the delegates and the precincts must have the same districts, but only one of them has district {}",
-            listed(&different, "and")
+            list_in_words(&different, "and")
         ))
     }
 }

@@ -8,7 +8,7 @@ use alloc::{format, vec};
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
-use crate::phrases::{counted_as, listed, with_commas};
+use crate::phrases::{count_with_plural, list_in_words, with_commas};
 use crate::quantity::Delegates;
 use crate::ranking::{Line, Ranking};
 use crate::rules::{DelegateRounding, RequiredShare};
@@ -31,7 +31,7 @@ impl Ranking {
         };
         let Some(delegates) = self.delegates() else {
             let number = with_commas(&self.doubtful_sheet_count);
-            let subject = counted_as(&number, "precinct is", "precincts are");
+            let subject = count_with_plural(&number, "precinct is", "precincts are");
             let kind = if self.is_vote_for_delegates() {
                 ""
             } else {
@@ -91,10 +91,10 @@ impl Ranking {
                     _ => format!("{name} ({count})"),
                 }
             });
-            listed(&names.collect::<Vec<_>>(), "and")
+            list_in_words(&names.collect::<Vec<_>>(), "and")
         });
         let count: u64 = losers.iter().map(|(_, count)| count).sum();
-        let subject = counted_as(count, "delegate moves", "delegates move");
+        let subject = count_with_plural(count, "delegate moves", "delegates move");
         let text = format!("{subject} from {from} to {to}");
         let lines = sides.iter().flatten().filter_map(|(line, _)| *line);
         let named_losers = losers.iter().filter(|(line, _)| line.is_some()).count();
@@ -160,7 +160,7 @@ impl Ranking {
                 }
             };
             let location = district.map_or_else(String::new, |id| format!(" in district {id}"));
-            let subject = counted_as(seats, "delegate is", "delegates are");
+            let subject = count_with_plural(seats, "delegate is", "delegates are");
             let text = format!("{subject} open{location}: {text}");
             let args = district.iter().map(ToString::to_string).collect();
             let sentence = Sentence::new(kind, tied_lines, seats.to_string(), text);

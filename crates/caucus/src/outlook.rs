@@ -121,7 +121,7 @@ impl Decision {
 
 /// How much is open, by reason, in state delegate equivalents.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct OpenSizes {
+pub struct SwingByReason {
     /// Units under review, and pools with such a site.
     pub under_review: Score,
     /// Units disputed.
@@ -129,7 +129,7 @@ pub struct OpenSizes {
     /// Units that have not reported.
     pub missing: Score,
     /// Games of chance that are not recorded.
-    pub chance: Score,
+    pub unrecorded_chance: Score,
 }
 
 /// A group behind the leader.
@@ -139,7 +139,7 @@ pub struct Rival {
     /// How far it is behind.
     pub margin: Score,
     /// How much of that the open questions can take, at most.
-    pub open_sizes: OpenSizes,
+    pub swing_by_reason: SwingByReason,
     /// Whether they can overturn it.
     pub decision: Decision,
 }
@@ -159,7 +159,7 @@ pub struct OpenQuestion {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outlook {
     pub area: OutlookArea,
-    /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied`] is empty.
+    /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied_leaders`] is empty.
     pub leader: GroupId,
     /// All other groups, the smallest margin first.
     pub rivals: Vec<Rival>,
@@ -172,7 +172,7 @@ pub struct Outlook {
     pub unbounded_count: u64,
     /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in
     /// a district. Otherwise the questions are sized against the last seat or the threshold.
-    pub whole_decision: Option<Decision>,
+    pub decision_with_seats: Option<Decision>,
     /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
     /// cannot change.
     pub can_change: bool,
@@ -181,11 +181,11 @@ pub struct Outlook {
 impl Outlook {
     /// The decision that people read.
     pub fn outcome_decision(&self) -> Decision {
-        self.whole_decision.unwrap_or(self.lead_decision)
+        self.decision_with_seats.unwrap_or(self.lead_decision)
     }
 
     /// The groups that share the largest total; empty if one group leads.
-    pub fn tied(&self) -> Vec<&GroupId> {
+    pub fn tied_leaders(&self) -> Vec<&GroupId> {
         let tied_rivals = self.rivals.iter().filter(|it| it.margin == Score::zero());
         let mut tied_groups: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
         if !tied_groups.is_empty() {
@@ -230,10 +230,12 @@ fn reported_totals(
     Totals::of(Basis::Reported, rules, roster, sheets)
 }
 
-impl OpenSizes {
+impl SwingByReason {
     pub fn total(&self) -> Score {
         let contested_units = self.under_review.plus(&self.disputed);
-        contested_units.plus(&self.missing).plus(&self.chance)
+        contested_units
+            .plus(&self.missing)
+            .plus(&self.unrecorded_chance)
     }
 
     fn add(&mut self, kind: OpenReason, size: &Score) {
@@ -243,7 +245,7 @@ impl OpenSizes {
                 &mut self.disputed
             }
             OpenReason::Missing | OpenReason::Unpublished => &mut self.missing,
-            OpenReason::UnrecordedChance => &mut self.chance,
+            OpenReason::UnrecordedChance => &mut self.unrecorded_chance,
         };
         *sum = sum.plus(size);
     }
@@ -337,7 +339,7 @@ impl<'a> OutlookInput<'a> {
             let rival = Rival {
                 group,
                 margin,
-                open_sizes: open,
+                swing_by_reason: open,
                 decision,
             };
             (line.group_index, rival)
@@ -345,7 +347,7 @@ impl<'a> OutlookInput<'a> {
         let rivals: Vec<(usize, Rival)> = rivals.collect();
         let nearest = rivals.iter().min_by(|(index, one), (next, other)| {
             let adjusted_margin =
-                |one: &Rival, other: &Rival| one.margin.plus(&other.open_sizes.total());
+                |one: &Rival, other: &Rival| one.margin.plus(&other.swing_by_reason.total());
             let by_distance = adjusted_margin(one, other).cmp(&adjusted_margin(other, one));
             by_distance.then(index.cmp(next))
         });
@@ -358,7 +360,7 @@ impl<'a> OutlookInput<'a> {
             questions: questions.unwrap_or_default(),
             unbounded_count,
             area,
-            whole_decision: None,
+            decision_with_seats: None,
             can_change: false,
         })
     }
@@ -371,7 +373,7 @@ impl<'a> OutlookInput<'a> {
     }
 
     /// How much the open questions of a contest can take from the margin between two groups.
-    fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
+    fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> SwingByReason {
         let mut precincts: BTreeMap<OpenReason, ScaledScore> = BTreeMap::new();
         for (_, ratio, units) in self.counties_of(area) {
             let Some(ratio) = ratio else {
@@ -387,7 +389,7 @@ impl<'a> OutlookInput<'a> {
                 *sum = sum.plus(&ratio.times(Delegates::of_sum(delegates)));
             }
         }
-        let mut sizes = OpenSizes::default();
+        let mut sizes = SwingByReason::default();
         for (kind, sum) in precincts {
             sizes.add(kind, &self.scale.sde(&sum));
         }

@@ -22,19 +22,19 @@ pub fn name_with_withdrawal(name: &str, has_withdrawn: bool) -> String {
 }
 
 /// A number with a regular noun: `1 precinct`, `2 precincts`.
-pub fn counted(number: impl Display, noun: &str) -> String {
-    counted_as(number, noun, &format!("{noun}s"))
+pub fn count_with_noun(number: impl Display, noun: &str) -> String {
+    count_with_plural(number, noun, &format!("{noun}s"))
 }
 
 /// A number with the singular or the plural: `1 person`, `16 people`.
-pub fn counted_as(number: impl Display, one: &str, plural: &str) -> String {
+pub fn count_with_plural(number: impl Display, one: &str, plural: &str) -> String {
     let number = number.to_string();
     let noun = if number == "1" { one } else { plural };
     format!("{number} {noun}")
 }
 
 /// Words for a sentence: `a, b and c` if `conjunction` is `and`.
-pub fn listed(items: &[String], conjunction: &str) -> String {
+pub fn list_in_words(items: &[String], conjunction: &str) -> String {
     match items.split_last() {
         Some((last, others)) if !others.is_empty() => {
             format!("{} {conjunction} {last}", others.join(", "))

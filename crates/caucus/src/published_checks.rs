@@ -42,7 +42,7 @@ pub enum SiteExplanation {
     /// The worth follows from the people counted.
     AsCounted { delegates: Reported },
     /// The worth follows from an earlier attendance of its pool, not from the current one.
-    Stale {
+    EarlierPoolAttendance {
         delegates: Reported,
         /// The earlier attendance of the pool.
         pool_attendees: People,
@@ -59,7 +59,7 @@ pub enum SiteExplanation {
         counted: People,
     },
     /// The worth follows from no attendance.
-    NotMultiple,
+    NoAttendanceFits,
 }
 
 /// A finding if a unit is published as reported but all its figures are 0. In a release this can mean that no voter came
@@ -123,7 +123,7 @@ pub fn explain_site(
     }
     for pool_size in earlier {
         if let Some(delegates) = explain(counted_people, *pool_size) {
-            return SiteExplanation::Stale {
+            return SiteExplanation::EarlierPoolAttendance {
                 delegates,
                 pool_attendees: *pool_size,
                 current_attendees: pool_attendees,
@@ -148,7 +148,7 @@ pub fn explain_site(
         }
         fallback.get_or_insert(site);
     }
-    fallback.unwrap_or(SiteExplanation::NotMultiple)
+    fallback.unwrap_or(SiteExplanation::NoAttendanceFits)
 }
 
 /// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `pool_size` (R9). `None`
@@ -183,9 +183,9 @@ impl SiteExplanation {
     pub const fn delegates(&self) -> Option<&Reported> {
         match self {
             Self::AsCounted { delegates }
-            | Self::Stale { delegates, .. }
+            | Self::EarlierPoolAttendance { delegates, .. }
             | Self::OtherAttendance { delegates, .. } => Some(delegates),
-            Self::NotMultiple => None,
+            Self::NoAttendanceFits => None,
         }
     }
 
@@ -194,7 +194,7 @@ impl SiteExplanation {
         let column = || alloc::vec![Cell::total(ColumnId::SDE)];
         match self {
             Self::AsCounted { .. } => None,
-            Self::Stale {
+            Self::EarlierPoolAttendance {
                 pool_attendees,
                 current_attendees: now,
                 ..
@@ -213,7 +213,7 @@ impl SiteExplanation {
                 ],
                 alloc::format!("worth as of {attendees} people, first {counted}"),
             )),
-            Self::NotMultiple => Some(Finding::new(
+            Self::NoAttendanceFits => Some(Finding::new(
                 FindingCode::SdeNotMultiple,
                 column(),
                 String::from("no head count and no delegates are worth what was published"),

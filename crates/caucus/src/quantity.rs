@@ -8,13 +8,13 @@
 
 /// The largest count that may be written on a sheet or in a file: 2^53 - 1, the largest integer
 /// that every reader of JSON keeps exactly.
-pub const MAX_WRITTEN: u64 = 9_007_199_254_740_991;
+pub const MAX_WRITTEN_COUNT: u64 = 9_007_199_254_740_991;
 
 /// The most delegates that one unit may elect. In 2020 the largest unit elected 36. The limit keeps the work for one
 /// award small.
 pub const MAX_DELEGATES: u64 = 10_000;
 
-/// Reads a written count: decimal, no sign, no leading zero, at most [`MAX_WRITTEN`].
+/// Reads a written count: decimal, no sign, no leading zero, at most [`MAX_WRITTEN_COUNT`].
 pub fn parse_number(text: &str) -> Option<u64> {
     if let [] | [b'0', _, ..] = text.as_bytes() {
         return None;
@@ -24,7 +24,7 @@ pub fn parse_number(text: &str) -> Option<u64> {
         let digit = char::from(byte).to_digit(10)?;
         value = value.checked_mul(10)?.checked_add(digit.into())?;
     }
-    (value <= MAX_WRITTEN).then_some(value)
+    (value <= MAX_WRITTEN_COUNT).then_some(value)
 }
 
 macro_rules! counts {
@@ -37,12 +37,12 @@ macro_rules! counts {
         impl $name {
             pub const ZERO: Self = Self(0);
 
-            /// A count as it may be written: at most [`MAX_WRITTEN`].
+            /// A count as it may be written: at most [`MAX_WRITTEN_COUNT`].
             pub const fn new(value: u64) -> Option<Self> {
-                if value <= MAX_WRITTEN { Some(Self(value)) } else { None }
+                if value <= MAX_WRITTEN_COUNT { Some(Self(value)) } else { None }
             }
 
-            /// A sum of counts. It may exceed [`MAX_WRITTEN`].
+            /// A sum of counts. It may exceed [`MAX_WRITTEN_COUNT`].
             pub const fn of_sum(sum: u64) -> Self {
                 Self(sum)
             }
@@ -55,7 +55,7 @@ macro_rules! counts {
                 self.0
             }
 
-            /// The sum, unless it is beyond 64 bits. A sum may exceed [`MAX_WRITTEN`].
+            /// The sum, unless it is beyond 64 bits. A sum may exceed [`MAX_WRITTEN_COUNT`].
             pub fn checked_add(self, other: Self) -> Option<Self> {
                 self.0.checked_add(other.0).map(Self)
             }
@@ -89,7 +89,7 @@ mod tests {
     fn a_number_has_one_spelling() {
         assert_eq!(parse_number("0"), Some(0));
         assert_eq!(parse_number("1765"), Some(1765));
-        assert_eq!(parse_number("9007199254740991"), Some(MAX_WRITTEN));
+        assert_eq!(parse_number("9007199254740991"), Some(MAX_WRITTEN_COUNT));
         for bad in [
             "",
             "00",
@@ -114,6 +114,6 @@ mod tests {
         assert_eq!(People::ZERO.checked_sub(one), None);
         assert_eq!(People(u64::MAX).checked_add(one), None);
         assert_eq!(one.checked_add(one), People::new(2));
-        assert_eq!(Delegates::new(MAX_WRITTEN + 1), None);
+        assert_eq!(Delegates::new(MAX_WRITTEN_COUNT + 1), None);
     }
 }

@@ -97,7 +97,7 @@ pub struct Winners {
     /// Whether the write-ins are enough for a seat, or for a tie. They are not counted by name.
     pub write_ins_could_win: bool,
     /// Whether a question reaches its threshold. `None` without a threshold or without a vote.
-    pub passed: Option<bool>,
+    pub question_passed: Option<bool>,
     /// Whether sheets that cannot be right decide. Everything else is then empty.
     pub is_in_doubt: bool,
     /// The national delegates. `None` without any, and if sheets that cannot be right decide them.
@@ -117,7 +117,7 @@ pub(crate) enum Measure {
 impl Ranking {
     /// Ranks an area's rows by their results, in which the test line is worth nothing.
     pub fn of(part: &ContestRules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Self {
-        let mut ranking = Self::of_area(part, rows, withdrawn);
+        let mut ranking = Self::of_county_or_district(part, rows, withdrawn);
         let method = part.method().for_ranking();
         if method != Method::default() {
             let threshold = method.threshold();
@@ -150,7 +150,7 @@ impl Ranking {
                 without_doubtful.remove(roster.district_of(part, unit), votes);
             }
             // Releases before rule level 4 gave a caucus's delegates by all sheets.
-            if (part.award().is_none() || part.level() > 0)
+            if (part.award().is_none() || part.rule_level() > 0)
                 && without_doubtful != apportionment
                 && without_doubtful.delegates().seats_by_allocation()
                     != apportionment.delegates().seats_by_allocation()
@@ -169,11 +169,15 @@ impl Ranking {
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
-    pub fn of_area(part: &ContestRules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Self {
+    pub fn of_county_or_district(
+        part: &ContestRules,
+        rows: &[ResultRow],
+        withdrawn: &[GroupId],
+    ) -> Self {
         Self::rank_by(part, rows, withdrawn, |row| row.sde.clone())
     }
 
-    /// As [`Self::of_area`], by another number of the rows, such as the people of the first alignment.
+    /// As [`Self::of_county_or_district`], by another number of the rows, such as the people of the first alignment.
     pub fn by_number(
         part: &ContestRules,
         rows: &[ResultRow],
@@ -351,7 +355,7 @@ impl Ranking {
             .map(|it| (it.group.clone(), it.name.clone()))
             .collect();
         if let Some(answer) = self.yes_line() {
-            winners.passed =
+            winners.question_passed =
                 (answer.seat != Seat::Outranked).then_some(answer.seat == Seat::Winning);
             return winners;
         }

@@ -8,7 +8,7 @@ use alloc::collections::BTreeMap;
 
 use crate::alignment::{Alignments, RecomputedAward, Reported};
 use crate::award_steps::StepLog;
-use crate::delegates::{Award, TieToBreak, delegates_to_elect, settled_award};
+use crate::delegates::{Award, TieToBreak, award_after_ties, delegates_to_elect};
 use crate::id::GroupId;
 use crate::quantity::Delegates;
 use crate::roster::Unit;
@@ -37,7 +37,7 @@ pub fn recompute_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -
         by_group: RecomputedAward::default(),
         undecided,
     };
-    match settled_award(rules, unit, counts, &mut StepLog::discarding()) {
+    match award_after_ties(rules, unit, counts, &mut StepLog::discarding()) {
         Award::Settled { by_group: awards } => fully_decided(awards),
         Award::TieToBreak(tie) if tie.permits(&counts.reported_delegates) => {
             as_reported(&counts.reported_delegates)
@@ -71,7 +71,7 @@ fn as_reported(reported: &Reported) -> AwardByRules {
 fn certain_part(tie: TieToBreak) -> AwardByRules {
     let groups = tie.groups;
     let prizes = tie.prizes;
-    let mut awards = tie.so_far;
+    let mut awards = tie.awarded_so_far;
     let undecided_count = match tie.kind {
         TieKind::Award => prizes,
         TieKind::Reduce | TieKind::Merge => {

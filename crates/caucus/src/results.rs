@@ -121,7 +121,7 @@ impl Results {
         for (part, results) in parts {
             let add = |all: &mut Vec<ResultRow>, rows: Vec<ResultRow>| {
                 all.extend(rows.into_iter().filter_map(|row| {
-                    let group = Some(part.whole_group(row.group.as_ref()?));
+                    let group = Some(part.group_in_report(row.group.as_ref()?));
                     Some(ResultRow { group, ..row })
                 }));
             };

@@ -239,12 +239,13 @@ impl Roster {
 
     /// The precincts that have the contest `part` of these rules, and their counties.
     #[must_use]
-    pub fn part(&self, rules: &ElectionRules, part: &SheetRules) -> Self {
-        let Some(contest) = part.contest() else {
+    pub fn of_contest(&self, rules: &ElectionRules, part: &SheetRules) -> Self {
+        let Some(contest) = part.contest_heading() else {
             return self.clone();
         };
         let units = self.units.iter();
-        let units = units.filter(|(_, unit)| rules.of_unit(unit).part(contest.id).is_some());
+        let units =
+            units.filter(|(_, unit)| rules.of_unit(unit).contest_rules(contest.id).is_some());
         let units: BTreeMap<_, _> = units.map(|(id, unit)| (id.clone(), unit.clone())).collect();
         let used_counties: BTreeSet<&CountyId> = units.values().filter_map(Unit::section).collect();
         let mut sections = self.sections.clone();
@@ -287,7 +288,9 @@ impl Roster {
 
     /// Whether a county [is there for tests](County::is_for_tests).
     pub fn is_test_county(&self, county: &County) -> bool {
-        let canary = (county.worth_ratio().0 == 0).then(|| UnitId::parse("canary").ok());
+        let canary = county
+            .is_worth_nothing()
+            .then(|| UnitId::parse("canary").ok());
         county.is_for_tests(canary.flatten().and_then(|id| self.unit(&id)))
     }
 
@@ -319,7 +322,7 @@ impl Roster {
         }
         self.units().try_for_each(|unit| unit.check(rules))?;
         rules
-            .parts()
+            .contests_in_order()
             .try_for_each(|part| self.check_delegate_districts(rules, part))
     }
 
@@ -399,6 +402,11 @@ impl County {
         }
     }
 
+    pub const fn is_worth_nothing(&self) -> bool {
+        let (numerator, _) = self.worth_ratio();
+        numerator == 0
+    }
+
     /// The worth of this many delegates or votes (R10).
     pub(crate) fn worth_of(&self, result: Delegates) -> Score {
         let (numer, denom) = self.worth_ratio();
@@ -453,7 +461,7 @@ impl Unit {
     }
 
     /// The delegates or the voters of a precinct, if the roster has them.
-    pub const fn size(&self) -> Option<u64> {
+    pub const fn delegates_or_voters(&self) -> Option<u64> {
         match &self.kind {
             UnitKind::Precinct { size, .. } => *size,
             UnitKind::Satellite { .. } => None,
@@ -485,9 +493,11 @@ impl Unit {
         }
         match self.sheet_id() {
             // A part does not know the sheets.
-            Some(sheet) if rules.contest().is_none() && rules.sheet(sheet).is_none() => Err(
-                alloc::format!("the rules have no sheet `{sheet}` for precinct `{id}`"),
-            ),
+            Some(sheet) if rules.contest_heading().is_none() && rules.sheet(sheet).is_none() => {
+                Err(alloc::format!(
+                    "the rules have no sheet `{sheet}` for precinct `{id}`"
+                ))
+            }
             None if rules.sheets().next().is_some() => Err(alloc::format!(
                 "precinct `{id}` names no sheet, and the rules have `sheet` lines"
             )),

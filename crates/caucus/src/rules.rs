@@ -96,7 +96,7 @@ mod tests {
         );
         let without_national = IOWA_2020.split("national").next().unwrap();
         let rules = ElectionRules::parse(without_national).unwrap();
-        assert!(rules.national().is_none());
+        assert!(rules.national_rules().is_none());
         assert_eq!(rules.to_string(), without_national);
     }
 
@@ -206,7 +206,7 @@ mod tests {
         let rules_with_line = ElectionRules::parse(&text).unwrap();
         assert_eq!(
             rules_with_line.planned_release(),
-            rules_without_line.first_results()
+            rules_without_line.first_results_time()
         );
         assert_eq!(rules_with_line.to_string(), text);
         assert_eq!(rules_without_line.with_embargo(), rules_with_line);

@@ -113,11 +113,11 @@ impl ScaledScore {
 
     /// The numerator, big-endian without leading zeros. Zero has no bytes.
     pub fn to_bytes(&self) -> Vec<u8> {
-        self.with_bytes(<[u8]>::to_vec)
+        self.lend_bytes(<[u8]>::to_vec)
     }
 
     /// Lends [`ScaledScore::to_bytes`] to `take`. Up to 128 bits that needs no allocation.
-    pub fn with_bytes<T>(&self, take: impl FnOnce(&[u8]) -> T) -> T {
+    pub fn lend_bytes<T>(&self, take: impl FnOnce(&[u8]) -> T) -> T {
         let take_from = |bytes: &[u8], zero_bits: u32| {
             let zeros = usize::try_from(zero_bits.div_euclid(u8::BITS)).unwrap_or_default();
             take(bytes.get(zeros..).unwrap_or_default())

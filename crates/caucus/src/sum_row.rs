@@ -20,7 +20,7 @@ pub struct SumRow(pub [u64; ROW_WIDTH]);
 
 impl SumRow {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
-    pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
+    pub(crate) fn add_or_remove(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
         for (sum, number) in self.0.iter_mut().zip(cells.0) {
             *sum = sign.apply(*sum, number)?;
         }
@@ -47,7 +47,7 @@ impl SheetRules {
         let offset = self.rows_per_group().saturating_mul(self.groups().len());
         let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0);
-        numbers.take(self.form().room().len()).collect()
+        numbers.take(self.form().room_columns().len()).collect()
     }
 
     pub(crate) fn result_of(&self, numbers: &[u64]) -> Delegates {

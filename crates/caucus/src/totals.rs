@@ -31,7 +31,7 @@ pub struct CountyTotal {
 /// The sums of one pool's satellites. A pool without a counted site has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolTotal {
-    pub units: u64,
+    pub unit_count: u64,
     /// Attendance of all sites counted. Before the worth is computed, it must be set to that of the whole pool.
     pub attendees: People,
     /// Sums by group, in the order of the rules, see [`SumRow`].
@@ -43,7 +43,7 @@ pub struct PoolTotal {
 /// The sites of a pool that elect the same number of delegates. There is no entry without a site.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolWeight {
-    pub units: u64,
+    pub unit_count: u64,
     /// By group, in the order of the rules: the sum over the sites of attendance times delegates.
     pub group_weights: Vec<u128>,
 }
@@ -72,12 +72,12 @@ pub struct Totals {
 
 impl CountyTotal {
     /// Adds or subtracts a precinct's sheet. After an error the total must not be used.
-    pub fn change(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
+    pub fn add_or_remove(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
         self.unit_count = sign.apply(self.unit_count, 1)?;
         let rows = sheet.rows().len();
         self.group_sums.resize(rows, SumRow::default());
         for (total, (cells, _)) in self.group_sums.iter_mut().zip(sheet.rows()) {
-            total.change(cells, sign)?;
+            total.add_or_remove(cells, sign)?;
         }
         Ok(())
     }
@@ -86,7 +86,7 @@ impl CountyTotal {
 impl PrecinctsTotal {
     /// Adds or subtracts a precinct's sheet. A delegate of its county is worth `ratio`. After an error the total must
     /// not be used.
-    pub fn change(
+    pub fn add_or_remove(
         &mut self,
         sheet: &BasisSheet,
         ratio: &ScaledWorth,
@@ -96,7 +96,7 @@ impl PrecinctsTotal {
         let rows = sheet.rows().len();
         self.group_sums.resize_with(rows, Default::default);
         for ((total, worth), (cells, result)) in self.group_sums.iter_mut().zip(sheet.rows()) {
-            total.change(cells, sign)?;
+            total.add_or_remove(cells, sign)?;
             if result > Delegates::ZERO {
                 sign.apply_scaled(worth, &ratio.times(result))?;
             }
@@ -123,7 +123,7 @@ impl PrecinctsTotal {
         let results = results_of(rules, &county.group_sums);
         let county_rows = county.group_sums.iter().zip(results);
         for ((total, worth), (county_row, result)) in self.group_sums.iter_mut().zip(county_rows) {
-            total.change(county_row, Sign::Add)?;
+            total.add_or_remove(county_row, Sign::Add)?;
             Sign::Add.apply_scaled(worth, &ratio.times(result))?;
         }
         Ok(())
@@ -145,28 +145,28 @@ fn results_of(rules: &SheetRules, rows: &[SumRow]) -> Vec<Delegates> {
 
 impl PoolTotal {
     /// Adds or subtracts a site's sheet. After an error the total must not be used.
-    pub fn change(
+    pub fn add_or_remove(
         &mut self,
         sheet: &BasisSheet,
         rules: &SheetRules,
         sign: Sign,
     ) -> Result<(), TotalsError> {
         let groups = sheet.rows().len();
-        self.units = sign.apply(self.units, 1)?;
+        self.unit_count = sign.apply(self.unit_count, 1)?;
         self.attendees = sign.apply_people(self.attendees, sheet.attendees())?;
         self.group_sums.resize(groups, SumRow::default());
         let to_elect = rules.satellite_delegates(sheet.attendees());
         let weight = self.weights.entry(to_elect).or_default();
-        weight.units = sign.apply(weight.units, 1)?;
+        weight.unit_count = sign.apply(weight.unit_count, 1)?;
         weight.group_weights.resize(groups, 0);
         let totals = self.group_sums.iter_mut().zip(&mut weight.group_weights);
         for ((total, weight), (cells, delegates)) in totals.zip(sheet.rows()) {
-            total.change(cells, sign)?;
+            total.add_or_remove(cells, sign)?;
             let attendees = u128::from(sheet.attendees().get());
             let product = attendees.checked_mul(u128::from(delegates.get()));
             *weight = sign.apply_u128(*weight, product.ok_or(TotalsError::TooLarge)?)?;
         }
-        if weight.units == 0 {
+        if weight.unit_count == 0 {
             self.weights.remove(&to_elect);
         }
         Ok(())
@@ -192,7 +192,7 @@ impl Totals {
                 UnitKind::Precinct { county, .. } => {
                     if let Some(sheet) = counted_sheet {
                         let total: &mut CountyTotal = counties.entry(county.clone()).or_default();
-                        total.change(&sheet, Sign::Add)?;
+                        total.add_or_remove(&sheet, Sign::Add)?;
                     }
                 }
                 UnitKind::Satellite { pool } => {
@@ -200,7 +200,7 @@ impl Totals {
                     *sum = Sign::Add.apply_people(*sum, rules.attendees(worksheet))?;
                     if let Some(sheet) = counted_sheet {
                         let total: &mut PoolTotal = pools.entry(pool.clone()).or_default();
-                        total.change(&sheet, rules, Sign::Add)?;
+                        total.add_or_remove(&sheet, rules, Sign::Add)?;
                     }
                 }
             }
@@ -236,7 +236,7 @@ impl Totals {
     }
 
     /// Adds a unit's sheet to all its sums, or subtracts it. After an error the totals must not be used.
-    pub fn change(
+    pub fn add_or_remove(
         &mut self,
         unit: &Unit,
         sheet: &BasisSheet,
@@ -246,30 +246,30 @@ impl Totals {
         match &unit.kind {
             UnitKind::Satellite { pool } => {
                 let total = self.pools.entry(pool.clone()).or_default();
-                total.change(sheet, rules, sign)?;
+                total.add_or_remove(sheet, rules, sign)?;
             }
             UnitKind::Precinct { county, .. } => {
                 let county = roster.section(county).ok_or(TotalsError::UnknownCounty)?;
                 let ratio = scale.worth_in(county).ok_or(TotalsError::UnknownCounty)?;
                 let total = self.counties.entry(county.id.clone()).or_default();
-                total.change(sheet, sign)?;
+                total.add_or_remove(sheet, sign)?;
                 if let Some(district) = &county.district {
                     let total = self.districts.entry(district.clone()).or_default();
-                    total.change(sheet, &ratio, sign)?;
+                    total.add_or_remove(sheet, &ratio, sign)?;
                 }
-                self.precincts.change(sheet, &ratio, sign)?;
+                self.precincts.add_or_remove(sheet, &ratio, sign)?;
             }
         }
         if sign == Sign::Remove {
             self.counties.retain(|_, total| total.unit_count > 0);
             self.districts.retain(|_, total| total.unit_count > 0);
-            self.pools.retain(|_, total| total.units > 0);
+            self.pools.retain(|_, total| total.unit_count > 0);
         }
         Ok(())
     }
 
-    pub fn units(&self) -> u64 {
-        let pools = self.pools.values().map(|pool| pool.units);
+    pub fn unit_count(&self) -> u64 {
+        let pools = self.pools.values().map(|pool| pool.unit_count);
         pools.fold(self.precincts.unit_count, u64::saturating_add)
     }
 }

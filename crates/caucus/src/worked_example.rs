@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 
 use crate::alignment::Alignments;
 use crate::award_steps::{StepLog, join_groups, people_text};
-use crate::delegates::{Award, delegates_to_elect, settled_award};
-use crate::phrases::counted;
+use crate::delegates::{Award, award_after_ties, delegates_to_elect};
+use crate::phrases::count_with_noun;
 use crate::roster::{Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::worksheet::Worksheet;
@@ -25,11 +25,11 @@ pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> 
         UnitKind::Satellite { .. } => "a satellite of that size",
     };
     let people = people_text(attendees);
-    let delegates = counted(to_elect.get(), "delegate");
+    let delegates = count_with_noun(to_elect.get(), "delegate");
     let opening = alloc::format!("{people} signed in, and {subject} elects {delegates}");
     let mut lines = alloc::vec![opening];
     let mut log = StepLog::recording();
-    let award = settled_award(rules, unit, counts, &mut log);
+    let award = award_after_ties(rules, unit, counts, &mut log);
     lines.extend(log.into_steps());
     match award {
         Award::Settled { by_group: seats } => {

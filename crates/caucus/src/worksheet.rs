@@ -12,7 +12,7 @@ use core::cmp::Ordering;
 use crate::column::{Cell, Column, ColumnId};
 use crate::form::Sum;
 use crate::id::GroupId;
-use crate::quantity::MAX_WRITTEN;
+use crate::quantity::MAX_WRITTEN_COUNT;
 use crate::roster::Unit;
 use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
 use crate::tie::{Chance, MAX_TIES, Tie, TieKind};
@@ -50,7 +50,7 @@ pub struct RawTie {
     pub groups: Vec<String>,
     /// Who won the delegate, lost it, or must realign.
     pub settled_for: String,
-    pub by: Chance,
+    pub chance: Chance,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -100,15 +100,15 @@ impl<N> Worksheet<N> {
     }
 
     /// The sheet of one contest, with the cells that `part` has. `None` if this sheet has no group of that contest.
-    pub fn part(&self, part: &SheetRules) -> Option<Self>
+    pub fn of_contest(&self, part: &SheetRules) -> Option<Self>
     where
         N: Clone,
     {
-        if part.contest().is_none() {
+        if part.contest_heading().is_none() {
             return Some(self.clone());
         }
         let cells = part.cells().filter_map(|cell| {
-            let number = self.get(&part.whole_cell(&cell))?;
+            let number = self.get(&part.cell_in_report(&cell))?;
             Some((cell, number.clone()))
         });
         let sheet = Self::new(cells, Vec::new());
@@ -131,7 +131,7 @@ impl<N> Worksheet<N> {
 
     /// The same sheet with an empty row for each missing group.
     #[must_use]
-    pub fn completed(self, rules: &SheetRules) -> Self
+    pub fn with_missing_groups(self, rules: &SheetRules) -> Self
     where
         N: Default,
     {
@@ -157,7 +157,7 @@ impl<N> Worksheet<N> {
             cells.map(|(cell, _)| cell.group.as_ref())
         };
         // The groups of the rules ascend, as those of a column do.
-        form.room()
+        form.room_columns()
             .iter()
             .all(|column| groups_in(column).eq([None]))
             && form
@@ -231,13 +231,13 @@ impl RawWorksheet {
             problems.push(problem("unit", what));
         }
         let mut cells = Vec::new();
-        for column in rules.form().room() {
+        for column in rules.form().room_columns() {
             let entered_number = self.room.get(column.id.as_str());
             let cell = Cell::total(column.id);
             let number = read_number(&cell, entered_number, &mut problems);
             cells.push((cell, number));
         }
-        check_unknown(&self.room, rules.form().room(), "", &mut problems);
+        check_unknown(&self.room, rules.form().room_columns(), "", &mut problems);
         for row in self.groups.keys() {
             let id = GroupId::parse(row).ok();
             let has_row =
@@ -254,7 +254,9 @@ impl RawWorksheet {
             .groups()
             .iter()
             .map(|it| (&it.id, form.group_columns()));
-        let contests = rules.parts().filter_map(ContestRules::contest_row);
+        let contests = rules
+            .contests_in_order()
+            .filter_map(ContestRules::contest_row);
         let contests = contests.filter(|_| rules.has_contests());
         for (id, columns) in groups.chain(contests.map(|(row, _)| (row, rules.columns_in_row(row))))
         {
@@ -299,7 +301,7 @@ impl RawTie {
         let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
         let settled_for = to_id(&self.settled_for)?;
         let games_of_chance = rules.award().map_or(&[][..], AwardRules::games_of_chance);
-        if !games_of_chance.contains(&self.by) {
+        if !games_of_chance.contains(&self.chance) {
             let names: Vec<&str> = games_of_chance.iter().map(|it| it.as_str()).collect();
             if names.is_empty() {
                 return Err("a count has no ties to settle".to_string());
@@ -307,11 +309,11 @@ impl RawTie {
             let names = names.join(" or ");
             return Err(alloc::format!(
                 "it is settled by {names}, not by {}",
-                self.by
+                self.chance
             ));
         }
         let groups = groups.into_iter().collect();
-        Tie::new(self.kind, groups, settled_for, self.by).map_err(|error| error.to_string())
+        Tie::new(self.kind, groups, settled_for, self.chance).map_err(|error| error.to_string())
     }
 }
 
@@ -338,7 +340,7 @@ fn read_number(cell: &Cell, entered_number: Option<&i64>, problems: &mut Vec<Pro
         None => "is missing; write 0 where there is nobody".to_string(),
         Some(number) if *number < 0 => alloc::format!("`{number}` is below zero"),
         Some(number) => match u64::try_from(*number) {
-            Ok(count) if count <= MAX_WRITTEN => return count,
+            Ok(count) if count <= MAX_WRITTEN_COUNT => return count,
             Ok(_) | Err(_) => alloc::format!("`{number}` is more than can be written"),
         },
     };
@@ -398,7 +400,7 @@ mod tests {
             kind: TieKind::Award,
             groups: alloc::vec!["biden".to_string(), "biden".to_string()],
             settled_for: "biden".to_string(),
-            by: Chance::Coin,
+            chance: Chance::Coin,
         });
         assert_eq!(
             problems(&sheet),

@@ -49,7 +49,7 @@ fn group(id: &str) -> GroupId {
 }
 
 fn part<'r>(rules: &'r SheetRules, id: &str) -> &'r ContestRules {
-    rules.part(ContestId::parse(id).unwrap()).unwrap()
+    rules.contest_rules(ContestId::parse(id).unwrap()).unwrap()
 }
 
 /// Ballots; Ash, Elm, rejected; No, Yes, rejected.
@@ -152,19 +152,22 @@ fn part_is_an_ordinary_count_of_its_own_precincts() {
         "ballots, rejected, no votes, yes votes"
     );
     let whole = sheet([57, 16, 36, 5, 20, 30, 7]);
-    let dues_sheet = whole.part(dues).unwrap();
+    let dues_sheet = whole.of_contest(dues).unwrap();
     assert_eq!(
         dues_sheet,
         Worksheet::new(dues.cells().zip([57, 7, 20, 30]), Vec::new())
     );
-    assert_eq!(whole.part(part(&rules, "house12")), None);
+    assert_eq!(whole.of_contest(part(&rules, "house12")), None);
     for cell in dues.cells() {
-        assert_eq!(dues.part_cell(&dues.whole_cell(&cell)), Some(cell));
+        assert_eq!(
+            dues.cell_in_contest(&dues.cell_in_report(&cell)),
+            Some(cell)
+        );
     }
     let other = Cell::of(ColumnId::parse("rejected").unwrap(), &group("governor"));
-    assert_eq!(dues.part_cell(&other), None);
+    assert_eq!(dues.cell_in_contest(&other), None);
 
-    let roster = Roster::parse(ROSTER).unwrap().part(&rules, dues);
+    let roster = Roster::parse(ROSTER).unwrap().of_contest(&rules, dues);
     assert_eq!(roster.units().collect::<Vec<_>>(), [&alder()]);
     assert_eq!(roster.sections().count(), 1);
 }

@@ -73,7 +73,8 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
         let areas: Vec<(&str, &str)> = lines_after("votes ")
             .map(|it| it.split_once(' ').unwrap())
             .collect();
-        let groups: Vec<&str> = areas[0].1.split(' ').step_by(2).collect();
+        let (_, first_area_votes) = areas[0];
+        let groups: Vec<&str> = first_area_votes.split(' ').step_by(2).collect();
         let lines: Vec<&str> = case
             .lines()
             .filter(|it| it.starts_with("delegates "))
@@ -306,7 +307,7 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
         let ranking = ranking(lines, votes, &[]);
         let words = with_full_stops(ranking.final_sentences());
         assert!(words.starts_with(start), "{words}");
-        assert_eq!(ranking.is_settled(), is_settled, "{words}");
+        assert_eq!(ranking.leaves_nothing_open(), is_settled, "{words}");
     }
 }
 
@@ -433,10 +434,12 @@ fn delegates_can_change(
     results: &Results,
     units: &[UnitInput<'_>],
 ) -> bool {
-    let ranking = Ranking::of(contest.0, &results.statewide, &[]);
+    let (rules, _) = contest;
+    let ranking = Ranking::of(rules, &results.statewide, &[]);
     let answer =
         lead_and_delegates_can_change(contest, (&ranking, results), units, &BTreeMap::new());
-    answer.unwrap().1
+    let (_, can_change_delegates) = answer.unwrap();
+    can_change_delegates
 }
 
 #[test]

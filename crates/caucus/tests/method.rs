@@ -75,9 +75,11 @@ fn findings_compare_the_ballots_behind_the_votes() {
         if let Some(message) = case["says"].as_str() {
             assert_eq!(found[0].detail, format!("Board: {message}"));
         }
-        let board = rules.part(ContestId::parse("board").unwrap()).unwrap();
+        let board = rules
+            .contest_rules(ContestId::parse("board").unwrap())
+            .unwrap();
         assert_eq!(
-            caucus::contest_findings(&unit, board, &sheet.part(board).unwrap()).len(),
+            caucus::contest_findings(&unit, board, &sheet.of_contest(board).unwrap()).len(),
             found.len()
         );
     }
@@ -193,7 +195,7 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
     assert_eq!(seats, [Seat::Winning, Seat::Tied, Seat::Tied]);
     let outlook = poll.outlook(&sheet);
     assert_eq!(outlook.lead_decision, Decision::Decided);
-    assert_eq!(outlook.whole_decision, Some(Decision::NotDecidableYet));
+    assert_eq!(outlook.decision_with_seats, Some(Decision::NotDecidableYet));
 }
 
 #[test]

@@ -98,7 +98,7 @@ fn ballots(rules: &ContestRules) -> Vec<Numbers> {
         let second_marks = first + usize::from(!rules.groups()[first].id.is_write_ins())..lines;
         all.extend(
             second_marks
-                .filter(|_| rules.method().marks() > 1)
+                .filter(|_| rules.method().marks_per_ballot() > 1)
                 .map(|second| ballot(&[first, second])),
         );
     }

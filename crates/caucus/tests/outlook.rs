@@ -123,7 +123,7 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
                             Award::Settled {
                                 by_group: seats, ..
                             } => Some(seats),
-                            Award::TieToBreak(tie) => Some(tie.so_far),
+                            Award::TieToBreak(tie) => Some(tie.awarded_so_far),
                             Award::OneDelegate { .. }
                             | Award::NobodyViable { .. }
                             | Award::NoAttendees => None,
@@ -209,7 +209,7 @@ fn random_answers(
             let awarded: Vec<u64> = ids
                 .iter()
                 .map(|group| {
-                    let so_far = tie.so_far.get(group).map_or(0, |count| count.get());
+                    let so_far = tie.awarded_so_far.get(group).map_or(0, |count| count.get());
                     match (drawn(group), tie.kind) {
                         (false, _) => so_far,
                         (true, TieKind::Award) => so_far + 1,
@@ -245,7 +245,7 @@ proptest! {
                 let leader = sde_of(&after, &one.area, &one.leader);
                 for rival in &one.rivals {
                     let group = sde_of(&after, &one.area, &rival.group);
-                    let least = leader.plus(&rival.open_sizes.total());
+                    let least = leader.plus(&rival.swing_by_reason.total());
                     prop_assert!(least >= group.plus(&rival.margin), "{one:#?}\n{answers:#?}");
                     if rival.decision == Decision::Decided {
                         prop_assert!(leader > group);
@@ -265,7 +265,7 @@ proptest! {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
             });
             let sum: Score = counted.map(|question| question.max_swing.clone()).sum();
-            prop_assert!(one.rivals.iter().any(|rival| rival.open_sizes.total() == sum));
+            prop_assert!(one.rivals.iter().any(|rival| rival.swing_by_reason.total() == sum));
             prop_assert!(one.questions.is_sorted_by(|a, b| a.max_swing >= b.max_swing));
         }
     }

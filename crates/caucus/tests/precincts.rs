@@ -57,7 +57,7 @@ fn with_actual_results(text: &str, rules: &ElectionRules) -> String {
                 kind: TieKind::parse(kind).expect("a kind"),
                 groups: groups.split(',').map(str::to_owned).collect(),
                 settled_for: (*settled_for).to_owned(),
-                by: Chance::parse(chance).expect("coin or straws"),
+                chance: Chance::parse(chance).expect("coin or straws"),
             }),
             [group, first, last, delegates] => {
                 let numbers = [first, last, delegates].map(|text| number(text));

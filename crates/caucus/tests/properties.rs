@@ -364,7 +364,7 @@ fn add_sheet(
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
-        .change(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Add)
+        .add_or_remove(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Add)
         .unwrap();
 }
 
@@ -378,7 +378,7 @@ fn remove_sheet(
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
-        .change(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Remove)
+        .add_or_remove(unit, &sheet.unwrap(), (rules, roster, &scale), Sign::Remove)
         .unwrap();
 }
 

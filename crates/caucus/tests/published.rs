@@ -92,7 +92,10 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
     assert_eq!((counts, counted.finding()), (vec![3, 1], None));
     // As of 1,100 in the pool: 4*16/(1100*4) = 0.0145.
     let stale = site(&[("biden", 12, 12, "0.0436"), ("sanders", 4, 4, "0.0145")]);
-    assert!(matches!(stale, SiteExplanation::Stale { .. }), "{stale:?}");
+    assert!(
+        matches!(stale, SiteExplanation::EarlierPoolAttendance { .. }),
+        "{stale:?}"
+    );
     assert_eq!(
         stale.finding().unwrap().for_headquarters(),
         "E_stale_pool_share: as of 1100 people in the pool, there are 1187"

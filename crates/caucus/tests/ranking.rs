@@ -105,10 +105,8 @@ fn lines_descend_then_follow_the_paper_and_end_with_those_that_never_lead() {
         ("write-ins", Seat::Ineligible),
     ];
     assert_eq!(lines.collect::<Vec<_>>(), expected);
-    assert_eq!(
-        (ranking.first_place().0.len(), ranking.first_place().1),
-        (2, Score::zero())
-    );
+    let (leaders, margin) = ranking.first_place();
+    assert_eq!((leaders.len(), margin), (2, Score::zero()));
 }
 
 #[test]
@@ -117,7 +115,7 @@ fn rules_with_several_contests_give_none_to_rank() {
         "contest mayor Mayor\ngroup ash Ash\ncontest levy Levy\ngroup no No\ngroup yes Yes\n";
     let rules = ElectionRules::parse(&format!("{COUNT}{contests}")).unwrap();
     assert_eq!(rules.only_contest(), None);
-    let part = |id| rules.part(ContestId::parse(id).unwrap()).unwrap();
+    let part = |id| rules.contest_rules(ContestId::parse(id).unwrap()).unwrap();
     assert_eq!(Ranking::of(part("levy"), &[], &[]).lines().len(), 2);
     assert!(part("levy").is_question() && !part("mayor").is_question());
 }

@@ -155,7 +155,7 @@ pub(crate) fn to_second_award(award: &Award) -> SecondAward {
                 TieKind::Award => (0, prizes),
                 TieKind::Reduce | TieKind::Merge => (1, tied.len() - prizes),
             };
-            let certain_seats = tie.so_far.iter().map(|(group, count)| {
+            let certain_seats = tie.awarded_so_far.iter().map(|(group, count)| {
                 let lost = if tied.contains(group) { lost } else { 0 };
                 (group.clone(), count.get() - lost)
             });

@@ -27,9 +27,9 @@ pub enum Agreement {
         voters: usize,
     },
     /// These two nodes have given different answers for one size of the log, and no answer has a majority.
-    Differs(String, String),
+    NodesDiffer(String, String),
     /// Too few nodes have answered for one size of the log; with the reason.
-    NotChecked(String),
+    TooFewAnswers(String),
 }
 
 /// An answer that sound nodes give alike.
@@ -99,11 +99,14 @@ impl<T> Poll<T> {
             .iter()
             .find(|(_, it)| it.node == new.node)
         {
-            Some((other, _)) => Err(NodeFailure::SameNode(other.clone())),
+            Some((other, _)) => Err(NodeFailure::SameNodeAs(other.clone())),
             None => Ok(new),
         };
         match answer.and_then(first_of_node) {
-            Ok(answer) => Some(&self.answers.push_mut((address, answer)).1.answer),
+            Ok(answer) => {
+                let (_, identified) = self.answers.push_mut((address, answer));
+                Some(&identified.answer)
+            }
             Err(failure) => {
                 self.failures.push((address, failure));
                 None
@@ -114,9 +117,9 @@ impl<T> Poll<T> {
 
 impl Connections {
     /// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
-    pub fn majority_of(&self, election: &Election) -> usize {
+    pub fn majority_size(&self, election: &Election) -> usize {
         let address_majority = (self.addresses().count() / 2).saturating_add(1);
-        address_majority.min(election.latest().manifest().receipt_quorum())
+        address_majority.min(election.latest_version().manifest().receipt_quorum())
     }
 
     /// Asks every address at once. A node that has several of them is counted once.
@@ -145,10 +148,10 @@ impl Connections {
                 self.should_ask_again(&poll.failures, started)
             } else {
                 rounds = rounds.saturating_add(1);
-                matches!(agreement, Agreement::NotChecked(_))
+                matches!(agreement, Agreement::TooFewAnswers(_))
                     && rounds < MAX_ROUNDS
                     && (poll.has_several_sizes()
-                        || poll.failures.iter().any(|(_, it)| it.may_pass()))
+                        || poll.failures.iter().any(|(_, it)| it.is_transient()))
             };
             if !should_ask_again {
                 return poll.into_answer(agreement);
@@ -174,7 +177,8 @@ impl Connections {
             }
         }
         let difference = poll.difference(&contents);
-        let agreement = difference.unwrap_or_else(|| Agreement::NotChecked(poll.why_unchecked()));
+        let agreement =
+            difference.unwrap_or_else(|| Agreement::TooFewAnswers(poll.why_unchecked()));
         (poll, agreement)
     }
 }
@@ -204,7 +208,7 @@ impl<T: Comparable> Poll<T> {
                     && other.version == one.version
                     && *other_content != content
             })?;
-            Some(Agreement::Differs(one.node.clone(), other.node.clone()))
+            Some(Agreement::NodesDiffer(one.node.clone(), other.node.clone()))
         })
     }
 
@@ -343,7 +347,7 @@ mod tests {
 
     #[test]
     fn difference_needs_one_size_of_the_log() {
-        let differs = Agreement::Differs("n1".to_owned(), "n2".to_owned());
+        let differs = Agreement::NodesDiffer("n1".to_owned(), "n2".to_owned());
         assert_eq!(
             judge(3, &[("n1", 7, "Jo"), ("n2", 7, "Ana")]),
             Some(differs)

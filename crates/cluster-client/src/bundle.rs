@@ -53,9 +53,9 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
     if files.is_empty() {
         return Ok(());
     }
-    let changes = Unfinished::folder(folder, Access::Everyone)?;
+    let changes = Unfinished::begin_folder(folder, Access::Everyone)?;
     for (name, bytes) in files {
-        whole::write_inside(&changes.path().join(name), bytes, Access::Everyone)?;
+        whole::write_in_unfinished(&changes.path().join(name), bytes, Access::Everyone)?;
     }
     changes.replace_without_flush()
 }
@@ -147,7 +147,7 @@ pub async fn closing_time(connections: &Connections) -> Option<UnixSeconds> {
     let answer = connections.ask_any(&v1::GetBundleRequest {});
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
-    versions.map(|(_, manifest)| manifest.closes).max()
+    versions.map(|(_, manifest)| manifest.closes_at).max()
 }
 
 const RECEIPT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -168,7 +168,7 @@ pub async fn fetch_newer(
     known_election: &Election,
 ) -> Result<Option<(Bundle, Election)>, FetchError> {
     let is_newer =
-        |election: &Election| election.in_force_count() > known_election.in_force_count();
+        |election: &Election| election.versions_in_force() > known_election.versions_in_force();
     let fingerprint = Fingerprint::of(*known_election.genesis());
     let fetched = fetch_matching(connections, fingerprint, is_newer).await?;
     Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
@@ -184,7 +184,7 @@ async fn fetch_matching(
     let mut best: Option<(Bundle, Election)> = None;
     let mut rejection = None;
     let accept = |wire| match open(wire, fingerprint) {
-        Ok(fetched) if is_enough(&fetched.1) => Ok(fetched),
+        Ok((bundle, election)) if is_enough(&election) => Ok((bundle, election)),
         Ok(fetched) => {
             let versions = |(_, election): &(Bundle, Election)| election.versions().len();
             if best.as_ref().map(versions) < Some(versions(&fetched)) {
@@ -200,7 +200,7 @@ async fn fetch_matching(
         }
     };
     let request = v1::GetBundleRequest {};
-    let fetched = connections.ask_any_that(&request, accept).await;
+    let fetched = connections.ask_until_accepted(&request, accept).await;
     let fetched = fetched.map(|(_, fetched)| fetched);
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
@@ -227,18 +227,18 @@ pub async fn with_manifest_receipts(
 ) -> (Bundle, Election) {
     let fingerprint = Fingerprint::of(*election.genesis());
     let unproven = election.versions().iter();
-    let unproven = unproven.filter(|version| version.leaf().is_none());
+    let unproven = unproven.filter(|version| version.leaf_index().is_none());
     let unproven: Vec<Hash> = unproven.map(|version| *version.hash()).collect();
     for hash in unproven {
         for (index, receipt) in fetch_receipts(connections, hash).await {
             let mut extended_bundle = bundle.clone();
             let mut manifests = extended_bundle.manifests.iter_mut();
             if let Some(bundled) = manifests.find(|it| it.note.text_hash() == hash) {
-                bundled.leaf = Some(index);
+                bundled.leaf_index = Some(index);
                 bundled.receipt = Some(receipt);
             }
             if let Ok(newer) = Election::open(&extended_bundle, fingerprint)
-                && newer.in_force_count() > election.in_force_count()
+                && newer.versions_in_force() > election.versions_in_force()
             {
                 bundle = extended_bundle;
                 election = newer;

@@ -48,7 +48,7 @@ pub fn parse_lines<T>(
 }
 
 /// The SHA-256 of a file in hexadecimal digits.
-pub fn hash(path: &Path) -> CliResult<String> {
+pub fn sha256_hex(path: &Path) -> CliResult<String> {
     Ok(tlog::sha256(&read(path)?).to_hex())
 }
 
@@ -86,15 +86,15 @@ pub fn write_folder<T>(
     access: Access,
     fill: impl FnOnce(&Path) -> CliResult<T>,
 ) -> CliResult<T> {
-    let folder = Unfinished::empty_folder(path, access).map_err(unwritten(path))?;
+    let folder = Unfinished::begin_empty_folder(path, access).map_err(write_error_for(path))?;
     let value = fill(folder.path())?;
-    folder.finish().map_err(unwritten(path))?;
+    folder.finish().map_err(write_error_for(path))?;
     Ok(value)
 }
 
 /// Writes a file into the hidden folder of [`write_folder`].
 pub fn write_inside(path: &Path, bytes: impl AsRef<[u8]>) -> CliResult<()> {
-    whole::write_inside(path, bytes, Access::Everyone).map_err(unwritten(path))
+    whole::write_in_unfinished(path, bytes, Access::Everyone).map_err(write_error_for(path))
 }
 
 /// Adds all these files to a folder, or none. Creates the folder; fails if a file exists.
@@ -103,13 +103,13 @@ pub fn add_files(
     files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>, Access)>,
 ) -> CliResult<()> {
     let add = || {
-        let unfinished_folder = Unfinished::folder(folder, Access::Everyone)?;
+        let unfinished_folder = Unfinished::begin_folder(folder, Access::Everyone)?;
         for (name, bytes, access) in files {
-            whole::write_inside(&unfinished_folder.path().join(name), bytes, access)?;
+            whole::write_in_unfinished(&unfinished_folder.path().join(name), bytes, access)?;
         }
         unfinished_folder.finish()
     };
-    add().map_err(unwritten(folder))
+    add().map_err(write_error_for(folder))
 }
 
 /// Keeps a second command out of a folder until the result is dropped.
@@ -164,17 +164,17 @@ pub fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
 
 /// Writes a new file; fails if it exists.
 pub fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
-    whole::write_new(path, bytes, Access::Everyone).map_err(unwritten(path))
+    whole::write_new(path, bytes, Access::Everyone).map_err(write_error_for(path))
 }
 
 /// Writes a new file that only its owner can read; fails if it exists.
 pub fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
-    whole::write_new(path, bytes, Access::Owner).map_err(unwritten(path))
+    whole::write_new(path, bytes, Access::Owner).map_err(write_error_for(path))
 }
 
 /// Writes a new file with a report's figures. If the election has an embargo, only its owner can read it.
 pub fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> CliResult<()> {
-    if election.latest().rules().has_embargo() {
+    if election.latest_version().rules().has_embargo() {
         return write_private(path, bytes);
     }
     write_new(path, bytes)
@@ -182,23 +182,23 @@ pub fn write_figures(path: &Path, bytes: &[u8], election: &Election) -> CliResul
 
 /// Writes or replaces a file, and creates its folder.
 pub fn replace(path: &Path, bytes: &[u8]) -> CliResult<()> {
-    whole::replace(path, bytes, Access::Everyone).map_err(unwritten(path))
+    whole::replace(path, bytes, Access::Everyone).map_err(write_error_for(path))
 }
 
-/// Writes a new file under a hidden name, until [`finish`] names it together with others.
-pub fn begin(path: &Path, bytes: &[u8], access: Access) -> CliResult<Unfinished> {
-    whole::expect_absent(path).map_err(unwritten(path))?;
-    Unfinished::file(path, bytes, access).map_err(unwritten(path))
+/// Writes a new file under a hidden name, until [`finish_files`] names it together with others.
+pub fn begin_file(path: &Path, bytes: &[u8], access: Access) -> CliResult<Unfinished> {
+    whole::expect_absent(path).map_err(write_error_for(path))?;
+    Unfinished::begin_file(path, bytes, access).map_err(write_error_for(path))
 }
 
 /// Gives all files their names, or none.
-pub fn finish(files: &[Unfinished]) -> CliResult<()> {
+pub fn finish_files(files: &[Unfinished]) -> CliResult<()> {
     Unfinished::finish_all(files)
         .map_err(|error| write_failure("the files were not written", &error))
 }
 
 /// The failure for a file or folder that was not written.
-pub fn unwritten(path: &Path) -> impl Fn(io::Error) -> CliError {
+pub fn write_error_for(path: &Path) -> impl Fn(io::Error) -> CliError {
     move |error| write_failure(format!("cannot write `{}`", path.display()), &error)
 }
 

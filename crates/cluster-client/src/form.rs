@@ -48,7 +48,7 @@ impl ReceiptForm {
     }
 
     /// The code that people read to each other.
-    pub fn code(&self) -> ShortCode {
+    pub fn short_code(&self) -> ShortCode {
         match self {
             Self::Whole(receipt) => receipt.code(),
             Self::Compact(compact) => compact.code(),
@@ -112,8 +112,8 @@ mod tests {
     /// Leaf 1 of 2: the night's first report, after the manifest.
     fn receipt() -> UnverifiedReceipt {
         let fixture = Fixture::small();
-        let entry = fixture.submission(&fixture.night.reports[0]);
-        let manifest = leaf_hash(fixture.manifest.bytes());
+        let entry = fixture.first_report_note(&fixture.night.reports[0]);
+        let manifest = leaf_hash(fixture.manifest_note.bytes());
         let root = node_hash(manifest.as_hash(), leaf_hash(entry.bytes()).as_hash());
         let checkpoint = fixture.checkpoint(TreeSize::new(2), root, &[1, 2]);
         let proof = InclusionProof {

@@ -41,7 +41,7 @@ impl Request for FindLeaf {
             Err(status) => {
                 // Under an embargo the refusal has the number.
                 let notice = EmbargoNotice::from_headers(status.metadata().as_ref());
-                let index = notice.and_then(|it| it.leaf).ok_or(status)?;
+                let index = notice.and_then(|it| it.requested_leaf).ok_or(status)?;
                 return Ok(Response::new(Some(index.get())));
             }
         };

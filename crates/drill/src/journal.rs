@@ -70,7 +70,7 @@ impl Journal {
     }
 
     /// The units that are not played.
-    pub fn left_out(&self) -> BTreeSet<&str> {
+    pub fn left_out_units(&self) -> BTreeSet<&str> {
         match self.0.first().map(|entry| &entry.event) {
             Some(Event::Start { left_out }) => left_out.iter().map(String::as_str).collect(),
             Some(Event::Step(_) | Event::Nodes { .. }) | None => BTreeSet::new(),

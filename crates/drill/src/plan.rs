@@ -92,18 +92,18 @@ pub struct Player {
 }
 
 impl Plan {
-    pub fn length(&self) -> Duration {
+    pub fn duration(&self) -> Duration {
         Duration::from_mins(self.minutes.into())
     }
 
     /// When the last chair has reported. The remaining quarter is for corrections and for headquarters.
     pub fn last_arrival(&self) -> Duration {
-        self.length() * 3 / 4
+        self.duration() * 3 / 4
     }
 
     /// When the leading node is to be switched off, and when on again.
     pub fn planned_outage(&self) -> (Duration, Duration) {
-        (self.length() / 3, self.length() * 2 / 3)
+        (self.duration() / 3, self.duration() * 2 / 3)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::iter::{once, repeat_n};
 
-use caucus::{Cell, ElectionRules, MAX_WRITTEN, Unit, Worksheet};
+use caucus::{Cell, ElectionRules, MAX_WRITTEN_COUNT, Unit, Worksheet};
 
 use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
 use crate::random::Random;
@@ -96,15 +96,16 @@ impl Planner<'_> {
             let kind = if number < Mistake::ALL.len() {
                 Some(number)
             } else {
-                draft.random.weighted(&FREQUENCIES)
+                draft.random.weighted_index(&FREQUENCIES)
             };
             draft.plant(kind.unwrap_or_default());
         }
         let mut channels = repeat_n(Channel::Call, workload.calls)
             .chain(repeat_n(Channel::Photograph, workload.photographs));
         while let Some((_, sheet)) = draft.unassigned.pop() {
+            let (_, paper) = &sheet;
             let channel = channels.next().unwrap_or_else(|| Channel::Page {
-                typed: sheet.1.clone(),
+                typed: paper.clone(),
                 second_entry: draft.random.chance_per_mille(500),
             });
             draft.add(sheet, channel, None);
@@ -199,7 +200,7 @@ impl<'a> DraftPlan<'a> {
             // All swaps harm the leader, so that they do not cancel out.
             Mistake::Swapped => self
                 .races_from(index)
-                .find(|race| race.lead(paper) > 0)?
+                .find(|race| race.margin_on(paper) > 0)?
                 .swapped(paper),
             Mistake::Correction => self
                 .races_from(index)
@@ -244,7 +245,7 @@ impl<'a> DraftPlan<'a> {
         let mut wrong_sheets = once(mistaken_sheet).chain(cells.iter().map(enlarge));
         wrong_sheets.find(|sheet| {
             let mut numbers = sheet.cells().iter().map(|(_, number)| *number);
-            first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN)
+            first_error(unit, rules, sheet).is_some() && numbers.all(|it| it <= MAX_WRITTEN_COUNT)
         })
     }
 

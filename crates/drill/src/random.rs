@@ -13,12 +13,12 @@ impl Random {
     pub fn fork(seed: u64, purpose: &str) -> Self {
         let mixed = purpose
             .bytes()
-            .fold(seed, |state, byte| Self(state ^ u64::from(byte)).number());
+            .fold(seed, |state, byte| Self(state ^ u64::from(byte)).next_u64());
         Self(mixed)
     }
 
     /// The next 64 bits.
-    pub const fn number(&mut self) -> u64 {
+    pub const fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let mut mixed = self.0;
         mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -28,7 +28,7 @@ impl Random {
 
     /// A number below `limit`, or 0 if the limit is 0. The bias of the remainder is at most one in 2^64 / limit.
     pub fn below(&mut self, limit: u64) -> u64 {
-        self.number().checked_rem(limit).unwrap_or(0)
+        self.next_u64().checked_rem(limit).unwrap_or(0)
     }
 
     /// A number from `low` to `high`, both included.
@@ -47,7 +47,7 @@ impl Random {
     }
 
     /// The index of a weight, chosen with a probability in proportion to it. `None` if all weights are 0.
-    pub fn weighted(&mut self, weights: &[u64]) -> Option<usize> {
+    pub fn weighted_index(&mut self, weights: &[u64]) -> Option<usize> {
         let mut offset = self.below(weights.iter().sum());
         weights.iter().position(|weight| {
             let is_hit = offset < *weight;
@@ -65,7 +65,7 @@ impl Random {
     pub fn bytes<const N: usize>(&mut self) -> [u8; N] {
         let mut bytes = [0; N];
         for chunk in bytes.chunks_mut(8) {
-            for (byte, random) in chunk.iter_mut().zip(self.number().to_le_bytes()) {
+            for (byte, random) in chunk.iter_mut().zip(self.next_u64().to_le_bytes()) {
                 *byte = random;
             }
         }
@@ -86,7 +86,7 @@ mod tests {
     fn the_sequence_is_splitmix64() {
         // The first values for seed 1234567 as published with the algorithm.
         let mut random = Random::new(1_234_567);
-        let first: Vec<u64> = (0..3).map(|_| random.number()).collect();
+        let first: Vec<u64> = (0..3).map(|_| random.next_u64()).collect();
         assert_eq!(
             first,
             [
@@ -102,10 +102,10 @@ mod tests {
         let mut random = Random::new(1);
         let mut counts = [0_u32; 3];
         for _ in 0..4000 {
-            counts[random.weighted(&[1, 0, 3]).unwrap()] += 1;
+            counts[random.weighted_index(&[1, 0, 3]).unwrap()] += 1;
         }
         assert_eq!(counts[1], 0);
         assert!((900..1100).contains(&counts[0]), "{counts:?}");
-        assert_eq!(random.weighted(&[0, 0]), None);
+        assert_eq!(random.weighted_index(&[0, 0]), None);
     }
 }

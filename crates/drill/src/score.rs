@@ -136,7 +136,7 @@ impl DrillScore {
         totals: Option<TotalsCheck>,
     ) -> Self {
         let ended_steps = journal.ended_steps();
-        let left_out = journal.left_out();
+        let left_out = journal.left_out_units();
         let units = played_units(plan, journal, records);
         let results = || ended_steps.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
@@ -180,8 +180,8 @@ impl DrillScore {
             }),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(StartedUnit::miss).collect(),
-            true_leaders: records.leaders(first_contest, &true_sheets),
-            current_leaders: records.leaders(first_contest, &reports),
+            true_leaders: records.leader_names(first_contest, &true_sheets),
+            current_leaders: records.leader_names(first_contest, &reports),
             contests: ContestLeaders::all(records, &true_sheets, &reports),
             delegates: ContestDelegates::all(records, &true_sheets, &reports),
         };

@@ -73,7 +73,7 @@ impl Plan {
             } => {
                 actions.push(at_once(Action::Report(typed)));
                 if *second_entry {
-                    actions.push((self.length() / 30, Action::SecondEntry(&unit_plan.paper)));
+                    actions.push((self.duration() / 30, Action::SecondEntry(&unit_plan.paper)));
                 }
             }
             Channel::Call => {
@@ -84,7 +84,7 @@ impl Plan {
         }
         actions.extend(unit_plan.photograph.map(|_| at_once(Action::Photograph)));
         if unit_plan.mistake == Some(Mistake::Correction) {
-            actions.push((self.length() / 4, Action::Report(&unit_plan.paper)));
+            actions.push((self.duration() / 4, Action::Report(&unit_plan.paper)));
         }
         actions
     }

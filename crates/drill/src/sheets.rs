@@ -12,4 +12,4 @@ pub use award_sheet::to_worksheet;
 pub(crate) use race::SeatRace;
 pub use room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
 pub use slips::{Slip, first_error, plant_slip};
-pub use true_sheets::{Unsatisfiable, complete, generate};
+pub use true_sheets::{Unsatisfiable, complete_sheet, generate};

@@ -13,7 +13,7 @@ mod number;
 mod typography;
 mod words;
 
-pub use encoding::{NotText, decode, windows_1252};
+pub use encoding::{NotText, decode, to_windows_1252};
 pub use lines::{Lines, normalize_lines};
 pub use number::{DecimalMark, is_digits, whole_number_digits, without_exponent};
 pub use typography::{normalize_name, straighten_quotes};

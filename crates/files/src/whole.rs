@@ -37,27 +37,27 @@ pub enum Access {
 
 /// Writes a new file, which survives a power cut. Fails if the name exists.
 pub fn write_new(path: &Path, bytes: &[u8], access: Access) -> io::Result<()> {
-    Unfinished::file(path, bytes, access)?.finish()
+    Unfinished::begin_file(path, bytes, access)?.finish()
 }
 
 /// Writes or replaces a file, which survives a power cut. Creates its folder.
 pub fn replace(path: &Path, bytes: &[u8], access: Access) -> io::Result<()> {
     create_folder(folder_of(path))?;
-    Unfinished::file(path, bytes, access)?.replace()
+    Unfinished::begin_file(path, bytes, access)?.replace()
 }
 
 /// Writes or replaces a file that can be made again, without a flush. Creates its folder. A file with these bytes is
 /// left alone.
-pub fn refresh(path: &Path, bytes: &[u8]) -> io::Result<()> {
+pub fn replace_if_changed(path: &Path, bytes: &[u8]) -> io::Result<()> {
     if has_bytes(path, bytes) {
         return Ok(());
     }
     fs::create_dir_all(folder_of(path))?;
-    Unfinished::file(path, bytes, Access::Everyone)?.replace_without_flush()
+    Unfinished::begin_file(path, bytes, Access::Everyone)?.replace_without_flush()
 }
 
 /// Writes a new file below the [path](Unfinished::path) of an unfinished folder, which flushes it later.
-pub fn write_inside(path: &Path, bytes: impl AsRef<[u8]>, access: Access) -> io::Result<()> {
+pub fn write_in_unfinished(path: &Path, bytes: impl AsRef<[u8]>, access: Access) -> io::Result<()> {
     // An archive has thousands of files in one folder, so the folder is made only if it is missing.
     let file = create_file(path, access).or_else(|_| {
         fs::create_dir_all(folder_of(path))?;
@@ -78,7 +78,7 @@ pub struct Unfinished {
 
 impl Unfinished {
     /// Begins a file with these bytes.
-    pub fn file(target: &Path, bytes: &[u8], access: Access) -> io::Result<Self> {
+    pub fn begin_file(target: &Path, bytes: &[u8], access: Access) -> io::Result<Self> {
         let create = |path: &Path| create_file(path, access);
         let file = Self::claim(target, &hidden_sibling_path(target), create)?;
         file.handle().write_all(bytes)?;
@@ -86,7 +86,7 @@ impl Unfinished {
     }
 
     /// Begins a folder, or new entries for one that exists.
-    pub fn folder(target: &Path, access: Access) -> io::Result<Self> {
+    pub fn begin_folder(target: &Path, access: Access) -> io::Result<Self> {
         let hidden_path = if target.is_dir() {
             target.join(UNFINISHED)
         } else {
@@ -100,8 +100,8 @@ impl Unfinished {
     }
 
     /// Begins a folder that must be new or empty.
-    pub fn empty_folder(target: &Path, access: Access) -> io::Result<Self> {
-        let folder = Self::folder(target, access)?;
+    pub fn begin_empty_folder(target: &Path, access: Access) -> io::Result<Self> {
+        let folder = Self::begin_folder(target, access)?;
         // With the lock taken, no other writer can fill the folder after this check.
         expect_empty(target)?;
         Ok(folder)

@@ -16,13 +16,17 @@ use crate::state::secret::SecretHash;
 ///
 /// A refusal is a normal answer. An error means that the state cannot be read.
 pub fn apply<T: Tables>(tables: &T, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {
-    apply_at(tables, View::new(tables).last_time()?.get(), bytes)
+    apply_at(
+        tables,
+        View::new(tables).latest_command_time()?.get(),
+        bytes,
+    )
 }
 
 fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {
     let level = View::new(tables).rule_level()?;
     let command = serde_json::from_slice::<Command>(bytes).ok();
-    let Some(command) = command.filter(|command| old_rules::is_known(command, level)) else {
+    let Some(command) = command.filter(|command| old_rules::exists_at_level(command, level)) else {
         let refusal = Refusal::malformed("headquarters knows no such command");
         return Ok((DeskReply::Refused(refusal), Changes::default()));
     };
@@ -48,7 +52,7 @@ pub fn find_refusal<T: Tables>(
     clock: u64,
     bytes: &[u8],
 ) -> Result<Option<Refusal>, Fault> {
-    let now = View::new(tables).last_time()?.get().max(clock);
+    let now = View::new(tables).latest_command_time()?.get().max(clock);
     let (answer, changes) = apply_at(tables, now, bytes)?;
     Ok(match answer {
         DeskReply::Refused(refusal) if changes.rows.is_empty() => Some(refusal),
@@ -105,7 +109,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<DeskRe
         Command::Chairs { note } => rows.apply_chair_list(&note),
         Command::Forget { note } => rows.delete_personal_data(&note),
         Command::Scan { note } => rows.apply_scan_note(&note),
-        Command::ImageStored { image } => rows.mark_stored(&image),
+        Command::ImageStored { image } => rows.mark_image_stored(&image),
         // [`apply`] handles this command before it gets here, because it creates its own rows.
         Command::ProvenAct { .. } => Err(Refusal::BadSignature.into()),
         Command::Act { session, act } => {
@@ -147,7 +151,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             DeskAction::Review { unit } => self.start_review(unit),
             DeskAction::PutIn(call) => self.queue_call(call),
             DeskAction::TakeCall => self.start_call(),
-            DeskAction::Identify { item, unit, code } => self.identify(item, &unit, &code),
+            DeskAction::Identify { item, unit, code } => self.identify_caller(item, &unit, &code),
             DeskAction::Reach { item, contact } => self.set_contact(item, contact),
             DeskAction::AddNote { item, text } => self.leave_remark(item, &text),
             DeskAction::Mail(mail) => self.add_mail(mail),

@@ -8,16 +8,16 @@ use crate::signed_requests::{ChairRequest, ChairRequestKind, Staff, parse_note};
 use crate::state::person::{Person, Role};
 use crate::state::secret::SecretHash;
 
-/// The limit of waiting proposals before [`RuleLevel::MANY_PROPOSALS`].
+/// The limit of waiting proposals before [`RuleLevel::PROPOSAL_FOR_EACH_SCOPE`].
 pub(crate) const MAX_PROPOSALS: usize = 50;
 
 /// Wrong PINs in a row that locked a card permanently, before [`RuleLevel::SESSION_AND_PIN_LIMITS`].
 const MAX_WRONG_PINS: u8 = 5;
 
 /// Whether headquarters has this command at `level`. If not, it is refused like an unknown one, and changes nothing.
-pub(crate) fn is_known(command: &Command, level: RuleLevel) -> bool {
+pub(crate) fn exists_at_level(command: &Command, level: RuleLevel) -> bool {
     match command {
-        Command::RestoreStaff { .. } => level >= RuleLevel::LOST_CARDS,
+        Command::RestoreStaff { .. } => level >= RuleLevel::STAFF_WITHOUT_LOST_CARDS,
         _ if level > RuleLevel::FIRST => true,
         Command::SignIn { .. }
         | Command::VouchedSignIn { .. }

@@ -69,7 +69,10 @@ impl<T: Tables> Actor<'_, '_, T> {
                 waiting_count = waiting_count.saturating_add(1);
             }
         }
-        let max = if self.rows.has_rule(RuleLevel::MANY_PROPOSALS)? {
+        let max = if self
+            .rows
+            .has_rule_level(RuleLevel::PROPOSAL_FOR_EACH_SCOPE)?
+        {
             MAX_PROPOSALS
         } else {
             old_rules::MAX_PROPOSALS

@@ -157,7 +157,10 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(DELETIONS, "")?.is_some())
     }
 
-    pub fn signed_in(&self, session: &SecretHash) -> Result<Option<(Person, Session)>, Fault> {
+    pub fn signed_in_person(
+        &self,
+        session: &SecretHash,
+    ) -> Result<Option<(Person, Session)>, Fault> {
         let Some(session) = self.rows.session(session)? else {
             return Ok(None);
         };
@@ -166,15 +169,18 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         };
         // This uses the log's time. With its own clock, a node that is ahead would sign everybody out.
         let ledger = self.rows.ledger();
-        let now = ledger.last_time()?.get();
+        let now = ledger.latest_command_time()?.get();
         let is_expired = ledger.is_rule_active(RuleLevel::SESSION_AND_PIN_LIMITS)?
             && has_expired(&person, &session, now);
         Ok((!is_expired).then_some((person, session)))
     }
 
     /// The current time in Unix milliseconds. It is never earlier than the last command.
-    pub fn time(&self) -> Result<u64, Fault> {
-        Ok(self.rows.now.max(self.rows.ledger().last_time()?.get()))
+    pub fn now_ms(&self) -> Result<u64, Fault> {
+        Ok(self
+            .rows
+            .now
+            .max(self.rows.ledger().latest_command_time()?.get()))
     }
 
     /// Whether a registrar has listed a card with this public key.
@@ -187,7 +193,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The owner of a card, found by its public key or by the hash of its code.
-    pub fn holder_of(&self, key: Option<&str>, card: &SecretHash) -> Result<Option<Person>, Fault> {
+    pub fn card_holder(
+        &self,
+        key: Option<&str>,
+        card: &SecretHash,
+    ) -> Result<Option<Person>, Fault> {
         let mut number = key.map_or(Ok(None), |key| self.rows.get(OWNERS_BY_CARD_KEY, key))?;
         if number.is_none() {
             number = self.rows.get(OWNERS_BY_CARD, card.as_str())?;
@@ -219,7 +229,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let ledger = self.rows.ledger();
         let mut status = KeyStatus::NotAdmitted;
         for name in ["person", "desk"].map(|kind| format!("{election}/{kind}/{}", number.0)) {
-            for key in ledger.keys_in_force(&name)? {
+            for key in ledger.keys_in_force_named(&name)? {
                 if !self.refuses_key(&key.name, key.id)? {
                     return Ok(KeyStatus::InForce);
                 }
@@ -271,7 +281,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
         let counts = self.rows.item_counts()?;
-        let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
+        let unassigned_reviews = self.rows.unassigned_review_count(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
             let ended_items = counts.ended_in(queue);
             let (taken_items, waiting_items): (Vec<&Item>, Vec<&Item>) = items
@@ -318,7 +328,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// Whether there is a card for the program that empties the mailbox, and no such program has ever signed in.
-    pub fn awaits_mailbox(&self) -> Result<bool, Fault> {
+    pub fn mailbox_never_signed_in(&self) -> Result<bool, Fault> {
         let mut mailboxes = self.rows.all(PEOPLE)?;
         mailboxes.retain(|person| person.role == Role::Mailbox && !person.dismissed);
         Ok(!mailboxes.is_empty() && mailboxes.iter().all(|mailbox| mailbox.pin.is_none()))
@@ -389,7 +399,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let queue = CallQueue::of_items(&items, &self.rows.item_counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
-        let wait_behind = queue.chair_wait(now, PLANNED_CALL_LENGTH);
+        let wait_behind = queue.chair_wait_by_place(now, PLANNED_CALL_LENGTH);
         let places: BTreeMap<ItemId, usize> = queue.waiting_calls(Caller::Chair).zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {

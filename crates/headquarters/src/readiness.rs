@@ -64,8 +64,8 @@ pub struct Check {
     #[serde(rename = "mend", default, skip_serializing_if = "Option::is_none")]
     pub remedy: Option<String>,
     /// What the evidence of a proven item does not show.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub limit: Option<String>,
+    #[serde(rename = "limit", default, skip_serializing_if = "Option::is_none")]
+    pub caveat: Option<String>,
     /// When an administrator found this, in Unix seconds. Absent if it was checked for this answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checked: Option<u64>,
@@ -171,14 +171,14 @@ impl Readiness {
 }
 
 impl Check {
-    /// A proven item. `limit` completes the sentence "this does not show …".
-    pub fn proven(topic: Topic, evidence: impl Into<String>, limit: &str) -> Self {
+    /// A proven item. `not_shown` completes the sentence "this does not show …".
+    pub fn proven(topic: Topic, evidence: impl Into<String>, not_shown: &str) -> Self {
         Self {
             topic,
             state: State::Proven,
             says: evidence.into(),
             remedy: None,
-            limit: Some(format!("this does not show {limit}")),
+            caveat: Some(format!("this does not show {not_shown}")),
             checked: None,
         }
     }
@@ -190,7 +190,7 @@ impl Check {
             state: State::Missing,
             says: evidence.into(),
             remedy: Some(remedy.into()),
-            limit: None,
+            caveat: None,
             checked: None,
         }
     }

@@ -168,9 +168,10 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> CliResult<CandidateList> {
         .min();
     let exact_column = best_column.filter(|(.., name)| name.to_lowercase().contains("candidat"));
     let only_column = (table.header().len() == 1).then_some(0);
-    let vague_column = best_column.map(|it| it.1).or(only_column);
-    let name_columns = CandidateColumns::find(&table, exact_column.map(|it| it.1), vague_column)
-        .ok_or_else(no_names_error)?;
+    let exact_column = exact_column.map(|(_, index, _)| index);
+    let vague_column = best_column.map(|(_, index, _)| index).or(only_column);
+    let name_columns =
+        CandidateColumns::find(&table, exact_column, vague_column).ok_or_else(no_names_error)?;
     let names = table.rows().map(|row| name_columns.name(row)).collect();
     let settings =
         ContestColumns::of_one_contest(&table, name_columns).single_contest_settings(&table);
@@ -182,7 +183,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> CliResult<CandidateList> {
         names,
         winning_rule,
         delegates,
-        seats_doubt: doubts.seats,
+        seats_doubt: doubts.seats_doubt,
     })
 }
 

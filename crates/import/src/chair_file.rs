@@ -12,7 +12,8 @@ use spreadsheet::Table;
 use crate::Warn;
 use crate::election::{self, ColumnChoice, ColumnKind, Columns, EndTimeReader, ParsedChairs};
 use crate::table::{
-    GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_tabs_as_counties,
+    GuessedColumns, describe_columns, describe_lines, problems_error, read_list,
+    with_tabs_as_counties,
 };
 
 /// A list of chairs whose columns are guessed.
@@ -94,17 +95,17 @@ impl<'f> ChairFile<'f> {
 }
 
 fn warn_of_skipped(parsed: &ParsedChairs, warn: Warn) {
-    if !parsed.left_out.is_empty() {
+    if !parsed.left_out_lines.is_empty() {
         warn(&format!(
             "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
-            joined(&parsed.left_out, ", ")
+            joined(&parsed.left_out_lines, ", ")
         ));
     }
-    if !parsed.without_number.is_empty() {
+    if !parsed.without_phone.is_empty() {
         warn(&format!(
             "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
              have their numbers",
-            named_lines(&parsed.without_number)
+            describe_lines(&parsed.without_phone)
         ));
     }
 }

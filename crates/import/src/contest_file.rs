@@ -24,7 +24,7 @@ pub struct ContestFile<'f> {
 impl<'f> ContestFile<'f> {
     /// Reads a table with a row for each candidate.
     pub fn read(file: &'f Path, tab: Option<&str>, warn: Warn) -> CliResult<Self> {
-        let opened = Table::read_any(file, tab, ContestColumns::likeness);
+        let opened = Table::read_any(file, tab, ContestColumns::header_match);
         let is_ambiguous = opened.as_ref().is_err_and(has_several_tabs);
         let table = check_table(opened, file, "contests", warn).map_err(|failure| {
             if is_ambiguous {
@@ -40,7 +40,7 @@ impl<'f> ContestFile<'f> {
         })?;
         let contests = election::contests(&table, &columns)
             .map_err(|problems| lines_error(file, &problems))?;
-        let unused_columns = columns.unused(&table);
+        let unused_columns = columns.unused_column_names(&table);
         if !unused_columns.is_empty() {
             let file = file.display();
             warn(&format!(
@@ -48,7 +48,7 @@ impl<'f> ContestFile<'f> {
             ));
         }
         let doubts = columns.doubts(&table, &contests);
-        if let Some(doubt) = doubts.seats {
+        if let Some(doubt) = doubts.seats_doubt {
             return Err(CliError::usage("the number of seats is not clear; nothing was written")
                 .why(doubt)
                 .advise("write how many people each contest elects into a column `seats`, also if it is 1"));
@@ -71,7 +71,7 @@ impl<'f> ContestFile<'f> {
             return Ok(ContestAssignment::default());
         }
         let assignment = ContestAssignment::find(table, columns, &self.contests);
-        let missed_column = election::overlooked_contests(table, columns, &self.contests);
+        let missed_column = election::overlooked_contest_column(table, columns, &self.contests);
         let Some(column) = missed_column.filter(|_| !is_chosen) else {
             return Ok(assignment);
         };
@@ -104,10 +104,10 @@ impl<'f> ContestFile<'f> {
 
 /// The names of the sheets with the precincts and with the contests, if a workbook has both.
 pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
-    let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
+    let precinct_likeness = |cell: &str| Columns::header_match(ColumnKind::OF_PRECINCTS, cell, &[]);
     let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
     let precincts = precincts.tab_name()?.to_owned();
-    let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
+    let contests = Table::read_any(workbook, None, ContestColumns::header_match).ok()?;
     ContestColumns::find(&contests).ok()?;
     let contests = contests.tab_name().filter(|it| *it != precincts)?;
     Some([precincts, contests.to_owned()])

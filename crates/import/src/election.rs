@@ -48,8 +48,8 @@ mod winning;
 
 pub use candidate_columns::CandidateColumns;
 pub use candidates::{
-    candidate_heading_rank, groups, guess_line_kind, is_blank_or_sum, is_question, is_write_ins,
-    new_candidate_id, truncated_id,
+    candidate_heading_rank, groups_from_names, guess_line_kind, is_blank_or_sum, is_question,
+    is_write_ins, new_candidate_id, truncated_id,
 };
 pub use chairs::{EndTimeReader, ParsedChairs, read_chairs};
 pub use column_doubts::{ColumnDoubt, PossibleColumn};
@@ -61,16 +61,17 @@ pub use contest_columns::{ContestColumns, TableDoubts};
 pub use contest_warnings::{doubtful_line_warnings, seats_warning};
 pub use contests::contests;
 pub use delegates::DelegateSettings;
-pub use ids::unusable_code;
+pub use ids::first_unusable_code;
 pub use joined_rows::JoinRows;
 pub use list::{HeadingUse, ParsedPrecincts, read_precincts};
 pub use night::{BallotOptions, NightTemplate};
-pub use phone::numbers as phone_numbers;
+pub use phone::parse_numbers as phone_numbers;
 pub use precinct::{NamedLine, Precinct};
 pub use roster::{roster, with_canary};
-pub use separation::{Separation, separations};
+pub use separation::{SeparatingColumns, separating_columns};
 pub use sheets::{
-    SheetProblems, assign_sheets, overlooked_contests, unassigned_districts, with_canary_sheet,
+    SheetProblems, assign_sheets, overlooked_contest_column, unassigned_districts,
+    with_canary_sheet,
 };
 pub use staff::staff_template;
 pub use sums::SumLine;
@@ -98,7 +99,7 @@ fn table_of(text: &str, kinds: &[ColumnKind]) -> spreadsheet::Table {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, text).unwrap();
     spreadsheet::Table::read_any(file.path(), None, |cell| {
-        Columns::likeness(kinds, cell, &[])
+        Columns::header_match(kinds, cell, &[])
     })
     .unwrap()
 }

@@ -65,7 +65,7 @@ impl ExpectedFileKind {
     }
 
     fn remedy(self, found: FoundFileKind, path: &Path) -> String {
-        let file = shell::path(path);
+        let file = shell::quote_path(path);
         let text = match (self, found) {
             (Self::Roster | Self::Releases, FoundFileKind::Table | FoundFileKind::Workbook) => {
                 return format!(
@@ -114,7 +114,7 @@ impl FoundFileKind {
         let text = match text::decode(&disk::read_input(path).ok()??) {
             Ok(text) => text,
             Err(NotText::Workbook) => return Some(Self::Workbook),
-            Err(NotText::Encoding { .. } | NotText::Zero { .. }) => return None,
+            Err(NotText::Encoding { .. } | NotText::ZeroByte { .. }) => return None,
         };
         let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let first_line = lines.next()?;

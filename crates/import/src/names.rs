@@ -20,9 +20,11 @@ pub fn parse_roster(text: &str) -> Result<Roster, LineError> {
 pub fn parse_rules(text: &str) -> Result<ElectionRules, LineError> {
     check_direction(text)?;
     let rules = ElectionRules::parse(text)?;
-    let groups = rules.parts().flat_map(|it| it.groups());
+    let groups = rules.contests_in_order().flat_map(|it| it.groups());
     check_names(text, groups.map(|group| group.name.as_str()))?;
-    let contests = rules.parts().filter_map(|it| it.contest());
+    let contests = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     check_names(text, contests.map(|it| it.name.as_str()))?;
     check_names(text, rules.pools().iter().map(|pool| pool.name.as_str()))?;
     Ok(rules)

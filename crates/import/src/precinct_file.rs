@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::{Roster, Unit, counted};
+use caucus::{Roster, Unit, count_with_noun};
 use cluster_client::{CliError, CliResult, shell};
 use files::text::{self, joined};
 use spreadsheet::Table;
@@ -10,7 +10,7 @@ use spreadsheet::Table;
 use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::election::{
     self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestAssignment, JoinRows,
-    NightTemplate, ParsedPrecincts, Precinct, Problem, Separation,
+    NightTemplate, ParsedPrecincts, Precinct, Problem, SeparatingColumns,
 };
 use crate::table::{
     GuessedColumns, describe_columns, problems_error, read_list, with_tabs_as_counties,
@@ -65,7 +65,7 @@ impl<'a> PrecinctFile<'a> {
     }
 
     /// A guess that would change an outcome if it were wrong. [`Self::choose_column`] ends it.
-    pub fn doubt(&self) -> Option<ColumnDoubt> {
+    pub fn column_doubt(&self) -> Option<ColumnDoubt> {
         use ColumnKind::{Convention, Delegates, StateDelegates, Voters};
         let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();
         kinds
@@ -97,7 +97,7 @@ impl<'a> PrecinctFile<'a> {
 
     /// The guess, for a person to confirm.
     pub fn guessed_columns(&self) -> GuessedColumns {
-        let mut kinds = self.night_kind.columns().to_vec();
+        let mut kinds = self.night_kind.column_kinds().to_vec();
         kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
         GuessedColumns::new(&self.table, &self.columns, &kinds)
     }
@@ -115,7 +115,7 @@ impl<'a> PrecinctFile<'a> {
             election::read_precincts(&self.table, columns, night_kind, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
         if !self.is_chosen(ColumnKind::District) {
-            parsed.ambiguous_districts = Columns::ambiguous_districts(&self.table);
+            parsed.rival_district_columns = Columns::rival_district_columns(&self.table);
         }
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut parsed.precincts, columns, marks)?,
@@ -191,7 +191,7 @@ pub fn warn_of_id_changes(
     if let Some(previous) = previous {
         warn_of_missing(previous, roster, "no longer in the list", warn);
         warn_of_missing(roster, previous, "new in the list", warn);
-    } else if let Some(cause) = election::unusable_code(precincts) {
+    } else if let Some(cause) = election::first_unusable_code(precincts) {
         warn(&format!(
             "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
              that import's folder"
@@ -219,7 +219,7 @@ fn lines_error(file: &Path, problems: &[Problem]) -> CliError {
 
 fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> CliError {
     let key = columns.key_kind();
-    let repeats = columns.repeat_count(table);
+    let repeats = columns.repeated_row_count(table);
     CliError::usage(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why_each(problems.first())
         .why(describe_columns(table))
@@ -233,10 +233,10 @@ const ADD_IDS_ADVICE: &str = "if these lines are different precincts, give each 
 impl PrecinctFile<'_> {
     /// The further options with which the list can be read, one on each line. `None` if there are none.
     fn duplicate_advice(&self, join: Option<JoinRows>, precincts: &[Precinct]) -> Option<String> {
-        if self.columns.repeat_count(&self.table) == 0 {
+        if self.columns.repeated_row_count(&self.table) == 0 {
             return None;
         }
-        let separations = election::separations(&self.table, &self.columns, precincts);
+        let separations = election::separating_columns(&self.table, &self.columns, precincts);
         let separation_advice = separations
             .iter()
             .find_map(|it| Some((self.separation_advice(it, join)?, it.is_certain)));
@@ -263,13 +263,13 @@ impl PrecinctFile<'_> {
         let summary = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
         Some(format!(
             "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {summary}",
-            shell::word(&header)
+            shell::quote_word(&header)
         ))
     }
 
     fn separation_advice(
         &self,
-        separation: &Separation,
+        separation: &SeparatingColumns,
         requested_join: Option<JoinRows>,
     ) -> Option<String> {
         let kind = separation.kind;
@@ -283,7 +283,7 @@ impl PrecinctFile<'_> {
         let join = join.map_or_default(|mode| format!(" --join-rows {mode}"));
         Some(format!(
             "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",
-            shell::word(header),
+            shell::quote_word(header),
             self.describe(&roster),
             roster.units().next()?.name
         ))
@@ -318,12 +318,12 @@ impl PrecinctFile<'_> {
 
     /// `6 precincts with 1200 voters`.
     fn describe(&self, roster: &Roster) -> String {
-        let precincts = counted(roster.unit_count(), "precinct");
+        let precincts = count_with_noun(roster.unit_count(), "precinct");
         let has_delegates = self.night_kind.elects_delegates();
         let noun = if has_delegates { "delegate" } else { "voter" };
-        let sizes = roster.units().filter_map(Unit::size);
+        let sizes = roster.units().filter_map(Unit::delegates_or_voters);
         match sizes.reduce(u64::saturating_add) {
-            Some(size) => format!("{precincts} with {}", counted(size, noun)),
+            Some(size) => format!("{precincts} with {}", count_with_noun(size, noun)),
             None => precincts,
         }
     }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::counted;
+use caucus::count_with_noun;
 use cluster_client::{CliError, CliResult};
 use files::text::joined;
 use spreadsheet::{Table, TableError, WorkbookError};
@@ -18,7 +18,9 @@ pub fn read_list(
     overrides: &[ColumnChoice],
     warn: Warn,
 ) -> CliResult<Table> {
-    let opened = Table::read_any(file, tab, |cell| Columns::likeness(kinds, cell, overrides));
+    let opened = Table::read_any(file, tab, |cell| {
+        Columns::header_match(kinds, cell, overrides)
+    });
     check_table(opened, file, contents, warn)
 }
 
@@ -94,7 +96,7 @@ pub struct GuessedColumns {
     /// The meaning, the column's name, and its value in the first row.
     pub found: Vec<[String; 3]>,
     /// The names of the other columns.
-    pub unused: Vec<String>,
+    pub unused_names: Vec<String>,
 }
 
 impl GuessedColumns {
@@ -114,7 +116,7 @@ impl GuessedColumns {
         let unused_columns = filled_columns(table).filter(|index| !columns.uses(*index));
         Self {
             found: column_descriptions.collect(),
-            unused: unused_columns
+            unused_names: unused_columns
                 .map(|index| Columns::label(table, index))
                 .collect(),
         }
@@ -126,7 +128,7 @@ const MAX_LISTED: usize = 8;
 const MAX_QUOTED_CHARS: usize = 40;
 
 /// Names every line by its number, and the first ones also by their text.
-pub fn named_lines(lines: &[NamedLine]) -> String {
+pub fn describe_lines(lines: &[NamedLine]) -> String {
     let label = |NamedLine { line, text }: &NamedLine| {
         let start: String = text.chars().take(MAX_QUOTED_CHARS).collect();
         let ellipsis = if start == *text { "" } else { "…" };
@@ -141,7 +143,7 @@ pub fn named_lines(lines: &[NamedLine]) -> String {
 pub(crate) fn problems_error(list: &Path, problems: &[Problem], consequence: &str) -> CliError {
     let count = problems.len();
     let list = list.display();
-    let lines = counted(count, "line");
+    let lines = count_with_noun(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
     let omitted_text = (count > MAX_LISTED).then(|| format!("and {} more", count - MAX_LISTED));
     CliError::usage(what)

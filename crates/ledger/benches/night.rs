@@ -59,7 +59,7 @@ fn night(size: u64) -> Night {
 fn leaves(fixture: &Fixture) -> Vec<Vec<u8>> {
     let reports = fixture.night.reports.iter();
     reports
-        .map(|report| fixture.submission(report).bytes().to_vec())
+        .map(|report| fixture.first_report_note(report).bytes().to_vec())
         .collect()
 }
 
@@ -107,7 +107,7 @@ fn recompute(criterion: &mut Criterion) {
 /// A night in which every unit has reported.
 fn state_after_reports(fixture: &Fixture) -> UncheckedTables {
     let at = UnixMillis::default();
-    let manifest = fixture.manifest.bytes().to_vec();
+    let manifest = fixture.manifest_note.bytes().to_vec();
     let manifest_command = Command::manifest(at, manifest, fixture.files.clone());
     let reports = leaves(fixture).into_iter();
     let reports = reports.map(|leaf| Command::note(at, leaf));
@@ -133,8 +133,8 @@ fn correction(criterion: &mut Criterion) {
         let empty_cells = first.worksheet.column(ColumnId::FINAL).iter();
         let empty_cells = empty_cells.map(|(cell, _)| (cell.clone(), 0));
         let worksheet = first.worksheet.clone().with(empty_cells);
-        let head = fixture.submission(first).leaf_hash();
-        let note = fixture.report(&first.unit, worksheet, 2, Some(head));
+        let head = fixture.first_report_note(first).leaf_hash();
+        let note = fixture.report_note(&first.unit, worksheet, 2, Some(head));
         let command = Command::note(UnixMillis::default(), note.bytes().to_vec());
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             bencher.iter(|| {

@@ -19,8 +19,8 @@ pub(crate) fn is_canary_report<T: Tables>(
         return Ok(false);
     };
     let county = rows::COUNTIES.get(tables, county)?;
-    let worth_numerator = county.map(|county| county.worth_ratio().0);
-    Ok(worth_numerator == Some(0) && (unit.id.is_canary() || worksheet.is_zero()))
+    let is_worth_nothing = county.is_some_and(|county| county.is_worth_nothing());
+    Ok(is_worth_nothing && (unit.id.is_canary() || worksheet.is_zero()))
 }
 
 /// Refuses a sheet unless it has exactly the cells of its unit. Only whole rows of added groups may be missing.
@@ -42,7 +42,10 @@ pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
     }
     let was_added = |id: &GroupId| edit_subjects.contains(&EditSubject::NewGroup(id.clone()));
     if worksheet.missing_groups(rules).into_iter().all(was_added)
-        && worksheet.clone().completed(rules).lists_cells_of(rules)
+        && worksheet
+            .clone()
+            .with_missing_groups(rules)
+            .lists_cells_of(rules)
     {
         return Ok(());
     }

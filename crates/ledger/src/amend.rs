@@ -45,7 +45,7 @@ pub(crate) fn record<T: Tables>(
     for edit in &amend.edits {
         let applied_edit = edit.apply(&mut rules, &mut roster, &edits);
         let applied_edit = applied_edit.map_err(bad_amendment)?;
-        old_texts.push(applied_edit.before.clone());
+        old_texts.push(applied_edit.replaced_text.clone());
         edits.push(applied_edit);
     }
     let mut new_gates = Vec::new();
@@ -123,7 +123,7 @@ pub(crate) fn restore<T: Tables>(
         if let Admission::Authentic(act) = intake::admit(&*txn, examined_note)?
             && let Leaf::Amend(amend) = &*act.leaf
             && let Err(ApplyError::Fault(fault)) =
-                intake::check_id(txn, &act).and_then(|()| record(txn, &act, amend))
+                intake::check_id_unused(txn, &act).and_then(|()| record(txn, &act, amend))
         {
             return Err(fault);
         }

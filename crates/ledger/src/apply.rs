@@ -88,7 +88,7 @@ pub(crate) fn dispatch<T: Tables>(
     act: &AuthenticAct,
     files: &[Vec<u8>],
 ) -> Result<Outcome, ApplyError> {
-    intake::check_id(txn, act)?;
+    intake::check_id_unused(txn, act)?;
     staleness::check(txn, &act.leaf)?;
     match &*act.leaf {
         Leaf::Manifest(manifest) => manifest::put_in_force(txn, act, manifest, files),

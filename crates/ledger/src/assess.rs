@@ -324,7 +324,7 @@ impl Comparison<'_> {
             second_entry::last_theft_revocation(txn, second_entry::keys_of(signers))?
         {
             self.reasons.raise(FindingCode::KeyDoubted, revocation);
-        } else if second_entry::are_independent(&self.head.signers, signers) {
+        } else if second_entry::have_no_common_signer(&self.head.signers, signers) {
             self.confirmations.push(index);
         }
         Ok(())

@@ -24,7 +24,7 @@ pub(crate) fn record<T: Tables>(
     let has_votes = cells.any(|(_, number)| *number > Some(0));
     let unit = stray_notes::unit_unless_stray(txn, &rules, &attest.unit, has_votes)?;
     if unit.is_none() {
-        act.check_limit(&rows::strays(txn, &attest.unit)?)?;
+        act.check_rival_limit(&rows::strays(txn, &attest.unit)?)?;
     } else if rules.has_safeguards() {
         check_entry_limit(txn, act, attest)?;
     }

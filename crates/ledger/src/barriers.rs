@@ -18,7 +18,7 @@ use crate::certification;
 use crate::rows::{self, UnitChange};
 use crate::tables::{Fault, Tables};
 
-pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+pub(crate) fn newest_for<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
     let certification = || Ok(certification::newest(tables)?.map(|(leaf, ..)| leaf));
     match act {
         Leaf::Review(_)

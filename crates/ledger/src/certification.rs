@@ -44,6 +44,6 @@ pub(crate) fn has_totals<T: Tables>(
     leaf: LeafIndex,
 ) -> Result<bool, Fault> {
     Ok(totals.index < leaf
-        && rows::LEAF_HASHES.get(tables, &totals.hash)? == Some(totals.index)
+        && rows::LEAF_BY_HASH.get(tables, &totals.hash)? == Some(totals.index)
         && matches!(*rows::parsed_leaf(tables, totals.index)?, Leaf::Totals(_)))
 }

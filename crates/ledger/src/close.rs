@@ -94,7 +94,7 @@ pub fn results_file(
         file.extend(["salt ", &b64::encode_hash(&tlog::sha256(act)), "\n"]);
     }
     for (contest_rules, results) in contests {
-        if let Some(contest) = contest_rules.contest() {
+        if let Some(contest) = contest_rules.contest_heading() {
             file.extend(["contest ", contest.id.as_str(), "\n"]);
         }
         write_rows(&mut file, results);

@@ -63,7 +63,9 @@ pub fn has_contact_details(leaf: &Leaf, rules: &ElectionRules, roster: &Roster) 
 pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refusal>, Fault> {
     // Only a reason that may have contact details is worth reading the roster.
     let is_suspect = |text| has_mail_address(text) || numbers_in(text).next().is_some();
-    if !leaf.free_text().is_some_and(is_suspect) || !RuleLevel::PRIVATE_DATA.is_active(tables)? {
+    if !leaf.free_text().is_some_and(is_suspect)
+        || !RuleLevel::NO_CONTACTS_IN_REASONS.is_active(tables)?
+    {
         return Ok(None);
     }
     let (Some(rules), Some(roster)) = (

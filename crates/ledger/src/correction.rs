@@ -30,7 +30,7 @@ pub(crate) fn record<T: Tables>(
     if !figures.lists_cells_of(unit_rules) {
         return Err(Refusal::WrongGroups.into());
     }
-    let old_figures = rows::head_figures(txn, &old_head)?.completed(unit_rules);
+    let old_figures = rows::head_figures(txn, &old_head)?.with_missing_groups(unit_rules);
     let mut changes = caucus::differences(unit_rules, &old_figures, figures);
     changes.sort_by(|one, other| one.cell.cmp(&other.cell));
     let old_cells = changes.iter().map(|it| (&it.cell, it.head_figure));
@@ -47,8 +47,11 @@ pub(crate) fn record<T: Tables>(
     if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
         status.changed_after_shown = Some(leaf.index);
     }
-    let lasting_codes =
-        lasting_accepted_codes(txn, &status, lasting_errors(&unit, unit_rules, correction))?;
+    let lasting_codes = lasting_accepted_codes(
+        txn,
+        &status,
+        unchanged_contest_errors(&unit, unit_rules, correction),
+    )?;
     keep_settlements(&mut status, &lasting_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
@@ -117,7 +120,7 @@ fn lasting_accepted_codes<T: Tables>(
 }
 
 /// The errors that only unchanged contests have after a correction. Their acceptance stays.
-pub(crate) fn lasting_errors(
+pub(crate) fn unchanged_contest_errors(
     unit: &Unit,
     rules: &ElectionRules,
     correction: &CellCorrection,
@@ -125,13 +128,14 @@ pub(crate) fn lasting_errors(
     let after = &correction.figures.worksheet;
     let findings = caucus::findings(unit, rules, after);
     let mut codes: Vec<_> = findings.iter().map(|it| it.code).collect();
-    for contest in rules.parts() {
+    for contest in rules.contests_in_order() {
         let mut changed_cells = correction.was.iter();
-        if changed_cells.any(|(cell, _)| contest.part_cell(cell).is_some())
-            && let Some(sheet) = after.part(contest)
+        if changed_cells.any(|(cell, _)| contest.cell_in_contest(cell).is_some())
+            && let Some(sheet) = after.of_contest(contest)
         {
             // Split contests are also checked together.
-            let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
+            let is_own =
+                |cell: &Cell| cell.group.is_some() && contest.cell_in_contest(cell).is_some();
             let joint_findings = findings.iter().filter(|it| it.cells.iter().any(is_own));
             let own_findings = caucus::contest_findings(unit, contest, &sheet);
             let contest_findings = own_findings.iter().chain(joint_findings);
@@ -178,7 +182,7 @@ impl UncorrectedSheet {
         let taken_leaf = if let Leaf::Review(review) = &*rows::parsed_leaf(tables, leaf)?
             && let Decision::Take(hash) = &review.decision
         {
-            rows::LEAF_HASHES.get(tables, hash)?
+            rows::LEAF_BY_HASH.get(tables, hash)?
         } else {
             None
         };
@@ -249,7 +253,7 @@ impl CorrectedCells {
                     cells.entry(cell.clone()).or_insert(index);
                 }
             }
-            next = rows::LEAF_HASHES.get(tables, &correction.of)?;
+            next = rows::LEAF_BY_HASH.get(tables, &correction.of)?;
         }
         Ok(Self {
             cells,

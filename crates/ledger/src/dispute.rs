@@ -64,7 +64,7 @@ pub(crate) fn answer<T: Tables>(
     answer: &Answer,
 ) -> Result<Outcome, ApplyError> {
     let dispute_hash = &answer.to;
-    let index = rows::LEAF_HASHES.get(txn, dispute_hash)?;
+    let index = rows::LEAF_BY_HASH.get(txn, dispute_hash)?;
     let index = index.ok_or(Refusal::UnknownTarget)?;
     let dispute_leaf = rows::parsed_leaf(txn, index)?;
     let Leaf::Dispute(dispute) = &*dispute_leaf else {
@@ -112,10 +112,11 @@ fn close<T: Tables>(
 ) -> Result<(), Fault> {
     row.answer = Some(answer);
     txn.put(rows::DISPUTES, key, row);
-    let disputes = rows::DISPUTES.with_prefix(txn, &key.0)?;
+    let (unit, _) = key;
+    let disputes = rows::DISPUTES.with_prefix(txn, unit)?;
     if disputes.iter().all(|(_, row)| row.answer.is_some()) {
         assess::adjust_disputed_count(txn, |count| count.checked_sub(1))?;
     }
-    txn.add_event(&key.0, UnitEvent::Answered);
+    txn.add_event(unit, UnitEvent::Answered);
     Ok(())
 }

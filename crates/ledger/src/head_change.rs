@@ -74,15 +74,18 @@ impl<'c> HeadChange<'c> {
             self.head.as_ref().map(|it| it.origin),
             &self.old_status.head,
         ) {
-            _ if self.rules.level() < RuleLevel::DECISIONS_SETTLE.get() => false,
-            (Some(HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall), _) => true,
-            (Some(HeadOrigin::Taken), Some(old_head)) => {
+            _ if self.rules.rule_level() < RuleLevel::DECISIONS_SETTLE.get() => false,
+            (Some(HeadOrigin::AdoptedRecount | HeadOrigin::ChangedCodelessCall), _) => true,
+            (Some(HeadOrigin::TakenByReview), Some(old_head)) => {
                 let old_figures = rows::head_figures(tables, old_head)?;
                 self.figures
                     .is_some_and(|it| !second_entry::same_cells(it, &old_figures))
             }
             (
-                Some(HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::CellsCorrected) | None,
+                Some(
+                    HeadOrigin::Submitted | HeadOrigin::TakenByReview | HeadOrigin::CellsCorrected,
+                )
+                | None,
                 _,
             ) => false,
         };

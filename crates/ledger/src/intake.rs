@@ -50,7 +50,7 @@ pub(crate) struct AuthenticAct {
 
 impl AuthenticAct {
     /// Refuses the act if one of its signers has signed [`MAX_RIVALS`] of these records.
-    pub(crate) fn check_limit(
+    pub(crate) fn check_rival_limit(
         &self,
         records: &[(LeafIndex, OtherRecordRow)],
     ) -> Result<(), Refusal> {
@@ -132,7 +132,7 @@ pub(crate) fn subject_unit(leaf: &Leaf) -> Option<&UnitId> {
 }
 
 /// Step 7: an id belongs to the one text for which its signer used it first.
-pub(crate) fn check_id<T: Tables>(tables: &T, act: &AuthenticAct) -> Result<(), ApplyError> {
+pub(crate) fn check_id_unused<T: Tables>(tables: &T, act: &AuthenticAct) -> Result<(), ApplyError> {
     for signer in &act.signers {
         let id = (signer.key.clone(), act.id);
         if rows::USED_NOTE_IDS.has(tables, &id)? {

@@ -87,7 +87,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), InvariantError> {
         .collect();
     for index in leaves {
         let leaf = tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default());
-        let proof = match view.inclusion(index, size) {
+        let proof = match view.inclusion_proof(index, size) {
             Ok(proof) => Some(proof),
             Err(ProveError::Nodes(fault)) => return Err(fault.into()),
             Err(ProveError::NotInTree { .. } | ProveError::NotAnExtension { .. }) => None,
@@ -128,7 +128,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Invariant
     let mut node_count = 0_usize;
     for (position, leaf) in (0_u64..).zip(leaves) {
         let hash = tlog::leaf_hash(leaf);
-        if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(position)) {
+        if rows::LEAF_BY_HASH.get(tables, &hash)? != Some(LeafIndex::new(position)) {
             let what = "a leaf's hash does not point at it";
             return Err(violation(Table::LeafHash, what));
         }
@@ -212,10 +212,11 @@ fn check_sums<T: Tables>(
         .map(|(unit, worksheet, standing)| CountedHead::new(unit, worksheet, *standing))
         .collect();
     check_contest_sums(tables, &rules, (roster, &scale), &heads)?;
-    for contest_rules in rules.parts() {
-        if let Some(contest) = contest_rules.contest() {
-            let has_contest =
-                |head: &CountedHead<'_>| rules.of_unit(head.unit).part(contest.id).is_some();
+    for contest_rules in rules.contests_in_order() {
+        if let Some(contest) = contest_rules.contest_heading() {
+            let has_contest = |head: &CountedHead<'_>| {
+                rules.of_unit(head.unit).contest_rules(contest.id).is_some()
+            };
             let heads: Vec<_> = heads.iter().copied().filter(has_contest).collect();
             check_contest_sums(tables, contest_rules, (roster, &scale), &heads)?;
         }
@@ -230,12 +231,12 @@ fn check_contest_sums<T: Tables>(
     (roster, scale): (&Roster, &Scale),
     heads: &[CountedHead<'_>],
 ) -> Result<(), InvariantError> {
-    let contest = rules.contest().map(|contest| contest.id);
+    let contest = rules.contest_heading().map(|contest| contest.id);
     for basis in Basis::ALL {
         let mut sums = Totals::default();
         for head in heads {
             if let Some((unit, sheet)) = head.contribution(basis, rules) {
-                sums.change(unit, &sheet, (rules, roster, scale), Sign::Add)
+                sums.add_or_remove(unit, &sheet, (rules, roster, scale), Sign::Add)
                     .map_err(|_| violation(Table::CountyTotal, "the heads cannot be added up"))?;
             }
         }
@@ -281,18 +282,18 @@ fn checked_figures<T: Tables>(
                 Leaf::CellCorrection(_),
             ) => row.figures_leaf == row.leaf.index,
             (
-                HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall,
+                HeadOrigin::AdoptedRecount | HeadOrigin::ChangedCodelessCall,
                 Leaf::Recanvass(count) | Leaf::Recount(count),
             ) => count.adopt == YesNo::Yes && row.figures_leaf == row.leaf.index,
-            (HeadOrigin::Taken, Leaf::Review(review)) => {
+            (HeadOrigin::TakenByReview, Leaf::Review(review)) => {
                 let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();
                 is_for_unit(&*rows::parsed_leaf(tables, row.figures_leaf)?)
                     && review.decision == Decision::Take(tlog::leaf_hash(&taken_leaf))
             }
             (
                 HeadOrigin::Submitted
-                | HeadOrigin::Taken
-                | HeadOrigin::Adopted
+                | HeadOrigin::TakenByReview
+                | HeadOrigin::AdoptedRecount
                 | HeadOrigin::CellsCorrected
                 | HeadOrigin::ChangedCodelessCall,
                 _,

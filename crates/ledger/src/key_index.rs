@@ -66,7 +66,7 @@ pub(crate) fn keys_in<T: Tables>(
 }
 
 fn groups_of(row: &KeyRow) -> impl Iterator<Item = KeyGroup> {
-    let roles = row.grants.iter().filter_map(|grant| match grant.place {
+    let roles = row.grants.iter().filter_map(|grant| match grant.purpose {
         KeyPurpose::Role(role) => Some(KeyGroup::Role(role)),
         KeyPurpose::Slot { .. } => None,
     });

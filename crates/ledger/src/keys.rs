@@ -56,7 +56,7 @@ pub(crate) fn enrol<T: Tables>(
     add_grant(txn, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
     if is_registrar {
-        check_registrars(txn, None)?;
+        check_enough_registrars(txn, None)?;
     }
     txn.finish_act(act, leaf)
 }
@@ -76,7 +76,7 @@ pub(crate) fn revoke<T: Tables>(
     }
     let was_registrar = row.grant(&KeyPurpose::Role(Role::Registrar)).is_some();
     if was_registrar {
-        check_registrars(txn, Some(key))?;
+        check_enough_registrars(txn, Some(key))?;
     }
 
     let leaf = txn.append_act(act)?;
@@ -88,7 +88,7 @@ pub(crate) fn revoke<T: Tables>(
     });
     txn.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
-        if let KeyPurpose::Slot { unit, .. } = &grant.place {
+        if let KeyPurpose::Slot { unit, .. } = &grant.purpose {
             txn.add_event(unit, UnitEvent::Revoked);
         }
     }
@@ -118,11 +118,11 @@ pub(crate) fn record_spare_use<T: Tables>(
     let Some(mut row) = rows::KEYS.get(txn, &signer.key)? else {
         return Ok(());
     };
-    if !row.mark_used(&slot_place(unit, Slot::B)) {
+    if !row.mark_used(&slot_purpose(unit, Slot::B)) {
         return Ok(());
     }
     txn.put(rows::KEYS, &signer.key, row);
-    let chair_place = slot_place(unit, Slot::A);
+    let chair_place = slot_purpose(unit, Slot::A);
     let name = slot_name(txn, unit, Slot::A)?;
     for (key, mut row) in rows::keys_named(txn, &name)? {
         if row.suspend(&chair_place) {
@@ -142,10 +142,10 @@ pub(crate) fn is_suspended<T: Tables>(
         return Ok(false);
     };
     let row = rows::KEYS.get_shared(tables, &signer.key)?;
-    Ok(row.is_some_and(|row| row.is_suspended(&slot_place(unit, slot))))
+    Ok(row.is_some_and(|row| row.is_suspended(&slot_purpose(unit, slot))))
 }
 
-pub(crate) fn slot_place(unit: &UnitId, slot: Slot) -> KeyPurpose {
+pub(crate) fn slot_purpose(unit: &UnitId, slot: Slot) -> KeyPurpose {
     let unit = unit.clone();
     KeyPurpose::Slot { unit, slot }
 }
@@ -183,7 +183,7 @@ pub(crate) fn end_grant<T: Tables>(
 }
 
 /// Refuses a state with too few active registrars. The key `leaving_key` does not count.
-pub(crate) fn check_registrars<T: Tables>(
+pub(crate) fn check_enough_registrars<T: Tables>(
     tables: &T,
     leaving_key: Option<&KeyReference>,
 ) -> Result<(), ApplyError> {
@@ -216,7 +216,7 @@ fn has_other_identity<T: Tables>(
     let reference = KeyReference::from(key);
     let keys = keys_in(tables, &KeyGroup::of_vkey(&key.to_string()))?;
     Ok(keys.iter().any(|(other, row)| {
-        *other != reference || row.grants.iter().any(|grant| grant.place != *place)
+        *other != reference || row.grants.iter().any(|grant| grant.purpose != *place)
     }))
 }
 
@@ -231,7 +231,7 @@ fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet
 
 impl KeyRow {
     fn end_grant(&mut self, place: &KeyPurpose) {
-        if let Some(grant) = self.grants.iter_mut().find(|grant| grant.place == *place) {
+        if let Some(grant) = self.grants.iter_mut().find(|grant| grant.purpose == *place) {
             grant.state = GrantState::Ended;
         }
     }
@@ -239,7 +239,7 @@ impl KeyRow {
     /// Suspends the grant. Returns whether it was active until now.
     fn suspend(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();
-        let active = grants.find(|it| it.place == *place && it.state == GrantState::Active);
+        let active = grants.find(|it| it.purpose == *place && it.state == GrantState::Active);
         active.map(|it| it.state = GrantState::Suspended).is_some()
     }
 
@@ -247,7 +247,7 @@ impl KeyRow {
     fn mark_used(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();
         let unused_grant =
-            grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
+            grants.find(|grant| grant.purpose == *place && grant.usage == Usage::Unused);
         unused_grant.map(|it| it.usage = Usage::Used).is_some()
     }
 }

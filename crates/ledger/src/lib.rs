@@ -123,7 +123,7 @@ pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
     Coverage, DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
-    Marks, OpenUnit, OtherRecordView, Paper, PaperState, ReadAccess, RecordKind, RecountView,
+    Marks, OpenUnit, OtherRecordView, PaperCheck, PaperState, ReadAccess, RecordKind, RecountView,
     Recovery, ReleasedResults, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary,
     UnitView, View, VoucherView, WorthInputs,
 };

@@ -49,7 +49,7 @@ pub(crate) fn put_in_force<T: Tables>(
     };
     change_keys(txn, &old_keys, &unique_keys(manifest, &roll)?)?;
     change_vouchers(txn, previous.as_ref(), &roll)?;
-    keys::check_registrars(txn, None)?;
+    keys::check_enough_registrars(txn, None)?;
     for (hash, bytes) in files.by_hash {
         txn.put(rows::FILES, &hash, RawBytes(bytes));
     }
@@ -180,7 +180,7 @@ impl Files {
             let what = "the receipt policy is not a majority of its nodes";
             return Err(bad_manifest(what));
         }
-        if !Policy::is_final_file(manifest, text(&manifest.final_policy_hash)) {
+        if !Policy::is_final_policy_file(manifest, text(&manifest.final_policy_hash)) {
             let what = "the final policy is not the strong quorum and an outside witness";
             return Err(bad_manifest(what));
         }

@@ -72,13 +72,15 @@ impl Outcome {
                     head: Codec::read(reader)?,
                 });
             }
-            let mut effects = Effect::ALL.into_iter();
-            let effect = effects.find(|effect| wire_form(*effect).0 == number);
-            let effect = effect.ok_or("an unknown outcome")?;
+            let (effect, (_, head_form)) = Effect::ALL
+                .into_iter()
+                .map(|effect| (effect, wire_form(effect)))
+                .find(|(_, (wire_number, _))| *wire_number == number)
+                .ok_or("an unknown outcome")?;
             Ok(Self::Recorded {
                 effect,
                 leaf: LeafRef::read(reader)?,
-                head: match wire_form(effect).1 {
+                head: match head_form {
                     HeadForm::Required => Some(Head::read(reader)?),
                     HeadForm::Optional => Codec::read(reader)?,
                     HeadForm::None => None,
@@ -199,7 +201,8 @@ mod tests {
         let (leaf, head) = leaf_and_head();
         let mut outcomes = Vec::new();
         for effect in Effect::ALL {
-            let heads = match wire_form(effect).1 {
+            let (_, head_form) = wire_form(effect);
+            let heads = match head_form {
                 HeadForm::Required => vec![Some(head)],
                 HeadForm::Optional => vec![Some(head), None],
                 HeadForm::None => vec![None],

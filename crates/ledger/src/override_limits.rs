@@ -52,7 +52,7 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
     tables: &T,
     review: &Review,
 ) -> Result<bool, Fault> {
-    if !is_decisive(review) || !RuleLevel::OVERRIDE_LIMITS.is_active_with_safeguards(tables)? {
+    if !settles_figures(review) || !RuleLevel::OVERRIDE_LIMITS.is_active_with_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();
@@ -86,7 +86,7 @@ pub(crate) fn reviews_own_entry<'k, T: Tables>(
     let Leaf::Review(review) = act else {
         return Ok(false);
     };
-    if !is_decisive(review) || !RuleLevel::KEY_HOLDERS.is_in_rule_file(tables)? {
+    if !settles_figures(review) || !RuleLevel::KEY_HOLDERS.is_in_rule_file(tables)? {
         return Ok(false);
     }
     let mut typists = Vec::new();
@@ -100,6 +100,6 @@ pub(crate) fn reviews_own_entry<'k, T: Tables>(
 }
 
 /// Whether a review settles which figures count.
-pub(crate) const fn is_decisive(review: &Review) -> bool {
+pub(crate) const fn settles_figures(review: &Review) -> bool {
     matches!(review.decision, Decision::Accept | Decision::Take(_))
 }

@@ -29,7 +29,7 @@ pub(crate) fn record<T: Tables>(
     let has_votes = !count.figures.worksheet.is_zero();
     let unit = stray_notes::unit_unless_stray(txn, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
-        act.check_limit(&rows::strays(txn, &count.unit)?)?;
+        act.check_rival_limit(&rows::strays(txn, &count.unit)?)?;
     }
     let unit_rules = rows::unit_rules(txn, &rules, &count.unit)?;
     if !count.figures.worksheet.lists_cells_of(unit_rules) {
@@ -68,7 +68,7 @@ pub(crate) fn record<T: Tables>(
                 origin: if stays_call {
                     HeadOrigin::ChangedCodelessCall
                 } else {
-                    HeadOrigin::Adopted
+                    HeadOrigin::AdoptedRecount
                 },
                 signers: act.signers.clone(),
             }),

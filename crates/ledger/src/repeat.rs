@@ -21,7 +21,7 @@ pub(crate) fn effect_of<T: Tables>(
     // Each repeat overtakes a waiting decision, so their number is limited.
     let record_set = RecordSet::Superseded(report.unit.clone());
     if report.channel.is_some()
-        || !RuleLevel::REPEATS.is_in_rule_file(tables)?
+        || !RuleLevel::REPEAT_IS_NO_RIVAL.is_in_rule_file(tables)?
         || rows::OTHER_RECORDS.with_prefix(tables, &record_set)?.len() >= MAX_RIVALS
     {
         return Ok(None);
@@ -52,7 +52,7 @@ pub(crate) fn is_repeat_of_head<T: Tables>(
     hash: &LeafHash,
     head: &HeadRow,
 ) -> Result<bool, Fault> {
-    let index = rows::LEAF_HASHES.get(tables, hash)?;
+    let index = rows::LEAF_BY_HASH.get(tables, hash)?;
     let Some(index) = index.filter(|it| *it > head.leaf.index) else {
         return Ok(false);
     };

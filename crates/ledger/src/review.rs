@@ -103,7 +103,7 @@ fn take_record<T: Tables>(
         head: Some(HeadRow {
             leaf: leaf.to_head(head.leaf.seq.saturating_add(1)),
             figures_leaf: taken_record.index,
-            origin: HeadOrigin::Taken,
+            origin: HeadOrigin::TakenByReview,
             signers,
         }),
         figures: Some(&taken_record.worksheet),
@@ -128,7 +128,7 @@ fn find_takable<T: Tables>(
     unit: &Unit,
     leaf: &LeafHash,
 ) -> Result<Option<TakenRecord>, ApplyError> {
-    let Some(index) = rows::LEAF_HASHES.get(txn, leaf)? else {
+    let Some(index) = rows::LEAF_BY_HASH.get(txn, leaf)? else {
         return Ok(None);
     };
     if let Some(rival) =
@@ -168,8 +168,8 @@ pub(crate) fn void<T: Tables>(
     let (unit, old_status, old_head) = require_unit_head(txn, &void.unit, void.of)?;
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let mut rivals = rows::rivals(txn, &unit.id)?.into_iter();
-    let next_head =
-        rivals.find(|(_, rival)| second_entry::are_independent(&old_head.signers, &rival.signers));
+    let next_head = rivals
+        .find(|(_, rival)| second_entry::have_no_common_signer(&old_head.signers, &rival.signers));
 
     let leaf = txn.append_act(act)?;
     let row = OtherRecordRow {

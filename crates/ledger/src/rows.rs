@@ -57,7 +57,7 @@ pub(crate) const LEAVES: TypedTable<LeafIndex, RawBytes> = TypedTable::new(Table
 pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::TreeNode);
 /// A note's text → its leaf.
 pub(crate) const LEAF_BY_TEXT: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
-pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
+pub(crate) const LEAF_BY_HASH: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
 pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::cached(Table::Key);
 pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
     TypedTable::new(Table::SignerId);
@@ -136,9 +136,9 @@ pub(crate) const MANIFEST_VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "v
 pub(crate) const UNIT_COUNTS: NamedRow<UnitCounts> = NamedRow::new(Table::Meta, "counts");
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// When the night opens, in Unix seconds. Only elections with [trials](crate::trials) have this row.
-pub(crate) const OPENING: NamedRow<u64> = NamedRow::new(Table::Meta, "opening");
+pub(crate) const OPENING_TIME: NamedRow<u64> = NamedRow::new(Table::Meta, "opening");
 /// The latest time that came with a command.
-pub(crate) const TIME: NamedRow<UnixMillis> = NamedRow::new(Table::Side, "time");
+pub(crate) const LATEST_COMMAND_TIME: NamedRow<UnixMillis> = NamedRow::new(Table::Side, "time");
 /// The rule level that applies to the next entry.
 pub(crate) const RULE_LEVEL: NamedRow<u64> = NamedRow::new(Table::Side, "rule_level");
 /// Leaf → the nodes' time when it was recorded. Only for [barriers](crate::barriers); no name begins like these keys.
@@ -167,7 +167,7 @@ pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, F
         return Ok(false);
     };
     let canary = match UnitId::parse("canary") {
-        Ok(id) if county.worth_ratio().0 == 0 => UNITS.get_shared(tables, &id)?,
+        Ok(id) if county.is_worth_nothing() => UNITS.get_shared(tables, &id)?,
         Ok(_) | Err(_) => None,
     };
     Ok(county.is_for_tests(canary.as_deref()))
@@ -230,7 +230,11 @@ pub(crate) fn unit_trail_backwards<'a, T: Tables>(
         let [_, block @ ..] = block.to_be_bytes();
         let key = [prefix.as_slice(), if is_short { &[][..] } else { &block }].concat();
         match TRAILS.scan(tables, &key, BLOCK) {
-            Ok(rows) => rows.into_iter().rev().map(|it| Ok(it.0.1)).collect(),
+            Ok(rows) => rows
+                .into_iter()
+                .rev()
+                .map(|((_, leaf), ())| Ok(leaf))
+                .collect(),
             Err(fault) => alloc::vec![Err(fault)],
         }
     });

@@ -21,7 +21,7 @@ impl RuleLevel {
     pub const FIRST: Self = Self(0);
 
     /// Acts of people at headquarters carry a proof that every node checks.
-    pub const PROVEN_ACTS: Self = Self(1);
+    pub const PROVEN_DESK_ACTIONS: Self = Self(1);
     /// One person counts as one signer, however many keys sign.
     pub const ONE_PERSON_ONE_SIGNER: Self = Self(1);
     /// Headquarters: idle sessions end, wrong PINs lock a card for a time, and people must have entered their PIN
@@ -41,7 +41,7 @@ impl RuleLevel {
     /// can comment on precincts.
     pub const SUPERVISION: Self = Self(1);
     /// Headquarters keeps enough proposals of publishers to withhold every county and precinct by name.
-    pub const MANY_PROPOSALS: Self = Self(2);
+    pub const PROPOSAL_FOR_EACH_SCOPE: Self = Self(2);
     /// Headquarters gives an operator a call that lacks only her signature before all others.
     pub const SIGNATURES_FIRST: Self = Self(2);
     /// The authority corrects names and adds groups with leaves of the kind `amend`.
@@ -58,7 +58,7 @@ impl RuleLevel {
     pub const TASKS_FOLLOW_LOG: Self = Self(3);
 
     /// The reason of an act has no telephone number and no mail address.
-    pub(crate) const PRIVATE_DATA: Self = Self(5);
+    pub(crate) const NO_CONTACTS_IN_REASONS: Self = Self(5);
 
     /// A recovery ends the certifications that were signed before it. Without safeguards it now ends publications too.
     pub(crate) const RECOVERY_ENDS_ACTS: Self = Self(4);
@@ -126,10 +126,10 @@ impl RuleLevel {
     pub(crate) const CALLS_NEED_PAPER: Self = Self(5);
 
     /// If the rule file names it: a chair's repeat of her own figures is no rival.
-    pub(crate) const REPEATS: Self = Self(5);
+    pub(crate) const REPEAT_IS_NO_RIVAL: Self = Self(5);
 
     /// Headquarters: a saved list of staff can come back without its lost cards.
-    pub const LOST_CARDS: Self = Self(5);
+    pub const STAFF_WITHOUT_LOST_CARDS: Self = Self(5);
 
     /// The level of 1.3.0, the oldest release that may run in one cluster with this build.
     pub const OLDEST_PEER: Self = Self(4);
@@ -152,7 +152,7 @@ impl RuleLevel {
 
     /// Whether the election's rule file names this level, or a higher one.
     pub fn is_in_rule_file<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
-        Ok(rows::rules(tables)?.is_some_and(|rules| rules.level() >= self.0))
+        Ok(rows::rules(tables)?.is_some_and(|rules| rules.rule_level() >= self.0))
     }
 
     /// As [`Self::is_active`], for a rule that only elections with safeguards have.

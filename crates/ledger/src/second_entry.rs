@@ -12,7 +12,7 @@ use crate::{embargo, person_keys};
 
 /// Whether the two records have no signer in common. The chair's key (A) and the spare (B) count as one signer. So do
 /// the spare and the secretary's key (S), because the secretary may have the envelope with the spare.
-pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
+pub(crate) fn have_no_common_signer(head: &[Signer], other: &[Signer]) -> bool {
     head.iter().all(|signer| {
         other.iter().all(|other_signer| {
             let same_signer = match (signer.slot, other_signer.slot) {

@@ -27,8 +27,8 @@ pub(crate) fn advance_time<T: Tables>(
     txn: &mut Transaction<'_, T>,
     time: UnixMillis,
 ) -> Result<(), Fault> {
-    if time > rows::TIME.get(txn)?.unwrap_or_default() {
-        txn.set(rows::TIME, time);
+    if time > rows::LATEST_COMMAND_TIME.get(txn)?.unwrap_or_default() {
+        txn.set(rows::LATEST_COMMAND_TIME, time);
     }
     Ok(())
 }
@@ -72,7 +72,7 @@ pub(crate) fn record_refusal<T: Tables>(
     };
     let refusal_count = rows::REFUSALS_BY_KEY.get(txn, &signer.key)?.unwrap_or(0);
     let row = RefusedRow {
-        time: time.max(rows::TIME.get(txn)?.unwrap_or_default()),
+        time: time.max(rows::LATEST_COMMAND_TIME.get(txn)?.unwrap_or_default()),
         refusal_code: code,
         note: act.note.bytes().to_vec(),
     };

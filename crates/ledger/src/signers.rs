@@ -79,7 +79,7 @@ pub(crate) fn check<T: Tables>(
             return Err(Refusal::BadSignature.into());
         }
     }
-    let slots: Vec<Option<Slot>> = grants.iter().map(|grant| slot_of(&grant.place)).collect();
+    let slots: Vec<Option<Slot>> = grants.iter().map(|grant| slot_of(&grant.purpose)).collect();
     let to_signer = |((key, _), slot)| Signer { key, slot };
     Ok(keys.into_iter().zip(slots).map(to_signer).collect())
 }
@@ -122,7 +122,7 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
 
 /// The key's best grant for a place that may sign this leaf. `None` if it never had one.
 fn best_grant<'k>(key: &'k KeyRow, requirement: Signers, leaf: &Leaf) -> Option<&'k Grant> {
-    let is_allowed = |grant: &&Grant| requirement.allows(leaf.unit(), &grant.place);
+    let is_allowed = |grant: &&Grant| requirement.allows(leaf.unit(), &grant.purpose);
     let grants = key.grants.iter().filter(is_allowed);
     // A suspended chair may still sign: the report is recorded, as a rival.
     grants.min_by_key(|grant| grant.state)

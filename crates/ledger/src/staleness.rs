@@ -23,7 +23,7 @@ use receipt::Leaf;
 use receipt::leaf::{Decision, Scope, YesNo};
 use tlog::{LeafHash, LeafIndex, UnixSeconds};
 
-use crate::override_limits::is_decisive;
+use crate::override_limits::settles_figures;
 use crate::rows::{self, Release};
 use crate::rule_level::RuleLevel;
 use crate::tables::{ApplyError, Fault, Tables};
@@ -47,7 +47,7 @@ impl SignerKnowledge {
             let time = UnixSeconds::new(0);
             return Ok(Self { named_leaf, time });
         };
-        let matches = rows::LEAF_HASHES.scan(tables, header.named_leaf_prefix(), 1)?;
+        let matches = rows::LEAF_BY_HASH.scan(tables, header.named_leaf_prefix(), 1)?;
         Ok(Self {
             named_leaf: matches.first().map(|(_, index)| *index),
             time: header.time,
@@ -99,7 +99,7 @@ pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError>
     let is_stale = if matches!(act, Leaf::Submission(it) if !it.is_call_without_code()) {
         false
     } else if rows::has_safeguards(tables)? {
-        overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?
+        overtaking_leaf(tables, act)?.is_some() || is_dated_before_totals(tables, act)?
     } else {
         RuleLevel::RECOVERY_ENDS_ACTS.is_active(tables)?
             && overtaking_recovery(tables, act)?.is_some()
@@ -126,7 +126,7 @@ fn overtaking_recovery<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafI
 }
 
 /// Whether a certification's time precedes the act that has written its totals.
-pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
+pub(crate) fn is_dated_before_totals<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
     let Leaf::Close(close) = act else {
         return Ok(false);
     };
@@ -159,7 +159,7 @@ pub(crate) fn overtaking_leaf<T: Tables>(
     let barrier_knowledge = knowledge.for_barriers(tables)?;
     let mut newest = overtaking_recovery(tables, act)?;
     if RuleLevel::BARRIERS.is_active_with_safeguards(tables)?
-        && let Some(barrier) = barriers::newest(tables, act)?
+        && let Some(barrier) = barriers::newest_for(tables, act)?
         && !barrier_knowledge.has_seen_barrier(tables, barrier)?
     {
         newest = newest.max(Some(barrier));
@@ -174,7 +174,7 @@ pub(crate) fn overtaking_leaf<T: Tables>(
     if let Some(unit) = &decided_unit(tables, act)? {
         let mut newest_seen = knowledge.named_leaf;
         for hash in quoted_leaves(act) {
-            newest_seen = newest_seen.max(rows::LEAF_HASHES.get(tables, &hash)?);
+            newest_seen = newest_seen.max(rows::LEAF_BY_HASH.get(tables, &hash)?);
         }
         for leaf in records_after(tables, unit, newest_seen)? {
             if !knowledge.has_seen(tables, leaf)? {
@@ -191,7 +191,7 @@ pub(crate) fn leaf_to_name<T: Tables>(
     act: &Leaf,
     other_scopes: &[Scope],
 ) -> Result<LeafIndex, Fault> {
-    let mut newest = newest_recovery(tables)?.max(barriers::newest(tables, act)?);
+    let mut newest = newest_recovery(tables)?.max(barriers::newest_for(tables, act)?);
     let unit_id = decided_unit(tables, act)?;
     let mut units: Vec<&UnitId> = unit_id.iter().collect();
     if let Leaf::Publish(_) | Leaf::Hold(_) = act {
@@ -211,7 +211,7 @@ pub(crate) fn leaf_to_name<T: Tables>(
 fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fault> {
     let more_go_stale = RuleLevel::MORE_ACTS_GO_STALE.is_active(tables)?;
     let decides = match act {
-        Leaf::Review(review) => is_decisive(review),
+        Leaf::Review(review) => settles_figures(review),
         // If no figures count, a count that is not adopted refuses the records so far.
         Leaf::Recanvass(count) | Leaf::Recount(count) => {
             count.adopt == YesNo::Yes
@@ -221,7 +221,7 @@ fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fau
         Leaf::Void(_) | Leaf::CellCorrection(_) => true,
         Leaf::Publish(gate) => return Ok(unit_of(&gate.scope).cloned()),
         Leaf::Answer(answer) => {
-            let dispute = rows::LEAF_HASHES
+            let dispute = rows::LEAF_BY_HASH
                 .get(tables, &answer.to)?
                 .filter(|_| more_go_stale);
             let dispute = dispute

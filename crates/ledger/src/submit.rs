@@ -56,9 +56,9 @@ pub(crate) fn record<T: Tables>(
         call_without_code::refuse_if_stale(txn, submission, &status)?;
     }
     if position == Some(ChainPosition::Rival) {
-        act.check_limit(&rows::rivals(txn, &submission.unit)?)?;
+        act.check_rival_limit(&rows::rivals(txn, &submission.unit)?)?;
     } else if position.is_none() {
-        act.check_limit(&rows::strays(txn, &submission.unit)?)?;
+        act.check_rival_limit(&rows::strays(txn, &submission.unit)?)?;
     }
     added_groups::check_cells(txn, &rules, &submission.unit, worksheet)?;
     if matches!(submission.channel, Some(Channel::Paper | Channel::Photo))
@@ -362,7 +362,7 @@ pub(crate) fn link_predecessor<T: Tables>(
 ) -> Result<(), Fault> {
     let mut next_hash = Some(predecessor);
     while let Some(hash) = next_hash.take() {
-        let Some(index) = rows::LEAF_HASHES.get(txn, &hash)? else {
+        let Some(index) = rows::LEAF_BY_HASH.get(txn, &hash)? else {
             txn.put(rows::AWAITED_LEAVES, &(unit.clone(), hash), ());
             return Ok(());
         };

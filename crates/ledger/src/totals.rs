@@ -50,13 +50,16 @@ pub(crate) fn results<'r, T: Tables>(
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
     let contest_results = |contest_rules: &'r ContestRules| {
-        let mut totals = read_sums(tables, (contest_rules.contest().map(|it| it.id), basis))?;
+        let mut totals = read_sums(
+            tables,
+            (contest_rules.contest_heading().map(|it| it.id), basis),
+        )?;
         use_whole_pool_attendance(tables, &mut totals)?;
         let results = totals.results(basis, &counties, contest_rules, &scale);
         let results = results.map_err(|error| to_apply_error(Table::CountyTotal, error))?;
         Ok((contest_rules, results))
     };
-    rules.parts().map(contest_results).collect()
+    rules.contests_in_order().map(contest_results).collect()
 }
 
 /// The results of all parts of these rules as one, see [`Results::of_parts`].

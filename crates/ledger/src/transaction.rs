@@ -55,7 +55,7 @@ impl<T: Tables> Transaction<'_, T> {
         }
         self.set(rows::FRONTIER, frontier);
         self.put(rows::LEAVES, &leaf.index, RawBytes(bytes.to_vec()));
-        self.put(rows::LEAF_HASHES, &leaf.hash, leaf.index);
+        self.put(rows::LEAF_BY_HASH, &leaf.hash, leaf.index);
         self.put(rows::LEAF_BY_TEXT, text_hash, leaf.index);
         Ok(leaf)
     }

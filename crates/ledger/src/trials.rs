@@ -29,16 +29,16 @@ pub(crate) fn update_opening<T: Tables>(
     previous: Option<&Manifest>,
     manifest: &Manifest,
 ) -> Result<(), Fault> {
-    let is_new = previous.is_none_or(|it| it.opens != manifest.opens);
+    let is_new = previous.is_none_or(|it| it.opens_at != manifest.opens_at);
     if is_new && manifest.kind == ElectionKind::Live && RuleLevel::TRIALS.is_in_rule_file(txn)? {
-        txn.set(rows::OPENING, manifest.opens.get());
+        txn.set(rows::OPENING_TIME, manifest.opens_at.get());
     }
     Ok(())
 }
 
 /// When the night opens, by the manifest or by the publishers. `None` if the election has no trials.
 pub(crate) fn opening_time<T: Tables>(tables: &T) -> Result<Option<UnixSeconds>, Fault> {
-    Ok(rows::OPENING.get(tables)?.map(UnixSeconds::new))
+    Ok(rows::OPENING_TIME.get(tables)?.map(UnixSeconds::new))
 }
 
 /// Whether a report or second entry with this header is a trial. The canary's never are.
@@ -55,7 +55,7 @@ pub(crate) fn record<T: Tables>(
     unit: &UnitId,
 ) -> Result<LeafRef, ApplyError> {
     let records = RecordSet::Trials(unit.clone());
-    act.check_limit(&rows::OTHER_RECORDS.with_prefix(txn, &records)?)?;
+    act.check_rival_limit(&rows::OTHER_RECORDS.with_prefix(txn, &records)?)?;
     let leaf = txn.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
     let row = OtherRecordRow {
         hash: leaf.hash,
@@ -138,7 +138,7 @@ pub(crate) fn counting_at_opening<T: Tables>(
 }
 
 /// Whether this hold opens a night that is not open yet.
-pub(crate) fn is_opened_by<T: Tables>(tables: &T, hold: &Gate) -> Result<bool, Fault> {
+pub(crate) fn is_night_opened_by<T: Tables>(tables: &T, hold: &Gate) -> Result<bool, Fault> {
     Ok(hold.opens_night() && Some(hold.header.time) < opening_time(tables)?)
 }
 
@@ -147,11 +147,11 @@ pub(crate) fn open_night<T: Tables>(
     txn: &mut Transaction<'_, T>,
     hold: &Gate,
 ) -> Result<(), ApplyError> {
-    if !is_opened_by(txn, hold)? {
+    if !is_night_opened_by(txn, hold)? {
         return Ok(());
     }
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
-    txn.set(rows::OPENING, hold.header.time.get());
+    txn.set(rows::OPENING_TIME, hold.header.time.get());
     for trial in counting_at_opening(txn, hold.header.time)? {
         apply_trial(txn, &rules, &trial)?;
     }

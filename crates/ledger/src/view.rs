@@ -42,7 +42,7 @@ pub use delegate_worth::WorthInputs;
 pub use embargo::ReadAccess;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::{LeafChange, Recovery};
-pub use paper::{Paper, PaperState};
+pub use paper::{PaperCheck, PaperState};
 pub use released_results::{Coverage, GateView, ReleasedResults};
 pub use roster_status::RosterStatus;
 pub use scenario::Scenario;
@@ -150,13 +150,13 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     pub fn leaf_by_hash(&self, hash: &LeafHash) -> Result<Option<LeafIndex>, Fault> {
-        rows::LEAF_HASHES.get(self.tables, hash)
+        rows::LEAF_BY_HASH.get(self.tables, hash)
     }
 
     /// The leaves with this short code: none or one. There are more only if a signer deliberately made two notes with
     /// the same code.
     pub fn leaves_by_code(&self, code: &ShortCode) -> Result<Vec<LeafRef>, Fault> {
-        let matches = rows::LEAF_HASHES.scan(self.tables, code.prefix(), usize::MAX)?;
+        let matches = rows::LEAF_BY_HASH.scan(self.tables, code.prefix(), usize::MAX)?;
         let to_leaf = |(hash, index)| LeafRef { index, hash };
         Ok(matches.into_iter().map(to_leaf).collect())
     }
@@ -172,7 +172,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The proof that a leaf is among the first `size`.
-    pub fn inclusion(
+    pub fn inclusion_proof(
         &self,
         index: LeafIndex,
         size: TreeSize,
@@ -186,7 +186,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The proof that the first `to` leaves begin with the first `from`.
-    pub fn consistency(
+    pub fn consistency_proof(
         &self,
         from: TreeSize,
         to: TreeSize,
@@ -205,7 +205,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// Whether a chair's next report would wait for reviewers instead of counting at once.
-    pub fn is_settled(&self, unit: &Unit) -> Result<bool, Fault> {
+    pub fn next_report_needs_review(&self, unit: &Unit) -> Result<bool, Fault> {
         let status = rows::status(self.tables, &unit.id)?;
         crate::submit::next_report_needs_review(self.tables, unit, &status)
     }
@@ -225,7 +225,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// A unit's line of the whole election's roster in force.
-    pub fn listed_unit(&self, id: &UnitId) -> Result<Option<Unit>, Fault> {
+    pub fn unit_on_roster(&self, id: &UnitId) -> Result<Option<Unit>, Fault> {
         rows::UNITS.get(self.tables, id)
     }
 
@@ -277,7 +277,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The common denominator of the worth of all counties' delegates. `None` before the first manifest.
-    pub fn scale(&self) -> Result<Option<Scale>, Fault> {
+    pub fn worth_scale(&self) -> Result<Option<Scale>, Fault> {
         rows::WORTH_SCALE.get(self.tables)
     }
 
@@ -326,7 +326,9 @@ impl<'a, T: Tables> View<'a, T> {
         let all_rules = rows::rules(self.tables)?;
         Ok(match self.contest {
             None => all_rules,
-            Some(contest) => all_rules.and_then(|rules| rules.with_only(contest).map(Arc::new)),
+            Some(contest) => {
+                all_rules.and_then(|rules| rules.with_only_contest(contest).map(Arc::new))
+            }
         })
     }
 
@@ -366,14 +368,14 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The keys that may sign for a role now, as text.
-    pub fn keys_of(&self, role: Role) -> Result<Vec<String>, Fault> {
+    pub fn keys_of_role(&self, role: Role) -> Result<Vec<String>, Fault> {
         let place = KeyPurpose::Role(role);
         let keys = keys_in(self.tables, &KeyGroup::Role(role))?.into_iter();
         let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
-    /// Those keys of [`View::keys_of`] that have this name. It reads no other key.
+    /// Those keys of [`View::keys_of_role`] that have this name. It reads no other key.
     pub fn keys_named(&self, role: Role, name: &str) -> Result<Vec<String>, Fault> {
         let place = KeyPurpose::Role(role);
         let keys = rows::keys_named(self.tables, name)?.into_iter();
@@ -381,8 +383,8 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
-    /// Whether [`View::keys_of`] has this key. It reads only the keys of the same name.
-    pub fn is_key_of(&self, role: Role, vkey: &str) -> Result<bool, Fault> {
+    /// Whether [`View::keys_of_role`] has this key. It reads only the keys of the same name.
+    pub fn is_key_of_role(&self, role: Role, vkey: &str) -> Result<bool, Fault> {
         let (name, _) = vkey.split_once('+').unwrap_or_default();
         Ok(self.keys_named(role, name)?.iter().any(|key| key == vkey))
     }
@@ -390,14 +392,14 @@ impl<'a, T: Tables> View<'a, T> {
     /// The chair's keys whose reports count only if reviewers take them, because the unit's spare key has been used.
     pub fn suspended_keys(&self, unit: &UnitId) -> Result<Vec<KeyReference>, Fault> {
         let name = keys::slot_name(self.tables, unit, Slot::A)?;
-        let place = keys::slot_place(unit, Slot::A);
+        let place = keys::slot_purpose(unit, Slot::A);
         let keys = rows::keys_named(self.tables, &name)?.into_iter();
         let suspended_keys = keys.filter(|(_, row)| row.is_suspended(&place));
         Ok(suspended_keys.map(|(key, _)| key).collect())
     }
 
     /// The keys of this name that may sign now.
-    pub fn keys_in_force(&self, name: &str) -> Result<Vec<KeyReference>, Fault> {
+    pub fn keys_in_force_named(&self, name: &str) -> Result<Vec<KeyReference>, Fault> {
         let keys = rows::keys_named(self.tables, name)?.into_iter();
         let in_force = keys.filter(|(_, row)| row.is_in_force());
         Ok(in_force.map(|(key, _)| key).collect())
@@ -447,7 +449,7 @@ impl<'a, T: Tables> View<'a, T> {
         let keys = keys_in(self.tables, &public_key)?.into_iter();
         let mut unit_keys = keys.filter(|(_, row)| {
             let is_of_unit = |place: &KeyPurpose| matches!(place, KeyPurpose::Slot { .. });
-            row.grants.iter().any(|grant| is_of_unit(&grant.place))
+            row.grants.iter().any(|grant| is_of_unit(&grant.purpose))
         });
         Ok(unit_keys.next().map(|(key, _)| key))
     }
@@ -487,8 +489,10 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The latest time that came with a command.
-    pub fn last_time(&self) -> Result<UnixMillis, Fault> {
-        Ok(rows::TIME.get(self.tables)?.unwrap_or_default())
+    pub fn latest_command_time(&self) -> Result<UnixMillis, Fault> {
+        Ok(rows::LATEST_COMMAND_TIME
+            .get(self.tables)?
+            .unwrap_or_default())
     }
 
     /// How many authentic notes were refused, by refusal code.

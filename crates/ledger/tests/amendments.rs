@@ -7,7 +7,7 @@ use ledger::{
 use receipt::leaf::{Attest, Channel, Leaf, StatedReason, Submission};
 
 use crate::common::CheckedNight;
-use crate::common::election::{Election, command, note_id};
+use crate::common::election::{Election, note_command, note_id};
 
 const ROSTER: &str = "\
 precinct-tally/roster/v1
@@ -56,7 +56,7 @@ impl AmendmentStage {
     fn send(&mut self, leaf: &Leaf, signers: &[&str]) -> &'static str {
         match self
             .night
-            .apply(&command(&self.election.sign(leaf, signers)))
+            .apply(&note_command(&self.election.sign(leaf, signers)))
         {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
@@ -220,7 +220,7 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
         header: incomplete.header.clone(),
         unit: incomplete.unit.clone(),
         channel: Channel::Room,
-        figures: incomplete.figures.attested(),
+        figures: incomplete.figures.to_attested(),
     }));
     assert_eq!(stage.report(incomplete), "recorded");
     assert_eq!(stage.send(&second_entry, &["P-1/s"]), "applied");

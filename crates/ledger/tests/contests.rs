@@ -9,7 +9,7 @@ use receipt::leaf::{Figures, Leaf, Submission};
 use tlog::LeafIndex;
 
 use crate::common::CheckedNight;
-use crate::common::election::{Election, command};
+use crate::common::election::{Election, note_command};
 
 const FORM: &str = "\
 precinct-tally/rules/v1
@@ -80,7 +80,7 @@ impl ContestsStage {
     fn send(&mut self, leaf: &Leaf, signers: &[&str]) -> &'static str {
         match self
             .night
-            .apply(&command(&self.election.sign(leaf, signers)))
+            .apply(&note_command(&self.election.sign(leaf, signers)))
         {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
@@ -208,7 +208,7 @@ fn released_results_of_each_contest_follow_the_gates_of_its_units() {
         let rows = released.results.statewide.iter();
         let numbers: Vec<u64> = rows.flat_map(|row| row.numbers.clone()).collect();
         let units: u64 = released.counties.values().map(|county| county.units).sum();
-        (released.units, units, numbers)
+        (released.unit_count, units, numbers)
     };
     assert_eq!(released("dues"), (1, 3, vec![11, 9, 20, 0]));
     assert_eq!(released("house12"), (1, 1, vec![20, 30, 57, 7]));
@@ -323,7 +323,7 @@ fn report_writes_as_much_with_100_contests_as_with_2() {
         let note = stage
             .election
             .sign(&stage.draft("P-1", "P-1", VALID), &["P-1/a"]);
-        let (_, changes) = apply(&stage.night.state, &command(&note)).unwrap();
+        let (_, changes) = apply(&stage.night.state, &note_command(&note)).unwrap();
         let rows = changes.rows.iter();
         rows.map(|row| row.value.as_ref().map(|value| value.len()))
             .collect::<Vec<_>>()

@@ -43,7 +43,7 @@ fn sign_report(
     let head = unit(night, "A").head;
     let seq = head.map_or(1, |it| it.seq + 1);
     let supersedes = head.map_or_else(|| "-".to_owned(), |it| b64::encode_hash(it.hash.as_hash()));
-    night.time += 10;
+    night.seconds_since_opening += 10;
     let leaf = night.offline_act(
         "submission",
         &format!(
@@ -174,7 +174,7 @@ fn repeat_is_no_rival_before_or_after_a_correction() {
     );
     // Her phone has only the receipt of the repeat.
     let repeat = b64::encode_hash(second.leaf_hash().as_hash());
-    night.time += 10;
+    night.seconds_since_opening += 10;
     let lines = format!(
         "unit A\nseq 2\nsupersedes {repeat}\n{}",
         cells([59, 41, 20])
@@ -185,7 +185,7 @@ fn repeat_is_no_rival_before_or_after_a_correction() {
     assert!(open_records(&night).is_empty());
 
     // Signed after the correction, the old figures contradict it.
-    night.time += 10;
+    night.seconds_since_opening += 10;
     let lines = format!("unit A\nseq 1\nsupersedes -\n{}", cells([60, 40, 20]));
     assert_eq!(night.act("submission", &lines, &["A/a"]), "rival");
 }

@@ -7,7 +7,7 @@ use receipt::{PersonKey, ReadRequest};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::common::CheckedNight;
-use crate::common::election::{Election, command};
+use crate::common::election::{Election, note_command};
 
 const PUBLISHERS: [&str; 2] = ["publisher1", "publisher2"];
 const REGISTRARS: [&str; 2] = ["registrar1", "registrar2"];
@@ -53,12 +53,12 @@ impl EmbargoStage {
             .header(&format!("{kind} {}", self.view().tree_size().unwrap()));
         let text = format!("precinct-tally/{kind}/v1\n{header}{lines}\nreason test\n");
         let mut leaf = Leaf::parse_text(&text).unwrap();
-        if self.election.rules.level() > 0 {
+        if self.election.rules.rule_level() > 0 {
             let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
-            leaf = leaf.naming(&newest_leaf.hash);
+            leaf = leaf.naming_seen_leaf(&newest_leaf.hash);
         }
         let note = self.election.sign(&leaf, signers);
-        match self.night.apply(&command(&note)) {
+        match self.night.apply(&note_command(&note)) {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
         }
@@ -68,13 +68,13 @@ impl EmbargoStage {
     fn enter(&mut self, id: &str, counts: &[u64]) -> Outcome {
         let entry = self.election.submission(id, "P-1", counts);
         let second_entry = Leaf::Attest(Box::new(Attest {
-            figures: entry.figures.attested(),
+            figures: entry.figures.to_attested(),
             header: entry.header,
             unit: entry.unit,
             channel: Channel::Room,
         }));
         let note = self.election.sign(&second_entry, &["P-1/s"]);
-        self.night.apply(&command(&note))
+        self.night.apply(&note_command(&note))
     }
 
     fn enrol_reader(&mut self) -> &'static str {
@@ -161,7 +161,7 @@ fn secretary_replaces_only_an_entry_from_after_the_first_opening() {
     for (is_open, standing) in [(false, Standing::UnderReview), (true, Standing::Confirmed)] {
         let mut stage = EmbargoStage::with_newest_rules();
         let report = stage.election.report("a", "P-1", &[16, 24]);
-        stage.night.apply(&command(&report));
+        stage.night.apply(&note_command(&report));
         if is_open {
             stage.act("publish", "scope all", &PUBLISHERS);
         }
@@ -216,8 +216,8 @@ fn reach_of_follows_the_place_of_the_key() {
 fn reach_of_refuses_other_times_and_elections() {
     let stage = EmbargoStage::embargoed();
     let changes: [fn(&mut ReadRequest); 5] = [
-        |it| it.until = it.header.time,
-        |it| it.until = UnixSeconds::new(it.until.get() + 1),
+        |it| it.expires_at = it.header.time,
+        |it| it.expires_at = UnixSeconds::new(it.expires_at.get() + 1),
         |it| it.header.time = UnixSeconds::new(it.header.time.get() + 61),
         |it| it.header.genesis = Some(sha256(b"a rehearsal")),
         |it| it.header.genesis = None,
@@ -254,7 +254,7 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
     ] {
         let mut stage = EmbargoStage::embargoed_from(election);
         let report = stage.election.report("a", "P-1", &[16, 24]);
-        stage.night.apply(&command(&report));
+        stage.night.apply(&note_command(&report));
         assert_eq!(stage.act("hold", "scope all", &PUBLISHERS), "applied");
         let view = stage.view();
         let act_index = LeafIndex::new(2);
@@ -283,7 +283,7 @@ fn secretary_may_mend_a_slip_before_the_report_and_has_sixteen_entries() {
     stage.enter("slip", &[61, 24]);
     stage.enter("mended", &[16, 24]);
     let report = stage.election.report("a", "P-1", &[16, 24]);
-    stage.night.apply(&command(&report));
+    stage.night.apply(&note_command(&report));
     let unit = stage.view().unit(&UnitId::parse("P-1").unwrap());
     assert_eq!(unit.unwrap().unwrap().standing, Standing::Confirmed);
 

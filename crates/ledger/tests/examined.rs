@@ -16,7 +16,7 @@ mod tests {
     use tlog::{KeyError, SignedNote, VerifierKey};
 
     use crate::common::CheckedNight;
-    use crate::common::election::{Election, command};
+    use crate::common::election::{Election, note_command};
 
     /// A weak key, the identity of the curve: signatures that it never made can verify.
     const WEAK_KEY: &str = "night/P-1/a+0fa6edda+AQEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
@@ -145,7 +145,7 @@ mod tests {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
         let examined = ExaminedNote::of(note.bytes(), &keys(&election, &["P-1/a"]));
-        night.apply(&command(&note));
+        night.apply(&note_command(&note));
         let (outcome, _) = apply_examined(&night.state, NOW, examined, &[]).unwrap();
         assert!(
             outcome.effect() == Some(Effect::AlreadyRecorded),

@@ -4,13 +4,13 @@
 mod tests {
     use core::cell::Cell;
 
-    use caucus::{MAX_WRITTEN, UnitId};
+    use caucus::{MAX_WRITTEN_COUNT, UnitId};
     use ledger::{Fault, Memory, Table, Tables, Value, View, Visit, apply};
     use receipt::Leaf;
     use receipt::leaf::{Close, StatedReason};
 
     use crate::common::CheckedNight;
-    use crate::common::election::{Election, command};
+    use crate::common::election::{Election, note_command};
 
     /// Several chairs report the largest allowed number. The statewide sums are larger than any number that a sheet may
     /// state, and the totals leaf must still state them.
@@ -19,15 +19,15 @@ mod tests {
         let election = Election::new("night");
         let mut night = CheckedNight::of(&election);
         for (id, unit) in [("a", "P-1"), ("b", "P-2"), ("c", "S-1"), ("d", "S-3")] {
-            let report = election.report(id, unit, &[MAX_WRITTEN]);
-            assert_eq!(night.apply(&command(&report)).name(), "recorded");
+            let report = election.report(id, unit, &[MAX_WRITTEN_COUNT]);
+            assert_eq!(night.apply(&note_command(&report)).name(), "recorded");
         }
         let close = Leaf::Close(Close {
             header: election.header("close"),
             reason: StatedReason::parse("the night is over").unwrap(),
         });
         let close = election.sign(&close, &["publisher1", "publisher2"]);
-        assert_eq!(night.apply(&command(&close)).name(), "applied");
+        assert_eq!(night.apply(&note_command(&close)).name(), "applied");
         let view = View::new(&night.state);
         let last = view.tree_size().unwrap().last_leaf().unwrap();
         let entry = view.leaf(last).unwrap().unwrap();
@@ -37,7 +37,7 @@ mod tests {
         };
         assert!(note.is_none(), "totals have no signature");
         let largest = totals.rows.iter().map(|row| row.numbers[0]).max();
-        assert_eq!(largest, Some(4 * MAX_WRITTEN));
+        assert_eq!(largest, Some(4 * MAX_WRITTEN_COUNT));
     }
 
     /// A state in memory that counts the rows that scans of one table visit.
@@ -72,7 +72,7 @@ mod tests {
             report.supersedes = previous_hash;
             let note = election.sign(&report.into(), &["P-1/a"]);
             previous_hash = Some(note.leaf_hash());
-            let (_, changes) = apply(&state, &command(&note)).unwrap();
+            let (_, changes) = apply(&state, &note_command(&note)).unwrap();
             state.absorb(changes);
             if seq % 512 == 300 {
                 let counter = ScanCounter(&state, Cell::new(0), Table::Trail);
@@ -108,7 +108,7 @@ mod tests {
         let last_report = chain.pop().unwrap();
         for (position, note) in chain.iter().rev().enumerate() {
             let counter = ScanCounter(&night.state, Cell::new(0), Table::OtherRecord);
-            let (outcome, changes) = apply(&counter, &command(note)).unwrap();
+            let (outcome, changes) = apply(&counter, &note_command(note)).unwrap();
             let expected = if position == 0 {
                 "recorded"
             } else {
@@ -118,7 +118,7 @@ mod tests {
             assert_eq!(counter.1.get(), 0, "report {position}");
             night.state.absorb(changes);
         }
-        assert_eq!(night.apply(&command(&last_report)).name(), "corrected");
+        assert_eq!(night.apply(&note_command(&last_report)).name(), "corrected");
         let unit = UnitId::parse("P-1").unwrap();
         let view = View::new(&night.state).unit(&unit).unwrap().unwrap();
         assert_eq!(view.other_records.len(), 38, "they are recorded, too");

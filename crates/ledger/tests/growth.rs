@@ -12,7 +12,7 @@ use receipt::leaf::{CellCorrection, Channel, Figures, NewCount, Role, StatedReas
 use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, b64, sha256};
 
-use crate::common::election::{Election, command};
+use crate::common::election::{Election, note_command};
 
 const RULES: &str = "precinct-tally/rules/v1\ntitle Night\nembargo\nsafeguards\nlevel 5\n\
     room ballots Ballots\ncolumn votes Votes\nresult votes\nmust votes <= ballots\n\
@@ -51,10 +51,12 @@ fn keys_of_and_key_on_card_read_no_more_in_a_larger_election() {
         let chair = night.election.key("A/a");
         let card = view.key_on_card(chair.verifier().public_bytes()).unwrap();
         assert_eq!(card, Some(chair.verifier().into()));
-        assert_eq!(view.keys_of(Role::Operator).unwrap().len(), 3);
+        assert_eq!(view.keys_of_role(Role::Operator).unwrap().len(), 3);
         let mut without_index = ReadCounter::new(&night.state);
         without_index.has_index = false;
-        View::new(&without_index).keys_of(Role::Operator).unwrap();
+        View::new(&without_index)
+            .keys_of_role(Role::Operator)
+            .unwrap();
         assert!(without_index.rows.get() > 3 * usize::try_from(size).unwrap());
         counter.rows.get()
     });
@@ -69,13 +71,13 @@ fn disputed_units_and_is_key_of_read_only_their_own_rows() {
         night.dispute();
         let counter = ReadCounter::new(&night.state);
         let view = View::new(&counter);
-        let unit = View::new(&night.state).listed_unit(&"A".parse().unwrap());
+        let unit = View::new(&night.state).unit_on_roster(&"A".parse().unwrap());
         assert_eq!(view.disputed_units().unwrap(), [unit.unwrap().unwrap()]);
         assert_eq!(counter.rows.take(), 2);
         let key = night.election.key("operator1").verifier().to_string();
-        assert!(view.is_key_of(Role::Operator, &key).unwrap());
+        assert!(view.is_key_of_role(Role::Operator, &key).unwrap());
         assert_eq!(counter.rows.take(), 1);
-        assert!(!view.is_key_of(Role::Reviewer, &key).unwrap());
+        assert!(!view.is_key_of_role(Role::Reviewer, &key).unwrap());
     }
 }
 
@@ -183,7 +185,7 @@ impl Night {
             header: self.header(),
             unit: "A".parse().unwrap(),
             channel: Channel::Paper,
-            figures: self.figures(1).attested(),
+            figures: self.figures(1).to_attested(),
         };
         self.send(Leaf::Attest(Box::new(attest)), "operator1");
     }
@@ -277,15 +279,15 @@ impl Night {
     fn send(&mut self, leaf: Leaf, signers: &str) {
         let counter = ReadCounter::new(&self.state);
         let known_leaf = View::new(&counter).leaf_to_name(&leaf, &[]).unwrap();
-        let leaf = leaf.naming(&known_leaf.hash);
+        let leaf = leaf.naming_seen_leaf(&known_leaf.hash);
         as_if_signed(&counter, &leaf).unwrap();
         let signers: Vec<&str> = signers.split(' ').collect();
         let note = self.election.sign(&leaf, &signers);
-        let (outcome, changes) = apply(&counter, &command(&note)).unwrap();
+        let (outcome, changes) = apply(&counter, &note_command(&note)).unwrap();
         assert!(outcome.leaf().is_some(), "{}{outcome:?}", note.text());
         let mut without_index = ReadCounter::new(&self.state);
         without_index.has_index = false;
-        let (_, expected_changes) = apply(&without_index, &command(&note)).unwrap();
+        let (_, expected_changes) = apply(&without_index, &note_command(&note)).unwrap();
         assert_eq!(changes, expected_changes);
         let first_lines = note.text().lines().skip(5).take(1);
         self.work.push(Work {

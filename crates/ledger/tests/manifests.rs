@@ -11,7 +11,7 @@ mod tests {
     use tlog::{LeafIndex, TreeSize};
 
     use crate::common::CheckedNight;
-    use crate::common::election::{Election, command, node_line, note_id, voucher};
+    use crate::common::election::{Election, node_line, note_command, note_id, voucher};
 
     fn reason() -> StatedReason {
         StatedReason::parse("for the test").unwrap()
@@ -36,7 +36,7 @@ mod tests {
     fn add_policies(election: &mut Election, manifest: &mut Manifest) {
         manifest.receipt_policy_hash =
             add_file(election, Policy::of_receipt_level(manifest).to_string());
-        manifest.final_policy_hash = add_file(election, Policy::final_file(manifest));
+        manifest.final_policy_hash = add_file(election, Policy::final_policy_file(manifest));
     }
 
     fn assert_applied(night: &mut CheckedNight, command: &Command) {
@@ -63,7 +63,7 @@ mod tests {
             earlier: Earlier::Stand,
             reason: reason(),
         });
-        command(&election.sign(&leaf, &["registrar1", "registrar2"]))
+        note_command(&election.sign(&leaf, &["registrar1", "registrar2"]))
     }
 
     /// The first version with these changes: operator3 is replaced by operator4, P-4 has another chair's key, and P-5
@@ -111,7 +111,7 @@ mod tests {
             replaces: None,
             reason: reason(),
         });
-        command(&election.sign(&leaf, &["registrar1", "registrar2"]))
+        note_command(&election.sign(&leaf, &["registrar1", "registrar2"]))
     }
 
     #[test]
@@ -128,7 +128,7 @@ mod tests {
         );
         let report_by = |unit: &str, key: &str| {
             let submission = election.submission(key, unit, &[50, 30, 20]);
-            command(&election.sign(&submission.into(), &[key]))
+            note_command(&election.sign(&submission.into(), &[key]))
         };
         assert_eq!(
             refusal_code(&mut night, &report_by("P-1", "P-1/a")),
@@ -163,7 +163,7 @@ mod tests {
         );
         let report_by = |key: &str| {
             let submission = election.submission(key, "P-4", &[50, 30, 20]);
-            command(&election.sign(&submission.into(), &[key]))
+            note_command(&election.sign(&submission.into(), &[key]))
         };
         assert_eq!(refusal_code(&mut night, &report_by("P-4/a")), "revoked_key");
         assert_eq!(night.apply(&report_by("P-4/a/2")).name(), "recorded");
@@ -171,7 +171,7 @@ mod tests {
             let mut submission = election.submission(id, "P-5", &[5, 5]);
             submission.channel = Some(receipt::leaf::Channel::Phone);
             submission.voucher = Some(voucher(number));
-            command(&election.sign(&submission.into(), &operators))
+            note_command(&election.sign(&submission.into(), &operators))
         };
         let by_removed_key = by_phone("a", 5, ["operator2", "operator3"]);
         assert_eq!(refusal_code(&mut night, &by_removed_key), "revoked_key");
@@ -195,7 +195,10 @@ mod tests {
             reason: reason(),
         });
         let registrars = ["registrar1", "registrar2"];
-        assert_applied(&mut night, &command(&election.sign(&leaf, &registrars)));
+        assert_applied(
+            &mut night,
+            &note_command(&election.sign(&leaf, &registrars)),
+        );
         assert_applied(&mut night, &revoke(&election, "operator1"));
         let version_with_key = |word: &str, name: &str| {
             let mut second = next_version(&election, &election.manifest);
@@ -228,7 +231,7 @@ mod tests {
             let mut submission = election.submission(id, "P-5", &[5, 5]);
             submission.channel = Some(receipt::leaf::Channel::Phone);
             submission.voucher = Some(voucher(1));
-            command(&election.sign(&submission.into(), &["operator1", "operator2"]))
+            note_command(&election.sign(&submission.into(), &["operator1", "operator2"]))
         };
         assert_eq!(night.apply(&by_phone(&election, "a")).name(), "recorded");
         let second = second_version(&mut election);
@@ -263,7 +266,7 @@ mod tests {
         });
         assert_applied(
             &mut night,
-            &command(&election.sign(&activate, &["admin1", "admin2"])),
+            &note_command(&election.sign(&activate, &["admin1", "admin2"])),
         );
         assert_applied(&mut night, &version);
         // An ordinal is never reused for another node.
@@ -285,7 +288,7 @@ mod tests {
     fn a_recovered_log_goes_on_where_its_manifest_says() {
         let mut election = Election::new("night");
         let mut night = CheckedNight::of(&election);
-        night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
+        night.apply(&note_command(&election.report("a", "P-1", &[50, 30, 20])));
         let (size, root) = {
             let view = View::new(&night.state);
             (view.tree_size().unwrap(), view.root().unwrap())
@@ -327,7 +330,7 @@ mod tests {
         );
         // The chairs' keys stay valid, because the genesis is the same.
         let report = election.report("b", "P-2", &[10, 20, 30]);
-        assert_eq!(night.apply(&command(&report)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&report)).name(), "recorded");
     }
 
     #[test]
@@ -340,7 +343,9 @@ mod tests {
             let header = election.header(line);
             let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
             election.sign(
-                &Leaf::parse_text(&text).unwrap().naming(&first_hash),
+                &Leaf::parse_text(&text)
+                    .unwrap()
+                    .naming_seen_leaf(&first_hash),
                 &signers,
             )
         };
@@ -377,7 +382,10 @@ mod tests {
         assert_eq!(view.tree_size().unwrap().get(), 3);
         let restored = view.leaf(LeafIndex::new(2)).unwrap().unwrap();
         assert_eq!(restored, amendment.bytes());
-        assert_eq!(refusal_code(&mut night, &command(&old_publish)), "stale");
+        assert_eq!(
+            refusal_code(&mut night, &note_command(&old_publish)),
+            "stale"
+        );
     }
 
     /// Replay does not trust a totals leaf: its bytes must equal the derived ones.
@@ -385,14 +393,14 @@ mod tests {
     fn replay_compares_derived_leaves_and_misses_files() {
         let election = Election::new("night");
         let mut night = CheckedNight::of(&election);
-        night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
+        night.apply(&note_command(&election.report("a", "P-1", &[50, 30, 20])));
         let close = Leaf::Close(Close {
             header: election.header("close"),
             reason: reason(),
         });
         assert_applied(
             &mut night,
-            &command(&election.sign(&close, &["publisher1", "publisher2"])),
+            &note_command(&election.sign(&close, &["publisher1", "publisher2"])),
         );
         let leaves: Vec<Vec<u8>> = night
             .state

@@ -66,7 +66,8 @@ fn random_nights_have_one_outcome_in_every_output() {
             let mut failures = certified.check(&night, &outputs, &mut state_counts);
             failures.extend(night.check_newest_act());
             for (check, detail) in failures {
-                let example = format!("night {number}: {}\n{detail}", night.story.join(", "));
+                let acts = night.act_descriptions.join(", ");
+                let example = format!("night {number}: {acts}\n{detail}");
                 broken.entry(check).or_insert((0, example)).0 +=
                     usize::from(failed_checks.insert(check));
             }

@@ -8,21 +8,21 @@ mod tests {
     use receipt::leaf::{Gate, Scope, StatedReason};
 
     use crate::common::CheckedNight;
-    use crate::common::election::{Election, command};
+    use crate::common::election::{Election, note_command};
 
     #[test]
     fn a_tried_hold_withholds_without_a_leaf_and_changes_nothing() {
         let election = Election::new("night");
         let mut night = CheckedNight::of(&election);
-        night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
-        night.apply(&command(&election.report("b", "P-4", &[40, 40, 20])));
+        night.apply(&note_command(&election.report("a", "P-1", &[50, 30, 20])));
+        night.apply(&note_command(&election.report("b", "P-4", &[40, 40, 20])));
         let publish = Gate {
             header: election.header("publish"),
             scope: Scope::All,
             reason: StatedReason::parse("all counties agreed").unwrap(),
         };
         let publish = election.sign(&Leaf::Publish(publish), &["publisher1", "publisher2"]);
-        let outcome = night.apply(&command(&publish));
+        let outcome = night.apply(&note_command(&publish));
         assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
 
         let signed_view = View::new(&night.state);

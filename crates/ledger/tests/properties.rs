@@ -57,22 +57,22 @@ mod tests {
         /// After every command all invariants hold, time does not go back, and every leaf stays the same.
         #[test]
         fn invariants_hold_after_every_command(actions in actions()) {
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in commands {
                 let before = leaves(&night.state);
-                let time = View::new(&night.state).last_time().unwrap();
+                let time = View::new(&night.state).latest_command_time().unwrap();
                 night.apply(&command);
                 let after = leaves(&night.state);
                 prop_assert_eq!(&after[..before.len()], &before[..]);
-                prop_assert!(View::new(&night.state).last_time().unwrap() >= time);
+                prop_assert!(View::new(&night.state).latest_command_time().unwrap() >= time);
             }
         }
 
         /// Commands applied in batches on an overlay write the same rows as the same commands one by one.
         #[test]
         fn a_batch_is_its_commands_one_by_one(actions in actions(), batch_size in 1_usize..8) {
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut one_by_one = Memory::new();
             let mut outcomes = Vec::new();
             for command in &commands {
@@ -100,7 +100,7 @@ mod tests {
         /// The leaves and the manifest's files alone give the same rows, digests and totals.
         #[test]
         fn replay_gives_the_same_state(actions in actions()) {
-            let (election, commands) = CommandBuilder::new().play(&actions);
+            let (election, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -123,7 +123,7 @@ mod tests {
             actions in actions(),
             leaf_choice in any::<prop::sample::Index>(),
         ) {
-            let (election, commands) = CommandBuilder::new().play(&actions);
+            let (election, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -143,7 +143,7 @@ mod tests {
         /// nothing is found.
         #[test]
         fn leaves_and_subtrees_are_found(actions in actions()) {
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -172,7 +172,7 @@ mod tests {
         /// If a leaf is missing, replay fails or gives another root.
         #[test]
         fn replay_notices_another_history(actions in actions(), leaf_index in any::<prop::sample::Index>()) {
-            let (election, commands) = CommandBuilder::new().play(&actions);
+            let (election, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -194,7 +194,7 @@ mod tests {
                 .into_iter()
                 .filter(|action| matches!(action, Action::Report { .. } | Action::Attest { .. }))
                 .collect();
-            let (election, commands) = CommandBuilder::new().play(&only_reports);
+            let (election, commands) = CommandBuilder::new().into_commands(&only_reports);
             let unit_of = |command: &Command| {
                 let ledger::CommandBody::Note { bytes } = &command.body else { return None };
                 Leaf::parse_entry(bytes).ok()?.0.unit().cloned()
@@ -231,7 +231,7 @@ mod tests {
         /// Every leaf has a valid proof in every later tree, and every tree extends every earlier one.
         #[test]
         fn proofs_hold_at_every_size(actions in actions()) {
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -240,11 +240,11 @@ mod tests {
             let last = view.tree_size().unwrap();
             for size in (1..=last.get()).map(TreeSize::new) {
                 let root = view.root_at(size).unwrap().unwrap();
-                let consistency = view.consistency(size, last).unwrap();
+                let consistency = view.consistency_proof(size, last).unwrap();
                 prop_assert!(consistency.verify(size, last, &root, &view.root().unwrap()).is_ok());
                 for index in (0..size.get()).map(LeafIndex::new) {
                     let leaf = tlog::leaf_hash(&view.leaf(index).unwrap().unwrap());
-                    let proof = view.inclusion(index, size).unwrap();
+                    let proof = view.inclusion_proof(index, size).unwrap();
                     prop_assert!(proof.verify(index, size, leaf, &root).is_ok());
                 }
             }
@@ -259,7 +259,7 @@ mod tests {
             row_index in any::<prop::sample::Index>(),
             byte in any::<prop::sample::Index>(),
         ) {
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);

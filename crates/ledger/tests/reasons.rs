@@ -6,7 +6,7 @@ use receipt::leaf::{Leaf, LeafKind};
 use tlog::{b64, sha256};
 
 use crate::common::CheckedNight;
-use crate::common::election::{Election, command};
+use crate::common::election::{Election, note_command};
 
 const PUBLISHERS: [&str; 2] = ["publisher1", "publisher2"];
 
@@ -67,7 +67,7 @@ fn every_act_with_contact_details_is_refused_before_the_log_and_in_its_preview()
             .filter_map(|kind| act(&election, kind, reason))
         {
             let note = election.sign(&leaf, &PUBLISHERS);
-            let screened = ledger::precheck(&night.state, &command(&note)).unwrap();
+            let screened = ledger::precheck(&night.state, &note_command(&note)).unwrap();
             let Some(ledger::Outcome::Refused { refusal, .. }) = screened else {
                 panic!("{leaf}");
             };
@@ -86,7 +86,7 @@ fn public_number_of_headquarters_is_no_contact_detail() {
     let (election, mut night) = night_at(RuleLevel::NEWEST);
     for reason in ["call 515-555-0100", "call 555-0100", "call +1 515 555 0100"] {
         let hold = act(&election, LeafKind::Hold, reason).unwrap();
-        let outcome = night.apply(&command(&election.sign(&hold, &PUBLISHERS)));
+        let outcome = night.apply(&note_command(&election.sign(&hold, &PUBLISHERS)));
         assert!(outcome.leaf().is_some(), "{reason}: {outcome:?}");
     }
 }
@@ -96,9 +96,9 @@ fn act_from_before_the_level_stays_a_leaf() {
     let (election, mut night) = night_at(RuleLevel::new(4));
     let hold = act(&election, LeafKind::Hold, "call 515-555-0142").unwrap();
     let note = election.sign(&hold, &PUBLISHERS);
-    assert!(night.apply(&command(&note)).leaf().is_some());
+    assert!(night.apply(&note_command(&note)).leaf().is_some());
     let size = View::new(&night.state).tree_size().unwrap();
     night.raise_level(RuleLevel::NEWEST);
-    assert!(night.apply(&command(&note)).leaf().is_some());
+    assert!(night.apply(&note_command(&note)).leaf().is_some());
     assert_eq!(View::new(&night.state).tree_size().unwrap(), size);
 }

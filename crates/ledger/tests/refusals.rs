@@ -13,7 +13,7 @@ mod tests {
     use tlog::{SignatureLine, SignedNote};
 
     use crate::common::CheckedNight;
-    use crate::common::election::{Election, command, node_line, photograph, voucher};
+    use crate::common::election::{Election, node_line, note_command, photograph, voucher};
     use crate::common::timed::TimedNight;
 
     fn refusal(outcome: Outcome) -> Refusal {
@@ -58,7 +58,7 @@ mod tests {
                 "{expected} was not among {refusal_codes:?}"
             );
         }
-        let recorded = night.apply(&command(&note));
+        let recorded = night.apply(&note_command(&note));
         assert_eq!(recorded.name(), "recorded");
     }
 
@@ -127,7 +127,7 @@ mod tests {
     fn refusals_come_in_their_order() {
         let (election, mut night) = night();
         let first = election.report("used", "P-1", &[50, 30, 20]);
-        assert_eq!(night.apply(&command(&first)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&first)).name(), "recorded");
 
         // Add the faults one by one, from the last in the order to the first.
         let mut submission = election.submission("fresh", "P-2", &[10, 20, 30]);
@@ -175,10 +175,10 @@ mod tests {
     fn a_known_text_is_its_leaf_with_any_signature() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        let recorded = night.apply(&command(&note));
+        let recorded = night.apply(&note_command(&note));
         let stranger = election.key("P-1/a/9").sign(note.text());
         let resigned = SignedNote::assemble(note.text(), vec![stranger]).unwrap();
-        let outcome = night.apply(&command(&resigned));
+        let outcome = night.apply(&note_command(&resigned));
         assert_eq!(outcome.name(), "already_recorded");
         assert_eq!(outcome.leaf(), recorded.leaf());
         assert_eq!(outcome.head(), recorded.head());
@@ -199,7 +199,7 @@ mod tests {
         let forged = format!("{rest}\n{forged}\n");
         assert_eq!(refusal_code(&mut night, forged.as_bytes()), "bad_signature");
         let signed_again = election.sign(&leaf, &["operator1", "operator2"]);
-        assert_eq!(night.apply(&command(&signed_again)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&signed_again)).name(), "recorded");
     }
 
     /// Two signers may use the same id. One signer may not use an id again, not even for another unit.
@@ -208,8 +208,8 @@ mod tests {
         let (election, mut night) = night();
         let first = election.report("same", "P-1", &[50, 30, 20]);
         let other = election.report("same", "P-2", &[10, 20, 30]);
-        assert_eq!(night.apply(&command(&first)).name(), "recorded");
-        assert_eq!(night.apply(&command(&other)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&first)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&other)).name(), "recorded");
         let by_operators = |unit: &str| {
             let mut submission = election.submission("operators'", unit, &[5, 5]);
             submission.channel = Some(Channel::Photo);
@@ -217,7 +217,7 @@ mod tests {
             election.sign(&submission.into(), &["operator1", "operator2"])
         };
         assert_eq!(
-            night.apply(&command(&by_operators("P-4"))).name(),
+            night.apply(&note_command(&by_operators("P-4"))).name(),
             "recorded"
         );
         assert_eq!(
@@ -325,12 +325,12 @@ mod tests {
                 figures: election
                     .submission(id, unit, &[50, 30, 20])
                     .figures
-                    .attested(),
+                    .to_attested(),
             }));
-            command(&election.sign(&leaf, &["operator1"]))
+            note_command(&election.sign(&leaf, &["operator1"]))
         };
         let report = election.report("a", "P-1", &[50, 30, 20]);
-        let head = night.apply(&command(&report)).head();
+        let head = night.apply(&note_command(&report)).head();
         assert!(head.is_some());
         assert_eq!(night.apply(&attest("b", "P-1")).head(), head);
         assert_eq!(night.apply(&attest("b", "P-1")).head(), head);
@@ -346,11 +346,11 @@ mod tests {
             reason: StatedReason::parse("the phone was lost").unwrap(),
         });
         let enrol = election.sign(&enrol, &["registrar1", "registrar2"]);
-        assert_eq!(night.apply(&command(&enrol)).head(), head);
+        assert_eq!(night.apply(&note_command(&enrol)).head(), head);
         let mut reused = election.submission("a", "P-1", &[50, 30, 21]);
         reused.seq = 2;
         let reused = election.sign(&reused.into(), &["P-1/a"]);
-        let refused = night.apply(&command(&reused));
+        let refused = night.apply(&note_command(&reused));
         assert_eq!((refused.name(), refused.head()), ("refused", head));
     }
 
@@ -359,7 +359,7 @@ mod tests {
     fn refused_authentic_notes_are_counted_by_reason() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        assert_eq!(night.apply(&command(&note)).name(), "recorded");
+        assert_eq!(night.apply(&note_command(&note)).name(), "recorded");
         for attempt in 0..40_u64 {
             let mut next_attempt = election.submission(&format!("{attempt}"), "P-2", &[1]);
             next_attempt.voucher = Some(voucher(9));

@@ -16,7 +16,7 @@ mod tests {
         let mut night_digests = Vec::new();
         for _ in 0..40 {
             let actions = actions().new_tree(&mut runner).unwrap().current();
-            let (_, commands) = CommandBuilder::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().into_commands(&actions);
             let mut state = Memory::new();
             let mut bytes = Vec::new();
             for command in &commands {

@@ -94,10 +94,10 @@ fn act_without_a_leaf_has_seen_no_stop_whatever_its_time() {
     for (number, (stop, (kind, lines, signers), is_stopped)) in cases.into_iter().enumerate() {
         for level in [4, 5] {
             let mut night = TimedNight::new(Live, level);
-            night.time = DAY;
+            night.seconds_since_opening = DAY;
             let act = night.offline_act(kind, lines);
             let act = night.election.sign(&act, &signers);
-            night.time = 0;
+            night.seconds_since_opening = 0;
             stop(&mut night);
             let expected = if is_stopped && level == 5 {
                 "stale"

@@ -24,7 +24,7 @@ fn trial_needs_a_live_election_of_level_five_and_twelve_hours() {
         (Live, 5, -14 * DAY, "canary/a", "recorded"),
     ] {
         let mut night = TimedNight::new(kind, level);
-        night.time = time;
+        night.seconds_since_opening = time;
         let counts = if key == "canary/a" { [0; 3] } else { REAL };
         assert_eq!(
             night.send_sheet(key, &counts),
@@ -37,7 +37,7 @@ fn trial_needs_a_live_election_of_level_five_and_twelve_hours() {
 #[test]
 fn trials_of_every_card_leave_the_true_report_first() {
     let mut night = TimedNight::new(Live, 5);
-    night.time = -14 * DAY;
+    night.seconds_since_opening = -14 * DAY;
     let delayed = night.sign_sheet("P-1/a", &INVENTED);
     for key in ["P-1/a", "P-1/b", "P-1/s"] {
         let trial = night.sign_sheet(key, &INVENTED);
@@ -50,7 +50,7 @@ fn trials_of_every_card_leave_the_true_report_first() {
     }
     assert_eq!(standing(&night, "P-1"), Standing::NotReported);
 
-    night.time = HOUR;
+    night.seconds_since_opening = HOUR;
     assert_eq!(night.send_sheet("P-1/a", &REAL), "recorded");
     assert_eq!(night.send(&delayed), "trial");
     assert_eq!(night.send_sheet("P-1/s", &REAL), "applied");
@@ -61,10 +61,10 @@ fn trials_of_every_card_leave_the_true_report_first() {
 #[test]
 fn opening_the_night_counts_the_newest_trials_of_that_day() {
     let mut night = TimedNight::new(Live, 5);
-    night.time = -30 * DAY;
+    night.seconds_since_opening = -30 * DAY;
     let delayed = night.sign_sheet("P-2/a", &INVENTED);
     night.send_sheet("P-2/a", &INVENTED);
-    night.time = -7 * DAY;
+    night.seconds_since_opening = -7 * DAY;
     night.send_sheet("P-1/a", &INVENTED);
     let report = night.sign_sheet("P-1/a", &REAL);
     night.send(&report);
@@ -76,7 +76,7 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
         ["P-1"]
     );
 
-    night.time += HOUR;
+    night.seconds_since_opening += HOUR;
     assert_eq!(
         night.act("publish", OPEN_NIGHT_LINES, &PUBLISHERS),
         "applied"
@@ -95,7 +95,7 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
 #[test]
 fn replay_refuses_a_trial_that_is_there_twice() {
     let mut night = TimedNight::new(Live, 5);
-    night.time = -DAY;
+    night.seconds_since_opening = -DAY;
     night.send_sheet("P-1/a", &INVENTED);
     let mut leaves = night.leaves();
     assert!(ledger::replay(&leaves, &night.election.files).is_ok());

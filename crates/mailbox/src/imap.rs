@@ -20,7 +20,9 @@ use rustls_pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use connection::{Connection, RESPONSE_TIMEOUT, Responses, Transport, quoted, with_timeout};
+use connection::{
+    Connection, RESPONSE_TIMEOUT, Responses, Transport, quoted_folder_name, with_timeout,
+};
 pub use marks::TakenMarks;
 pub use token::{TokenError, TokenFile};
 
@@ -37,7 +39,7 @@ pub struct Address {
     pub user: String,
     pub folder: String,
     /// Whether the connection is encrypted. An unencrypted connection must stay on this machine.
-    pub tls: bool,
+    pub uses_tls: bool,
 }
 
 /// The secret with which a user signs in.
@@ -146,7 +148,7 @@ impl Address {
             port,
             user: user.to_owned(),
             folder: if folder.is_empty() { "INBOX" } else { folder }.to_owned(),
-            tls,
+            uses_tls: tls,
         })
     }
 }
@@ -161,7 +163,7 @@ impl Mailbox {
     ) -> Result<Self, MailboxError> {
         let transport = connect(address, tls).await?;
         let mut connection = Connection::open(transport, &address.user, sign_in).await?;
-        let folder = quoted(&address.folder);
+        let folder = quoted_folder_name(&address.folder);
         let select_command = format!("SELECT {folder}");
         let mut select_responses = connection.run(&select_command).await?;
         let marked_by = if keeps_keyword(&select_responses, &marks.keyword) {
@@ -169,7 +171,10 @@ impl Mailbox {
         } else {
             // This log was recovered from the earlier ones, and has none of the photographs that they took.
             if !marks.earlier_folders.is_empty() {
-                let earlier = marks.earlier_folders.iter().map(|name| quoted(name));
+                let earlier = marks
+                    .earlier_folders
+                    .iter()
+                    .map(|name| quoted_folder_name(name));
                 move_all(&mut connection, earlier.collect(), &folder).await?;
                 select_responses = connection.run(&select_command).await?;
             }
@@ -187,7 +192,7 @@ impl Mailbox {
 
     /// Moves the messages of the junk folders into the inbox, because filters take a photograph without a text for spam.
     /// If another folder is read, the mailbox also has other people's mail, and its junk stays where it is.
-    pub async fn rescue_junk(&mut self) -> Result<(), MailboxError> {
+    pub async fn move_junk_to_inbox(&mut self) -> Result<(), MailboxError> {
         if !self.folder.eq_ignore_ascii_case("\"INBOX\"") {
             return Ok(());
         }
@@ -209,7 +214,7 @@ impl Mailbox {
     }
 
     /// The numbers of messages that were not taken yet, the oldest first.
-    pub async fn untaken(&mut self) -> Result<Vec<u32>, MailboxError> {
+    pub async fn untaken_uids(&mut self) -> Result<Vec<u32>, MailboxError> {
         // This makes the server report new messages.
         self.connection.run("NOOP").await?;
         let mut uids = self.connection.run("UID SEARCH ALL").await?.uids;
@@ -251,7 +256,7 @@ impl Mailbox {
                 self.connection.run(&store_command).await?;
             }
             MarkedBy::Folder => {
-                let folder = quoted(&self.marks.folder);
+                let folder = quoted_folder_name(&self.marks.folder);
                 let move_command = format!("UID MOVE {uid} {folder}");
                 match self.connection.run(&move_command).await {
                     Err(MailboxError::Refused { .. }) => {
@@ -276,7 +281,7 @@ async fn connect(
     let connecting = TcpStream::connect((address.host.as_str(), address.port));
     let stream = async { connecting.await.map_err(MailboxError::Unreachable) };
     let stream = with_timeout(RESPONSE_TIMEOUT, stream).await?;
-    if !address.tls {
+    if !address.uses_tls {
         return Ok(Box::new(stream));
     }
     let name = ServerName::try_from(address.host.clone())

@@ -31,7 +31,7 @@ pub struct ParsedMail {
 }
 
 /// The item for a message that cannot be taken apart.
-pub fn unreadable(raw: &[u8]) -> ParsedMail {
+pub fn unreadable_mail(raw: &[u8]) -> ParsedMail {
     ParsedMail {
         mail: Mail {
             hash: b64::encode_hash(&sha256(raw)),
@@ -48,7 +48,7 @@ pub fn unreadable(raw: &[u8]) -> ParsedMail {
 
 /// A message without its precinct, and the words from which the precinct is guessed.
 pub(super) fn parse_message(raw: &[u8]) -> (ParsedMail, String) {
-    let mut parsed = unreadable(raw);
+    let mut parsed = unreadable_mail(raw);
     let parser = MessageParser::new().max_encoded_nesting(MAX_DEPTH);
     let Some(message) = parser.parse(raw) else {
         return (parsed, String::new());
@@ -103,7 +103,7 @@ impl ParsedMail {
                 search_text.push(text);
             }
         }
-        let (images, remarks) = pictures.select();
+        let (images, remarks) = pictures.into_shown_and_remarks();
         (self.mail.images, self.images) = images.into_iter().unzip();
         for sentence in remarks {
             self.add_remark(sentence);

@@ -122,7 +122,7 @@ impl Pictures {
 
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
-    pub(super) fn select(mut self) -> (Vec<(ImageInfo, Vec<u8>)>, Vec<String>) {
+    pub(super) fn into_shown_and_remarks(mut self) -> (Vec<(ImageInfo, Vec<u8>)>, Vec<String>) {
         let mut eligible = std::mem::take(&mut self.collected);
         let has_large = !eligible.iter().all(Picture::is_small);
         let small = eligible.extract_if(.., |it| has_large && it.is_small());

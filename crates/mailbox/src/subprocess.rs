@@ -18,7 +18,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::mail::{ParsedMail, guess_unit, parse_message, unreadable};
+use super::mail::{ParsedMail, guess_unit, parse_message, unreadable_mail};
 
 /// This program. The path stays valid if a new version replaces the program's file.
 const THIS_PROGRAM: &str = "/proc/self/exe";
@@ -81,7 +81,7 @@ async fn run_reader(
             return Ok(parsed);
         }
     }
-    let mut parsed = unreadable(raw);
+    let mut parsed = unreadable_mail(raw);
     parsed.mail.remarks = vec![CRASH_REMARK.to_owned()];
     Ok(parsed)
 }

@@ -223,7 +223,7 @@ mod tests {
     }
 
     /// The operators that draw a page.
-    pub(super) fn operators(paper: Paper, page: &impl PageContent) -> String {
+    pub(super) fn pdf_operators(paper: Paper, page: &impl PageContent) -> String {
         let mut drawing = page.draw(paper, &mut Fonts::new()).unwrap();
         drawing.end_part();
         String::from_utf8(drawing.parts.concat()).unwrap()
@@ -231,7 +231,7 @@ mod tests {
 
     #[test]
     fn every_group_stands_on_the_page_with_its_number_and_the_banner_above() {
-        let text = operators(Paper::Letter, &Cow::Owned(card("x")));
+        let text = pdf_operators(Paper::Letter, &Cow::Owned(card("x")));
         for number in 1..=13 {
             let group = format!("(AB{:02}X) Tj", number - 1);
             assert_eq!(text.matches(&group).count(), 1, "{group}");
@@ -279,7 +279,7 @@ mod tests {
             ..card("x")
         };
         for (paper, width) in [(Paper::A4, 595.0_f32), (Paper::Letter, 612.0)] {
-            let lines = lines_of(&operators(paper, &Cow::Borrowed(&long)));
+            let lines = lines_of(&pdf_operators(paper, &Cow::Borrowed(&long)));
             let (_, size, _) = lines.iter().find(|line| line.2.contains("ENSAYO")).unwrap();
             assert!(18.0 * 0.65 * size < width - 100.0, "{size}");
             let details = lines.iter().filter(|line| line.2.contains("Cedar"));

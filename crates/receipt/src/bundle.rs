@@ -40,7 +40,7 @@ pub struct BundledManifest {
     /// source: if `receipt` is set, only the receipt counts. Version 1 is always leaf 0, and a recovering
     /// version follows the leaves that it recovered, so these need neither. A version without a leaf is not
     /// in force.
-    pub leaf: Option<LeafIndex>,
+    pub leaf_index: Option<LeafIndex>,
     /// Its own receipt, a `.tlog-proof`, which proves to every verifier that the version is in force.
     pub receipt: Option<Vec<u8>>,
 }
@@ -57,7 +57,7 @@ impl Bundle {
             {
                 bundle.manifests.push(BundledManifest {
                     note,
-                    leaf: None,
+                    leaf_index: None,
                     receipt: None,
                 });
             } else if let Ok(receipt) = UnverifiedReceipt::parse(&file)
@@ -70,7 +70,7 @@ impl Bundle {
         }
         for manifest in &mut bundle.manifests {
             if let Some((index, receipt)) = receipts.remove(&sha256(manifest.note.bytes())) {
-                manifest.leaf = Some(index);
+                manifest.leaf_index = Some(index);
                 manifest.receipt = Some(receipt);
             }
         }

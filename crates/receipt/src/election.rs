@@ -25,7 +25,7 @@ pub struct Election {
 pub struct Version {
     pub(crate) manifest: Manifest,
     pub(crate) hash: Hash,
-    pub(crate) leaf: Option<LeafIndex>,
+    pub(crate) leaf_index: Option<LeafIndex>,
     pub(crate) receipt_policy: Policy,
     pub(crate) final_policy: Option<Policy>,
     pub(crate) roll: Arc<Roll>,
@@ -45,30 +45,30 @@ impl Election {
     }
 
     /// Sets the leaf of a version. A version with a leaf is in force.
-    pub(crate) fn set_leaf(&mut self, hash: &Hash, leaf: Option<LeafIndex>) {
+    pub(crate) fn set_leaf_index(&mut self, hash: &Hash, leaf: Option<LeafIndex>) {
         let mut versions = self.versions.iter_mut();
         if let Some(version) = versions.find(|version| version.hash == *hash) {
-            version.leaf = leaf;
+            version.leaf_index = leaf;
         }
     }
 
     /// Applies a recorded edit to the latest version. An edit of a unit that registrars have added is only listed,
     /// because a bundle does not have that unit.
     pub(crate) fn apply_edit(&mut self, edit: &Edit) {
-        let latest = self.latest().hash;
+        let latest = self.latest_version().hash;
         let mut versions = self.versions.iter_mut();
         if let Some(Version { rules, roster, .. }) = versions.find(|it| it.hash == latest) {
             let applied_edit = edit.apply(Arc::make_mut(rules), Arc::make_mut(roster), &self.edits);
             self.edits
                 .push(applied_edit.unwrap_or_else(|_| AppliedEdit {
                     edit: edit.clone(),
-                    before: None,
+                    replaced_text: None,
                 }));
         }
     }
 
     /// The authority's edits that the bundle proves, the oldest first. The rules and the roster of
-    /// [`Election::latest`] include them, and then differ from the files that its manifest names.
+    /// [`Election::latest_version`] include them, and then differ from the files that its manifest names.
     pub fn edits(&self) -> &[AppliedEdit] {
         &self.edits
     }
@@ -79,11 +79,11 @@ impl Election {
     }
 
     pub fn id(&self) -> &ElectionId {
-        &self.first().manifest.header.election
+        &self.first_version().manifest.header.election
     }
 
     pub fn kind(&self) -> ElectionKind {
-        self.first().manifest.kind
+        self.first_version().manifest.kind
     }
 
     /// Every version, ascending by number, including versions that are not in force.
@@ -95,28 +95,31 @@ impl Election {
         clippy::expect_used,
         reason = "from_chain refuses versions that do not begin with it"
     )]
-    pub fn first(&self) -> &Version {
+    pub fn first_version(&self) -> &Version {
         self.versions
             .first()
             .expect("a chain begins with version 1")
     }
 
     /// How many versions are in force. Of two bundles of one election, the newer one has more.
-    pub fn in_force_count(&self) -> usize {
-        self.versions.iter().filter(|it| it.leaf.is_some()).count()
+    pub fn versions_in_force(&self) -> usize {
+        self.versions
+            .iter()
+            .filter(|it| it.leaf_index.is_some())
+            .count()
     }
 
     /// The newest version that is in force and that no recovery dropped.
-    pub fn latest(&self) -> &Version {
+    pub fn latest_version(&self) -> &Version {
         let is_lost = |hash: &Hash| {
             let mut versions = self.versions.iter();
             versions.any(|version| version.manifest.lost_versions.contains(hash))
         };
-        let in_force = |version: &&Version| version.leaf.is_some() && !is_lost(&version.hash);
+        let in_force = |version: &&Version| version.leaf_index.is_some() && !is_lost(&version.hash);
         self.versions
             .iter()
             .rfind(in_force)
-            .unwrap_or_else(|| self.first())
+            .unwrap_or_else(|| self.first_version())
     }
 
     /// The version in force for a checkpoint of this log and size: the last version of this log whose leaf is
@@ -124,12 +127,14 @@ impl Election {
     pub fn version_in_force(&self, origin: &Origin, size: TreeSize) -> Option<&Version> {
         let is_in_tree = |version: &&Version| {
             version.manifest.origin == *origin
-                && version.leaf.is_some_and(|leaf| leaf.get() < size.get())
+                && version
+                    .leaf_index
+                    .is_some_and(|leaf| leaf.get() < size.get())
         };
         self.versions
             .iter()
             .filter(is_in_tree)
-            .max_by_key(|version| version.leaf)
+            .max_by_key(|version| version.leaf_index)
     }
 
     /// The version in force at a leaf of the checkpoint's tree. The search starts at the checkpoint's own
@@ -137,7 +142,7 @@ impl Election {
     /// recovery were recorded under versions of the old log.
     pub fn in_force_at_leaf(&self, checkpoint: &Checkpoint, leaf: LeafIndex) -> Option<&Version> {
         let mut version = self.version_in_force(&checkpoint.origin, checkpoint.size)?;
-        while version.leaf.is_none_or(|start| start > leaf) {
+        while version.leaf_index.is_none_or(|start| start > leaf) {
             version = self.version_of(&version.manifest.previous_hash?)?;
         }
         Some(version)
@@ -167,8 +172,8 @@ impl Version {
     }
 
     /// Its leaf. A version without a leaf is not in force.
-    pub const fn leaf(&self) -> Option<LeafIndex> {
-        self.leaf
+    pub const fn leaf_index(&self) -> Option<LeafIndex> {
+        self.leaf_index
     }
 
     pub const fn receipt_policy(&self) -> &Policy {

@@ -358,7 +358,7 @@ macro_rules! signed_leaves {
 
             /// The same leaf, with an id that [names](Header::name_leaf) the leaf `latest`.
             #[must_use]
-            pub fn naming(mut self, latest: &tlog::LeafHash) -> Self {
+            pub fn naming_seen_leaf(mut self, latest: &tlog::LeafHash) -> Self {
                 match &mut self {
                     $(Self::$kind(leaf) => leaf.header.name_leaf(latest),)+
                     Self::Totals(_) => {}

@@ -40,12 +40,12 @@ const HEADING: &str = "precinct-tally/order/v1";
 const MAX_ADDRESS_LEN: usize = 260;
 
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{HEADING}\n{header}until {until}\nexpects {expected_value}\n{verb}\n")]
+#[display("{HEADING}\n{header}until {expires_at}\nexpects {expected_value}\n{verb}\n")]
 pub struct Order {
     pub header: Header,
     /// The order expires at this time. A `found` order does not expire, because the data directories that it
     /// names can found a cluster only once.
-    pub until: UnixSeconds,
+    pub expires_at: UnixSeconds,
     /// The value that the signer saw. The order is refused if the current value differs.
     ///
     /// - For a change of members: the log position of the membership.
@@ -101,7 +101,7 @@ impl Order {
         }
         let order = Self {
             header,
-            until: UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?),
+            expires_at: UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?),
             expected_value: lines.value("expects", "<number>", parse_number)?,
             verb: OrderVerb::read(&mut lines)?,
         };
@@ -188,7 +188,7 @@ mod tests {
                 id: SubmissionId::from_bytes([7; 16]),
                 time: UnixSeconds::new(100),
             },
-            until: UnixSeconds::new(160),
+            expires_at: UnixSeconds::new(160),
             expected_value: 9,
             verb,
         }

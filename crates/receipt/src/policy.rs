@@ -76,11 +76,11 @@ pub struct Evaluation {
     /// Witnesses whose cosignature verifies, by the policy's names, and when they signed.
     pub cosigners: BTreeMap<String, UnixSeconds>,
     /// Lines of keys that the policy names, but that do not verify or are repeated.
-    pub failing: Vec<SignatureLine>,
+    pub failing_lines: Vec<SignatureLine>,
     /// Lines of keys that the policy does not name.
-    pub unknown: Vec<SignatureLine>,
+    pub unknown_lines: Vec<SignatureLine>,
     /// Whether a log signed and the quorum is met. Failing lines are ignored here.
-    pub met: bool,
+    pub has_log_and_quorum: bool,
 }
 
 impl Policy {
@@ -107,7 +107,7 @@ impl Policy {
                 {
                     evaluation.verified_log_keys.insert(log.key.clone());
                 } else {
-                    evaluation.failing.push(line.clone());
+                    evaluation.failing_lines.push(line.clone());
                 }
             } else if let Some(witness) =
                 self.witnesses.iter().find(|it| it.key.is_claimed_by(line))
@@ -116,15 +116,15 @@ impl Policy {
                     Some(time) if !signed.has_second_line_of(&witness.key) => {
                         evaluation.cosigners.insert(witness.name.clone(), time);
                     }
-                    Some(_) | None => evaluation.failing.push(line.clone()),
+                    Some(_) | None => evaluation.failing_lines.push(line.clone()),
                 }
             } else {
-                evaluation.unknown.push(line.clone());
+                evaluation.unknown_lines.push(line.clone());
             }
         }
         let signed_by: BTreeSet<&str> = evaluation.cosigners.keys().map(String::as_str).collect();
         let log_signed = self.logs.is_empty() || !evaluation.verified_log_keys.is_empty();
-        evaluation.met = log_signed && self.quorum_met(&signed_by);
+        evaluation.has_log_and_quorum = log_signed && self.quorum_met(&signed_by);
         evaluation
     }
 

@@ -24,18 +24,21 @@ const SKEW_SECONDS: u64 = 60;
 
 /// A request to read. Its `Display` is the text that is signed.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{HEADING}\n{header}until {until}\n")]
+#[display("{HEADING}\n{header}until {expires_at}\n")]
 pub struct ReadRequest {
     pub header: Header,
     /// The request expires at this time.
-    pub until: UnixSeconds,
+    pub expires_at: UnixSeconds,
 }
 
 impl ReadRequest {
     /// A request that is valid for as long as possible.
     pub const fn new(header: Header) -> Self {
         let until = UnixSeconds::new(header.time.get().saturating_add(MAX_SECONDS));
-        Self { header, until }
+        Self {
+            header,
+            expires_at: until,
+        }
     }
 
     pub fn parse(text: &str) -> Result<Self, LineError> {
@@ -44,13 +47,16 @@ impl ReadRequest {
         let header = Header::read(&mut lines)?;
         let until = UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?);
         lines.end()?;
-        Ok(Self { header, until })
+        Ok(Self {
+            header,
+            expires_at: until,
+        })
     }
 
     /// Whether a node whose clock shows `now` accepts the request's times.
     pub fn is_valid_at(&self, now: UnixSeconds) -> bool {
         let time = self.header.time.get();
-        let until = self.until.get();
+        let until = self.expires_at.get();
         until.saturating_sub(time) <= MAX_SECONDS
             && (time.saturating_sub(SKEW_SECONDS)..until).contains(&now.get())
     }

@@ -65,13 +65,13 @@ impl ReceiptParts<'_> {
         let checks = Vec::from([
             index_check,
             origin_check,
-            signatures.log,
+            signatures.log_signature,
             signatures.cosignatures,
             inclusion,
             parsed_entry.check,
             author_check,
         ]);
-        let version = version.unwrap_or_else(|| election.latest());
+        let version = version.unwrap_or_else(|| election.latest_version());
         let manifest_version = version.manifest().version;
         let verdict = match (worst_failure(&checks), self.entry, parsed_entry.leaf) {
             (Some(reason), ..) if lacks_signatures(reason) && signatures.has_new_nodes => {
@@ -88,15 +88,15 @@ impl ReceiptParts<'_> {
                 cosigners: signatures.signers,
                 author,
                 manifest_version,
-                lost: self.recovery_that_lost_leaf(election),
+                lost_in_recovery: self.recovery_that_lost_leaf(election),
             })),
             (None, None, _) => Verdict::RecordedHashOnly(Box::new(HashOnlyLeaf {
-                leaf: self.leaf_hash,
+                leaf_hash: self.leaf_hash,
                 index: self.index,
                 level: signatures.level,
                 cosigners: signatures.signers,
                 manifest_version,
-                lost: self.recovery_that_lost_leaf(election),
+                lost_in_recovery: self.recovery_that_lost_leaf(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest_version },
@@ -124,7 +124,7 @@ impl ReceiptParts<'_> {
     fn check_index(&self) -> Check {
         let index = self.index.get();
         let size = self.checkpoint.checkpoint().size.get();
-        let leaves = caucus::counted_as(size, "leaf", "leaves");
+        let leaves = caucus::count_with_plural(size, "leaf", "leaves");
         if index < size {
             let sentence = format!(
                 "The report is leaf {index} of a log that had {leaves} when this receipt was made."
@@ -146,7 +146,7 @@ impl ReceiptParts<'_> {
             );
             return (Check::passed(CheckName::Origin, sentence), Some(version));
         }
-        let expected = &election.latest().manifest().origin;
+        let expected = &election.latest_version().manifest().origin;
         let sentence = if origin == expected {
             let size = checkpoint.size;
             format!("The log `{origin}` cannot have had only {size} leaves.")
@@ -161,7 +161,7 @@ impl ReceiptParts<'_> {
         let Checkpoint { size, root, .. } = self.checkpoint.checkpoint();
         let proof_result = self.proof.verify(self.index, *size, self.leaf_hash, root);
         let hashes = self.proof.hashes.len();
-        let hashes_lead = caucus::counted_as(hashes, "hash leads", "hashes lead");
+        let hashes_lead = caucus::count_with_plural(hashes, "hash leads", "hashes lead");
         if proof_result.is_err() {
             let sentence = "The hashes do not lead from the report to the root: the log does not contain it as shown here.";
             return Check::failed(CheckName::Inclusion, Reason::NotIncluded, sentence);

@@ -19,7 +19,7 @@ use receipt::Receipt;
 use setup::UnitKeys;
 use tlog::{SignedNote, leaf_hash};
 
-use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq, unanswered};
+use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq, no_receipt_failure};
 use crate::photograph::{Album, JPEG};
 
 /// What an error says. A refusal by the nodes is an answer, not an error.
@@ -40,7 +40,7 @@ pub struct Chairs<'a> {
     /// The photographs. A unit's reports name hers as evidence.
     pub album: Album,
     /// Gives the ids of notes. With the same seed, a later run finds them in the outbox.
-    pub seed: u64,
+    pub id_seed: u64,
     /// The clock for all waiting and measuring.
     pub clock: SystemClock,
 }
@@ -131,7 +131,9 @@ impl Chairs<'_> {
                 match delivery.or_fail(Exit::Failed, STOPPED)? {
                     Delivery::Receipted(it) => StepReply::Receipted(it.effect, it.receipt.into()),
                     Delivery::Refused { refusal, .. } => StepReply::Refused(refusal.message),
-                    Delivery::NotYet(status) => return Err(unanswered(STOPPED, &status)),
+                    Delivery::NoReceiptYet(status) => {
+                        return Err(no_receipt_failure(STOPPED, &status));
+                    }
                 }
             }
             None => self.send_request(step).await?,
@@ -150,8 +152,8 @@ impl Chairs<'_> {
         step: Step<'_>,
         last_report: LastReport,
     ) -> CliResult<Option<(EntryName, SignedNote)>> {
-        let mut id_source = id_source(self.seed, step);
-        let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
+        let mut id_source = id_source(self.id_seed, step);
+        let header = chair::new_header(self.client.election(), &mut id_source, self.clock.unix());
         let name = EntryName::new(step.unit.as_str(), &header.id);
         if let Some(saved_note) = self.outbox.note(&name).or_fail(Exit::Failed, STOPPED)? {
             let note = SignedNote::parse(&saved_note).or_fail(Exit::Failed, STOPPED)?;
@@ -162,7 +164,11 @@ impl Chairs<'_> {
         };
         let keys = self.keys_of(step.unit)?;
         let is_secretary = matches!(step.action, Action::SecondEntry(_));
-        let key = if is_secretary { &keys.s } else { &keys.a };
+        let key = if is_secretary {
+            &keys.secretary
+        } else {
+            &keys.chair
+        };
         let note = chair::sign(&leaf, &[key]).or_fail(Exit::Failed, STOPPED)?;
         self.outbox
             .store(&name, note.bytes())
@@ -187,7 +193,7 @@ impl Chairs<'_> {
             }
         };
         let now = self.clock.unix();
-        let chair_key = &self.keys_of(step.unit)?.a;
+        let chair_key = &self.keys_of(step.unit)?.chair;
         let signed_request = chair_request(
             self.client.election(),
             step.unit,

@@ -55,11 +55,11 @@ pub enum PlanFormat {
 #[derive(Debug)]
 pub struct Drill {
     pub folder: Folder,
-    pub saved: SavedPlan,
+    pub saved_plan: SavedPlan,
 }
 
-pub(crate) fn command(verb: &str, folder: &Path) -> String {
-    format!("tally drill {verb} {}", shell::path(folder))
+pub(crate) fn command_line(verb: &str, folder: &Path) -> String {
+    format!("tally drill {verb} {}", shell::quote_path(folder))
 }
 
 impl Drill {
@@ -80,16 +80,13 @@ impl Drill {
             );
         }
         let folder = Folder::at(folder);
-        Ok(Self {
-            folder,
-            saved: saved_plan,
-        })
+        Ok(Self { folder, saved_plan })
     }
 
     /// Writes a document as a PDF on the plan's paper.
     pub(crate) fn write_pdf(&self, name: &str, document: &Statement) -> CliResult<()> {
         let pdf = document
-            .to_pdf(self.saved.paper)
+            .to_pdf(self.saved_plan.paper)
             .or_fail(Exit::Failed, format!("cannot draw `{name}`"))?;
         self.folder.write(name, pdf)
     }
@@ -100,7 +97,7 @@ impl Drill {
         election: &Election,
         progress: impl Fn(usize),
     ) -> CliResult<()> {
-        for (done_count, unit_plan) in self.saved.plan.units.iter().enumerate() {
+        for (done_count, unit_plan) in self.saved_plan.plan.units.iter().enumerate() {
             let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
@@ -117,7 +114,7 @@ impl Drill {
             for (number, page) in (1..).zip(pages) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.folder.write(&name, page)?;
-                let names = self.saved.photographs.entry(unit.id.to_string());
+                let names = self.saved_plan.photographs.entry(unit.id.to_string());
                 names.or_default().push(name);
             }
             progress(done_count);
@@ -125,12 +122,16 @@ impl Drill {
         Ok(())
     }
 
-    pub fn command(&self, verb: &str) -> String {
-        command(verb, self.folder.root())
+    pub fn command_line(&self, verb: &str) -> String {
+        command_line(verb, self.folder.root())
     }
 
     pub(crate) fn id_seed(&self) -> u64 {
-        Random::fork(self.saved.plan.seed, &self.saved.leaves.to_string()).number()
+        Random::fork(
+            self.saved_plan.plan.seed,
+            &self.saved_plan.leaves.to_string(),
+        )
+        .next_u64()
     }
 
     /// The outbox that all chairs of the drill share.
@@ -146,7 +147,7 @@ impl Drill {
     /// Fails if a photograph is missing, so that a run does not stop halfway.
     pub(crate) fn album(&self) -> CliResult<Album> {
         let mut album = Album::default();
-        for (unit, names) in &self.saved.photographs {
+        for (unit, names) in &self.saved_plan.photographs {
             let paths: Vec<PathBuf> = names.iter().map(|name| self.folder.path(name)).collect();
             for path in &paths {
                 File::open(path)
@@ -194,7 +195,7 @@ impl Drill {
     /// The end of the caucuses in UTC for `tally headquarters chairs`. If the drill runs from now on, silent chairs
     /// become late when the last report has come.
     pub fn caucuses_end(&self) -> CliResult<String> {
-        let last_arrival = self.saved.plan.last_arrival();
+        let last_arrival = self.saved_plan.plan.last_arrival();
         let remaining = last_arrival.saturating_sub(self.journal()?.elapsed());
         let end = (SystemClock::start().unix().get() + remaining.as_secs())
             .saturating_sub(LATE_AFTER.as_secs());

@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::time::Duration;
 
-use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, counted};
+use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, count_with_noun};
 use cluster_client::{CliResult, OrFail};
 use drill::{Channel, Mistake, Player, UnitPlan};
 use print::pdf;
 use print::pdf::statement::{Block, Column, Statement};
 
-use crate::drill_folder::{CHAIRS_LIST, Drill, command};
+use crate::drill_folder::{CHAIRS_LIST, Drill, command_line};
 use crate::units::TelephoneCodes;
 use crate::words::{format_clock, unit_label};
 
@@ -45,7 +45,7 @@ impl Handouts<'_> {
         let drill = self.drill;
         let blocks = [self.timetable(), self.answer_key()].concat();
         drill.write_pdf(DRILL_LEADER_PDF, &rehearsal_document(FOOTER, blocks))?;
-        let units = drill.saved.plan.units.iter();
+        let units = drill.saved_plan.plan.units.iter();
         let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
         let mut calls: Vec<_> = calls.collect();
         if calls.is_empty() {
@@ -61,7 +61,7 @@ impl Handouts<'_> {
     }
 
     fn timetable(&self) -> Vec<Block> {
-        let plan = &self.drill.saved.plan;
+        let plan = &self.drill.saved_plan.plan;
         let row = |when: &str, action: &str| [when.to_owned(), action.to_owned()];
         let publish_hint = if self.rules.has_embargo() {
             "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
@@ -73,17 +73,17 @@ impl Handouts<'_> {
         );
         let start = format!(
             "Run: {}\nIf it prints a command that loads the players' numbers, let a registrar run it.",
-            command("run", self.folder)
+            command_line("run", self.folder)
         );
         let mut rows = vec![row("Before", &before), row("0:00", &start)];
-        if self.drill.saved.outage {
+        if self.drill.saved_plan.outage {
             let (outage_start, outage_end) = plan.planned_outage();
             rows.push(row(&format_clock(outage_start), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
             rows.push(row(&format_clock(outage_end), "Switch it on again."));
         }
         rows.extend([
             row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
-            row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", command("score", self.folder))),
+            row(&format_clock(plan.duration()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", command_line("score", self.folder))),
         ]);
         let mistake_columns = [
             ("Planted mistake", 3),
@@ -100,8 +100,8 @@ impl Handouts<'_> {
             Block::Title(format!("Timetable of the drill: {}", self.rules.title())),
             Block::Paragraph(format!(
                 "{} in {}; seed {}. Times are minutes and seconds from the start. Ctrl-C pauses the drill, and the same command continues it.",
-                counted(plan.units.len(), "precinct"),
-                counted(plan.minutes, "minute"),
+                count_with_noun(plan.units.len(), "precinct"),
+                count_with_noun(plan.minutes, "minute"),
                 plan.seed
             )),
             Block::text_table([("Time", 1), ("What to do", 8)], rows),
@@ -110,14 +110,20 @@ impl Handouts<'_> {
     }
 
     fn answer_key(&self) -> Vec<Block> {
-        let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
-            Some([
-                format_clock(Duration::from_millis(unit_plan.at_ms)),
-                unit_label(self.roster, &unit_plan.unit),
-                unit_plan.unit.id.to_string(),
-                unit_plan.mistake?.to_string(),
-            ])
-        });
+        let rows = self
+            .drill
+            .saved_plan
+            .plan
+            .units
+            .iter()
+            .filter_map(|unit_plan| {
+                Some([
+                    format_clock(Duration::from_millis(unit_plan.at_ms)),
+                    unit_label(self.roster, &unit_plan.unit),
+                    unit_plan.unit.id.to_string(),
+                    unit_plan.mistake?.to_string(),
+                ])
+            });
         let rows: Vec<_> = rows.collect();
         if rows.is_empty() {
             return Vec::new();
@@ -169,9 +175,13 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
         Block::Paragraph(format!("{}: {}", column.name, sheet.number(column.id, row)))
     };
     let form = rules.form();
-    let mut blocks: Vec<Block> = form.room().iter().map(|it| line(it, None)).collect();
-    for part in rules.parts() {
-        let contest = part.contest();
+    let mut blocks: Vec<Block> = form
+        .room_columns()
+        .iter()
+        .map(|it| line(it, None))
+        .collect();
+    for part in rules.contests_in_order() {
+        let contest = part.contest_heading();
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidate_table(part, sheet));
         let row = contest.map(|contest| contest.id.row_id());
@@ -185,7 +195,7 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
 fn candidate_table(part: &ContestRules, sheet: &Worksheet) -> Block {
     let columns = part.form().group_columns();
     let rows = part.groups().iter().map(|group| {
-        let group_id = part.whole_group(&group.id);
+        let group_id = part.group_in_report(&group.id);
         let number = |column: &caucus::Column| sheet.number(column.id, Some(&group_id)).to_string();
         let numbers = columns.iter().map(number);
         std::iter::once(group.name.clone()).chain(numbers).collect()

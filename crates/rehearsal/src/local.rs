@@ -104,7 +104,7 @@ impl Rehearsal {
     }
 
     fn has_started(&self) -> bool {
-        self.folder.is_done(START_STEP)
+        self.folder.is_step_done(START_STEP)
     }
 
     pub fn fingerprint(&self) -> Fingerprint {
@@ -112,7 +112,7 @@ impl Rehearsal {
     }
 
     pub fn resume_command(&self) -> String {
-        format!("tally rehearse {}", shell::path(self.folder.root()))
+        format!("tally rehearse {}", shell::quote_path(self.folder.root()))
     }
 
     /// The file of a person's key, such as that of the first `publisher`.
@@ -123,14 +123,14 @@ impl Rehearsal {
 
     /// The reader's key, if the election has an embargo.
     pub fn reader_key_file(&self) -> Option<PathBuf> {
-        let has_embargo = self.election.latest().rules().has_embargo();
+        let has_embargo = self.election.latest_version().rules().has_embargo();
         has_embargo.then(|| self.key_file("reader", 1))
     }
 
     /// The precinct whose chair the user plays.
     pub fn user_unit(&self) -> CliResult<&Unit> {
         let reissued_units = self.units_with_later_cards()?;
-        let units = self.election.latest().roster().units();
+        let units = self.election.latest_version().roster().units();
         let unit =
             units.min_by_key(|unit| (unit.id.is_canary(), reissued_units.contains(&unit.id)));
         unit.ok_or_else(|| CliError::usage("the rehearsal has no precinct"))
@@ -145,7 +145,7 @@ impl Rehearsal {
         let usual = Workload::usual(unreported_count);
         Ok(PlanSettings {
             folder: self.folder.path(DRILL_FOLDER),
-            chairs: self.folder.path("chairs"),
+            chair_keys_folder: self.folder.path("chairs"),
             minutes,
             mistakes: Some((unreported_count / 2).min(Mistake::ALL.len())),
             calls: Some(usual.calls.min(1)),

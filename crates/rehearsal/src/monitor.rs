@@ -4,8 +4,8 @@ use std::cell::Cell;
 use std::time::Duration;
 
 use admin::members::View;
-use admin::members::checkup::restartable;
-use caucus::counted;
+use admin::members::checkup::restartable_nodes;
+use caucus::count_with_noun;
 use cluster_client::CliResult;
 use drill::{Event, Step};
 use headquarters::Queue;
@@ -38,7 +38,10 @@ impl DrillMonitor<'_> {
         let mut last_event = None;
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
-            let unreachable: Vec<String> = view.silent().map(|(at, _)| at.to_string()).collect();
+            let unreachable: Vec<String> = view
+                .silent_addresses()
+                .map(|(at, _)| at.to_string())
+                .collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
             let now = self.writer.now();
             let event = Event::Nodes {
@@ -66,13 +69,13 @@ impl DrillMonitor<'_> {
         unreachable: &[String],
         time: std::ops::Range<Duration>,
     ) -> Option<String> {
-        let saved_plan = &self.drill.saved;
+        let saved_plan = &self.drill.saved_plan;
         let (off_time, on_time) = saved_plan
             .outage
             .then(|| saved_plan.plan.planned_outage())?;
         if time.contains(&off_time) {
             let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
-            return Some(match (view.leader(), restartable(view)) {
+            return Some(match (view.leader(), restartable_nodes(view)) {
                 (Ok(leader), stoppable) if stoppable.contains(&leader.status.node) => format!(
                     "Switch off the leading node now: {} at {}",
                     leader.status.node, leader.address
@@ -89,7 +92,7 @@ impl DrillMonitor<'_> {
 
     async fn progress(&self, now: Duration, unreachable: &[String]) -> String {
         let steps_done = self.steps_done.get();
-        let length = self.drill.saved.plan.length();
+        let length = self.drill.saved_plan.plan.duration();
         let mut parts = vec![format!(
             "{:>5} of {}  {:>3} % sent",
             format_clock(now),
@@ -111,7 +114,7 @@ impl DrillMonitor<'_> {
             ]
             .map(|(queue, noun)| {
                 let queue = desk.queues.iter().find(|it| it.queue == queue);
-                counted(queue.map_or(0, |it| it.waiting + it.held), noun)
+                count_with_noun(queue.map_or(0, |it| it.waiting + it.held), noun)
             });
             parts.push(format!("open at the desks: {}", counts.join(", ")));
         }

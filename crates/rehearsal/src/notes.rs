@@ -4,7 +4,7 @@ use caucus::Worksheet;
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{self, EntryName, Outbox};
 use cluster_client::random::SeededRandom;
-use cluster_client::retry::{Delivery, NotYet};
+use cluster_client::retry::{Delivery, NoReceiptYet};
 use cluster_client::{CliError, Client, Exit};
 use drill::{Action, Random, Step};
 use receipt::leaf::{Attest, Channel, Evidence, Figures, Submission};
@@ -40,14 +40,14 @@ pub fn leaf_of(
             header,
             unit,
             channel: Channel::Room,
-            figures: figures(sheet, Vec::new()).attested(),
+            figures: figures(sheet, Vec::new()).to_attested(),
         }))),
         Action::Photograph | Action::Call(_) | Action::Silence => None,
     }
 }
 
 pub(crate) fn id_source(seed: u64, step: Step<'_>) -> SeededRandom {
-    SeededRandom::new(Random::fork(seed, &format!("{} {}", step.unit, step.number)).number())
+    SeededRandom::new(Random::fork(seed, &format!("{} {}", step.unit, step.number)).next_u64())
 }
 
 pub(crate) fn next_seq(last_report: LastReport) -> u64 {
@@ -65,12 +65,12 @@ pub async fn deliver(
     match &delivery {
         Delivery::Receipted(delivered) => outbox.store_receipt(name, &delivered.bytes)?,
         Delivery::Refused { refusal, .. } => outbox.mark_refused(name, refusal)?,
-        Delivery::NotYet(_) => {}
+        Delivery::NoReceiptYet(_) => {}
     }
     Ok(delivery)
 }
 
 /// The failure `what`, with each node's reason for giving no receipt.
-pub(crate) fn unanswered(what: &str, status: &NotYet) -> CliError {
+pub(crate) fn no_receipt_failure(what: &str, status: &NoReceiptYet) -> CliError {
     CliError::new(Exit::NoAnswer, what).why_each(status.failures.values())
 }

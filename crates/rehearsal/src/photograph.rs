@@ -72,7 +72,7 @@ pub fn photograph(
 ) -> io::Result<Vec<Vec<u8>>> {
     let sheet = ReportingSheet {
         unit,
-        county: unit.and_then(|it| election.latest().roster().county_of(it)),
+        county: unit.and_then(|it| election.latest_version().roster().county_of(it)),
         figures: Some(figures),
         blotted_cell,
         site_url: None,

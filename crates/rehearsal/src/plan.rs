@@ -26,7 +26,7 @@ pub struct PlanSettings {
     /// The drill's folder, which must be new or empty.
     pub folder: PathBuf,
     /// The folder with the chairs' keys.
-    pub chairs: PathBuf,
+    pub chair_keys_folder: PathBuf,
     pub minutes: u16,
     pub mistakes: Option<usize>,
     pub calls: Option<usize>,
@@ -54,13 +54,14 @@ impl PlanSettings {
         let seed = self
             .seed
             .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
-        let codes = &playable_units(narrator, log, roster, &self.chairs)?;
+        let codes = &playable_units(narrator, log, roster, &self.chair_keys_folder)?;
         let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;
         let saved_plan = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
             leaves: log.view.tree_size()?.get(),
-            chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
+            chairs: std::path::absolute(&self.chair_keys_folder)
+                .or_unreadable(&self.chair_keys_folder)?,
             paper: self.paper,
             outage: self.has_outage,
             photographs: BTreeMap::new(),
@@ -68,10 +69,7 @@ impl PlanSettings {
         };
         Folder::at(&self.folder).fill(|temporary_folder| {
             let folder = temporary_folder.clone();
-            let mut drill = Drill {
-                folder,
-                saved: saved_plan,
-            };
+            let mut drill = Drill { folder, saved_plan };
             drill.draw_photographs(log.election, progress)?;
             let handouts = Handouts {
                 drill: &drill,
@@ -81,8 +79,8 @@ impl PlanSettings {
                 codes,
             };
             handouts.write()?;
-            let json =
-                serde_json::to_vec_pretty(&drill.saved).or_unwritable(temporary_folder.root())?;
+            let json = serde_json::to_vec_pretty(&drill.saved_plan)
+                .or_unwritable(temporary_folder.root())?;
             temporary_folder.write(PLAN_FILE, json)?;
             drill.folder = Folder::at(&self.folder);
             Ok(drill)

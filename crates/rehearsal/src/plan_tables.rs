@@ -6,9 +6,9 @@ use std::path::Path;
 use caucus::{ElectionRules, Roster, UnitId, Worksheet};
 use cluster_client::{Advise, CliError, CliResult, file_io};
 use drill::Player;
-use drill::sheets::complete;
+use drill::sheets::complete_sheet;
 use import::Warn;
-use import::comparison::{Choices, ClaimedFigures, Headings, Layout, PLACE_KINDS};
+use import::comparison::{ClaimedFigures, Headings, Layout, LayoutChoices, PLACE_KINDS};
 use import::election::ColumnKind::{self, Chair, Name, Phone, Surname};
 use import::election::{Columns, RowSubject, UnitFinder, phone_numbers};
 use import::table::{check_table, read_list};
@@ -100,7 +100,8 @@ pub fn read_sheets(
     };
     let headings = Headings::of(rules);
     let table = check_table(headings.read_table(file, None, &[]), file, "figures", warn)?;
-    let layout = Layout::of(&table, &headings, rules, &Choices::default()).map_err(unusable)?;
+    let layout =
+        Layout::of(&table, &headings, rules, &LayoutChoices::default()).map_err(unusable)?;
     let (counts, _) = ClaimedFigures::read(&layout, roster);
     let columns = layout.unread_columns().into_iter();
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
@@ -116,7 +117,7 @@ pub fn read_sheets(
         warn(&format!("`{}`: {problem}", file.display()));
     }
     let sheets = counts.units.into_iter().filter_map(|(id, cells)| {
-        let sheet = complete(rules.of_unit(roster.unit(&id)?), &cells);
+        let sheet = complete_sheet(rules.of_unit(roster.unit(&id)?), &cells);
         Some((id, sheet))
     });
     let sheets: BTreeMap<_, _> = sheets.collect();

@@ -66,7 +66,7 @@ impl<'d> DrillRun<'d> {
     /// `keys_folder` is needed if the chairs' keys have moved since the plan was made.
     pub fn open(drill: &'d Drill, keys_folder: Option<&'d Path>) -> CliResult<Self> {
         let plan_lock = drill.folder.lock()?;
-        let keys_folder = keys_folder.unwrap_or(&drill.saved.chairs);
+        let keys_folder = keys_folder.unwrap_or(&drill.saved_plan.chairs);
         std::fs::read_dir(keys_folder)
             .or_unreadable(keys_folder)
             .advise(KEYS_ADVICE)?;
@@ -91,10 +91,17 @@ impl<'d> DrillRun<'d> {
     ) -> CliResult<UnitsOfRun> {
         check_log(narrator, log, self.drill)?;
         let played_units = read_played(self.keys_folder)?;
-        let skipped_steps = self.journal.left_out();
+        let skipped_steps = self.journal.left_out_units();
         let mut keys = BTreeMap::new();
         let mut left_out = Vec::new();
-        for id in self.drill.saved.plan.units.iter().map(|it| &it.unit.id) {
+        for id in self
+            .drill
+            .saved_plan
+            .plan
+            .units
+            .iter()
+            .map(|it| &it.unit.id)
+        {
             let cards = read_unit_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
             let should_play = if self.journal.0.is_empty() {
                 log.view.head(id)?.is_none()
@@ -114,7 +121,7 @@ impl<'d> DrillRun<'d> {
             return Err(outdated_plan(why));
         }
         if !left_out.is_empty() {
-            let roster = log.election.latest().roster();
+            let roster = log.election.latest_version().roster();
             let labels: Vec<_> = left_out.iter().map(|id| label_of(roster, id)).collect();
             narrator.warn(&format!(
                 "left out, because of a report, a new card or another drill since the plan was made: {}",
@@ -124,7 +131,7 @@ impl<'d> DrillRun<'d> {
         Ok(UnitsOfRun {
             election: Arc::new(log.election.clone()),
             keys,
-            left_out,
+            left_out_ids: left_out,
         })
     }
 
@@ -138,7 +145,7 @@ impl<'d> DrillRun<'d> {
         is_at_once: bool,
     ) -> CliResult<RunReport> {
         let drill = self.drill;
-        let mut steps = drill.saved.plan.steps();
+        let mut steps = drill.saved_plan.plan.steps();
         steps.retain(|step| units.keys.contains_key(step.unit));
         let elapsed = self.journal.elapsed();
         let pace = Pace {
@@ -152,7 +159,7 @@ impl<'d> DrillRun<'d> {
         let chairs = &self.chairs(units, connections, headquarters)?;
         let writer = &drill.continue_journal(chairs.clock)?;
         if self.journal.0.is_empty() {
-            let left_out = units.left_out.clone();
+            let left_out = units.left_out_ids.clone();
             writer.write(Event::Start { left_out })?;
         }
         // The keys may be on a disk that cannot be written.
@@ -170,11 +177,12 @@ impl<'d> DrillRun<'d> {
             steps_done: Cell::new(pace.finished_steps.len()),
         };
         let playing = async {
-            send_all(narrator, &monitor, &pace)
-                .await
-                .advise(format!("`{}` continues the drill", drill.command("run")))?;
+            send_all(narrator, &monitor, &pace).await.advise(format!(
+                "`{}` continues the drill",
+                drill.command_line("run")
+            ))?;
             if !is_at_once {
-                let length = drill.saved.plan.length();
+                let length = drill.saved_plan.plan.duration();
                 tokio::time::sleep(length.saturating_sub(writer.now())).await;
             }
             Ok::<_, CliError>(())
@@ -193,7 +201,7 @@ impl<'d> DrillRun<'d> {
         headquarters: DeskClient,
     ) -> CliResult<Chairs<'u>> {
         let schedule = RetrySchedule {
-            budget: RETRY_WINDOW,
+            time_limit: RETRY_WINDOW,
             ..RetrySchedule::default()
         };
         Ok(Chairs {
@@ -203,7 +211,7 @@ impl<'d> DrillRun<'d> {
             outbox: self.drill.outbox()?,
             keys: &units.keys,
             album: self.drill.album()?,
-            seed: self.drill.id_seed(),
+            id_seed: self.drill.id_seed(),
             clock: SystemClock::start(),
         })
     }
@@ -223,7 +231,7 @@ impl<'d> DrillRun<'d> {
 
 fn check_log(narrator: impl Narrator, log: &VerifiedLog<'_>, drill: &Drill) -> CliResult<()> {
     let rules = log.rules()?;
-    let mut units = drill.saved.plan.units.iter();
+    let mut units = drill.saved_plan.plan.units.iter();
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
         return Err(outdated_plan("a candidate was added since it was made"));
     }
@@ -259,7 +267,7 @@ async fn send_all(
     monitor: &DrillMonitor<'_>,
     pace: &Pace,
 ) -> CliResult<()> {
-    let roster = monitor.chairs.client.election().latest().roster();
+    let roster = monitor.chairs.client.election().latest_version().roster();
     let mut playing = pin!(monitor.chairs.play(monitor.steps.to_vec(), pace));
     while let Some(played_step) = playing.try_next().await? {
         if let StepReply::Refused(why) = &played_step.answer {

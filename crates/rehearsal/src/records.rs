@@ -37,9 +37,15 @@ impl VerifiedLog<'_> {
     pub(crate) fn reported_by_others(&self, drill: &Drill) -> Result<BTreeSet<UnitId>, Fault> {
         let seed = drill.id_seed();
         let own_id = |step| SubmissionId::from_bytes(id_source(seed, step).id());
-        let own_ids: BTreeSet<_> = drill.saved.plan.steps().into_iter().map(own_id).collect();
+        let own_ids: BTreeSet<_> = drill
+            .saved_plan
+            .plan
+            .steps()
+            .into_iter()
+            .map(own_id)
+            .collect();
         let mut units = BTreeSet::new();
-        for index in drill.saved.leaves..self.view.tree_size()?.get() {
+        for index in drill.saved_plan.leaves..self.view.tree_size()?.get() {
             let entry = self.view.leaf(LeafIndex::new(index))?.unwrap_or_default();
             // Reports of operators name a channel.
             if let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry)
@@ -92,7 +98,7 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
         };
         units.insert(unit.id.clone(), record);
     }
-    for leaf_change in view.changes(LeafIndex::new(0), usize::MAX)? {
+    for leaf_change in view.leaf_changes_from(LeafIndex::new(0), usize::MAX)? {
         for change in leaf_change.units {
             let Some(record) = units.get_mut(&change.unit) else {
                 continue;

@@ -28,7 +28,7 @@ impl ScoreInputs {
         let journal = drill.journal()?;
         if journal.0.is_empty() {
             return Err(CliError::new(Exit::Failed, "the drill has not begun")
-                .advise(format!("run `{}`", drill.command("run"))));
+                .advise(format!("run `{}`", drill.command_line("run"))));
         }
         Ok(Self {
             journal,
@@ -65,7 +65,7 @@ impl ScoreInputs {
         Ok(Some(ScorePage {
             drill,
             journal,
-            score: DrillScore::compute(&drill.saved.plan, journal, &records, receipts, totals),
+            score: DrillScore::compute(&drill.saved_plan.plan, journal, &records, receipts, totals),
             records,
         }))
     }
@@ -73,8 +73,8 @@ impl ScoreInputs {
     /// Checks every contest against the records at the time of the export. If a contest's file is missing, all its
     /// sums are missing.
     fn check_totals(&self, records: &Records) -> Option<TotalsCheck> {
-        let checks = records.rules.parts().map(|part| {
-            let contest = part.contest().map(|contest| contest.id);
+        let checks = records.rules.contests_in_order().map(|part| {
+            let contest = part.contest_heading().map(|contest| contest.id);
             let mut files = self.exports.iter();
             let file = files.find(|(header, _)| ContestId::parse(&header.contest) == contest);
             TotalsCheck::for_contest(records, contest, file.map_or(&[], |(_, csv)| csv))

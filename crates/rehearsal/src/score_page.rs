@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use caucus::counted;
+use caucus::count_with_noun;
 use cluster_client::{CliResult, Exit};
 use drill::score::{DrillScore, Miss, MissState, Records, Verdict};
 use drill::{Journal, Outage};
@@ -80,7 +80,7 @@ impl ScorePage<'_> {
     pub fn write_pdf(&self) -> CliResult<()> {
         let mut drafts = (1..=MAX_MISSES).rev().map(|misses| self.build_page(misses));
         let page = drafts
-            .find(|draft| draft.page_count(self.drill.saved.paper) == 1)
+            .find(|draft| draft.page_count(self.drill.saved_plan.paper) == 1)
             .unwrap_or_else(|| self.build_page(0));
         self.drill.write_pdf(SCORE_FILE, &page)
     }
@@ -122,8 +122,8 @@ impl ScorePage<'_> {
         } else {
             self.score.headquarters
         };
-        let scored_count = self.drill.saved.plan.units.len() - self.score.left_out;
-        let precincts = counted(scored_count, "precinct");
+        let scored_count = self.drill.saved_plan.plan.units.len() - self.score.left_out;
+        let precincts = count_with_noun(scored_count, "precinct");
         format!("Drill of {precincts}: {overall}")
     }
 
@@ -132,20 +132,20 @@ impl ScorePage<'_> {
         let mut sentences = vec![format!(
             "{}. Planned for {}, begun on {}.",
             self.records.rules.title(),
-            counted(self.drill.saved.plan.minutes, "minute"),
+            count_with_noun(self.drill.saved_plan.plan.minutes, "minute"),
             in_words(started_at, &TimeZone::system())
         )];
         if self.score.steps_to_come > 0 {
             sentences.push(format!(
                 "Its clock is at {}, with {} so far.",
                 format_clock(self.journal.elapsed()),
-                counted(self.score.units, "precinct")
+                count_with_noun(self.score.units, "precinct")
             ));
         }
         if self.score.left_out > 0 {
             sentences.push(format!(
                 "Not scored: {} with a report from a real chair or another drill, or with a changed card or roster entry.",
-                counted(self.score.left_out, "precinct")
+                count_with_noun(self.score.left_out, "precinct")
             ));
         }
         sentences.join(" ")
@@ -220,7 +220,7 @@ impl ScorePage<'_> {
             ),
             Some(totals) if totals.reports > 0 => format!(
                 "The published totals equal the sums of {}.",
-                counted(totals.reports, "published report")
+                count_with_noun(totals.reports, "published report")
             ),
             Some(_) => "Not checked: the totals, because no report is published.".to_owned(),
             None => {
@@ -308,7 +308,7 @@ impl ScorePage<'_> {
         let example = miss.cells.first().map(|(cell, actual, true_figure)| {
             let others_suffix = match miss.cells.len() - 1 {
                 0 => String::new(),
-                count => format!("; {}", counted(count, "more wrong figure")),
+                count => format!("; {}", count_with_noun(count, "more wrong figure")),
             };
             let name = cell_name(rules, cell);
             format!(" ({name}: {actual} instead of {true_figure}{others_suffix})")
@@ -348,7 +348,7 @@ fn outage_text(outage: &Outage) -> String {
         outage.node,
         time(outage.from_ms),
         outage.to_ms.map_or_else(|| "the end".to_owned(), time),
-        counted(outage.receipts, "receipt")
+        count_with_noun(outage.receipts, "receipt")
     )
 }
 

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
-use caucus::{Roster, UnitId, counted};
+use caucus::{Roster, UnitId, count_with_noun};
 use cluster_client::{Advise, CliError, CliResult, Narrator, OrFail, file_io};
 use files::whole::{self, Access};
 use receipt::{Election, VoucherCode};
@@ -52,7 +52,7 @@ pub(crate) fn playable_units(
     let message = format!(
         "`{}` lacks the valid cards of {}",
         chairs.display(),
-        counted(without_cards.len(), "precinct")
+        count_with_noun(without_cards.len(), "precinct")
     );
     match (without_cards.is_empty(), playable.is_empty()) {
         (true, _) => {}
@@ -91,7 +91,7 @@ pub struct UnitsOfRun {
     pub(crate) election: Arc<Election>,
     pub(crate) keys: BTreeMap<UnitId, UnitKeys>,
     /// The ids of the others.
-    pub(crate) left_out: Vec<String>,
+    pub(crate) left_out_ids: Vec<String>,
 }
 
 /// Reads a unit's keys and telephone codes from the folder `chairs`.
@@ -104,9 +104,9 @@ pub fn read_unit_keys(chairs: &Path, unit: &UnitId) -> CliResult<UnitKeys> {
     let vouchers: Result<_, _> = codes.lines().map(VoucherCode::parse).collect();
     let vouchers = vouchers.or_unreadable(&file("vouchers"))?;
     Ok(UnitKeys {
-        a: key_a,
-        b: key_b,
-        s: key_s,
+        chair: key_a,
+        spare: key_b,
+        secretary: key_s,
         vouchers,
     })
 }
@@ -119,10 +119,10 @@ pub fn read_key(file: &Path) -> CliResult<SignerKey> {
 /// Whether the chair's and the secretary's key may still sign.
 pub(crate) fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> CliResult<bool> {
     let is_in_force = |key: &tlog::VerifierKey| {
-        let in_force = log.view.keys_in_force(key.name().as_str());
+        let in_force = log.view.keys_in_force_named(key.name().as_str());
         in_force.map(|keys| keys.contains(&key.into()))
     };
-    Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
+    Ok(is_in_force(keys.chair.verifier())? && is_in_force(keys.secretary.verifier())?)
 }
 
 pub(crate) fn read_played(chairs: &Path) -> CliResult<BTreeSet<UnitId>> {

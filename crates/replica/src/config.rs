@@ -19,7 +19,7 @@ pub struct ReplicaConfig {
     pub seed: u64,
     /// A name for the cluster in log lines; the election's id.
     pub cluster_name: String,
-    pub blocking: BlockingExecutor,
+    pub executor: BlockingExecutor,
     /// Accepts a log whose end a power cut tore off, and votes at once. An operator sets this if so
     /// many other nodes are torn as well, or lost, that this one cannot recover from them.
     ///
@@ -75,7 +75,7 @@ pub struct ReplicaConfig {
     /// Most proposals waiting to be written to the log. If the queue is full, proposing waits.
     pub max_queued_proposals: u64,
     /// A snapshot is made after this many entries.
-    pub snapshot_every: u64,
+    pub entries_per_snapshot: u64,
     /// Entries kept although a snapshot covers them, so that a node can catch up from the log after
     /// a short absence. At least `snapshot_every`.
     pub keep_entries: u64,
@@ -91,7 +91,7 @@ impl ReplicaConfig {
             ordinal,
             seed,
             cluster_name: "tally".to_owned(),
-            blocking: BlockingExecutor::Threads,
+            executor: BlockingExecutor::Threads,
             accept_torn_log: false,
             observer: Arc::new(()),
             heartbeat_period: Duration::from_millis(40),
@@ -110,13 +110,13 @@ impl ReplicaConfig {
             max_apply_entries: 128,
             announce_delay: Duration::ZERO,
             max_queued_proposals: 8192,
-            snapshot_every: 20_000,
+            entries_per_snapshot: 20_000,
             keep_entries: 20_000,
         }
     }
 
     pub(crate) fn to_openraft(&self) -> Result<Config, Error> {
-        if self.keep_entries < self.snapshot_every {
+        if self.keep_entries < self.entries_per_snapshot {
             let what = "keep_entries must be at least snapshot_every";
             return Err(Error::invalid(what));
         }
@@ -132,7 +132,7 @@ impl ReplicaConfig {
             api_channel_size: Some(self.max_queued_proposals),
             api_batch_capacity: Some(4096),
             api_batch_linger_ms: Some(0),
-            snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
+            snapshot_policy: SnapshotPolicy::LogsSinceLast(self.entries_per_snapshot),
             max_in_snapshot_log_to_keep: self.keep_entries,
             // Purging less than a sixteenth of the kept entries at a time is not worth the
             // rewriting.

@@ -72,7 +72,7 @@ pub enum RefusedMessage {
     CutOff,
     /// The requested snapshot goes further than this node has applied.
     #[error("this node has not applied the log that far")]
-    Behind,
+    SnapshotNotApplied,
     #[error("the replica has stopped")]
     Stopped,
 }

@@ -83,7 +83,7 @@ pub fn other_members<L: Log>(log: &L, own_id: u64) -> Result<Option<Vec<(u64, Pe
 }
 
 /// The index of the last entry that the log or the state has; zero if there is none.
-pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
+pub fn last_stored_index<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
     let last_in_log = log.bounds().map_err(Error::fatal)?.last;
     let last = last_in_log.map(|it| it.index).max(applied_index(state)?);
     Ok(last.unwrap_or(0))
@@ -97,7 +97,10 @@ fn log_refusal(peer: u64, node: &PeerNode, why: &str) {
 /// The last entry that the log has dropped, if the state lacks it.
 pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Option<LogId>, Error> {
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let last_purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
+    let last_purged = bounds
+        .purged_log_id
+        .map(wire::log_id_from_bytes)
+        .transpose();
     let last_purged = last_purged.map_err(Error::fatal)?;
     let last_applied = applied_index(state)?;
     Ok(last_purged.filter(|last_purged| last_applied < Some(last_purged.index)))
@@ -134,8 +137,8 @@ async fn fetch<L: Log, S: State>(
     };
     let receiving = async {
         let frames = peer.fetch_snapshot(request).await?;
-        let check = |header| snapshot::check_fetched(header, last_purged);
-        let received = snapshot::receive(Arc::clone(state), config.blocking, frames, check);
+        let check = |header| snapshot::check_fetched_header(header, last_purged);
+        let received = snapshot::receive(Arc::clone(state), config.executor, frames, check);
         Ok::<_, FetchFailure>(received.await?)
     };
     let received = timeout(config.snapshot_deadline, receiving)
@@ -148,7 +151,7 @@ async fn fetch<L: Log, S: State>(
         .await
         .map_err(fatal)?;
     let state = Arc::clone(state);
-    let installing = config.blocking.run(move || state.install(image));
+    let installing = config.executor.run(move || state.install(image));
     installing.await.map_err(fatal)?;
     Ok(last)
 }

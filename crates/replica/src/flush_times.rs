@@ -37,7 +37,7 @@ impl FlushTimes {
 
     /// How long the oldest unfinished flush has waited, or the [typical](Self::typical) time if that is
     /// longer.
-    pub(crate) fn delay(&self) -> Duration {
+    pub(crate) fn current_delay(&self) -> Duration {
         let longest_wait = self.0.lock().pending.front().map(Instant::elapsed);
         longest_wait.unwrap_or_default().max(self.typical())
     }
@@ -64,11 +64,11 @@ mod tests {
         for expected in [Duration::ZERO, slow] {
             flushes.begin();
             sleep(slow).await;
-            assert_eq!(flushes.delay(), slow);
+            assert_eq!(flushes.current_delay(), slow);
             flushes.end();
-            assert_eq!(flushes.delay(), expected);
+            assert_eq!(flushes.current_delay(), expected);
         }
         sleep(MAX_AGE).await;
-        assert_eq!(flushes.delay(), Duration::ZERO);
+        assert_eq!(flushes.current_delay(), Duration::ZERO);
     }
 }

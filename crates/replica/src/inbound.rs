@@ -80,7 +80,7 @@ impl<S: State> Inbound<S> {
             watermark: Arc::clone(watermark),
             links: Arc::clone(links),
             ordinal: config.ordinal,
-            blocking: config.blocking,
+            blocking: config.executor,
             snapshot_deadline: config.snapshot_deadline,
             incoming: Arc::default(),
         }

@@ -30,7 +30,7 @@ pub struct Record {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bounds {
     /// The encoded log id of the last purge. All records up to that position were removed.
-    pub purged: Option<Bytes>,
+    pub purged_log_id: Option<Bytes>,
     /// The last record, flushed or not; `None` when there are no records.
     pub last: Option<Position>,
 }
@@ -67,7 +67,7 @@ pub trait Log: Send + Sync + 'static {
     fn truncate_after(&self, after: Option<u64>) -> impl Future<Output = io::Result<()>> + Send;
 
     /// Removes every record up to and including `to`, which may lie beyond the last one. The log
-    /// then continues at `to + 1`. [`Bounds::purged`] returns `encoded_log_id`.
+    /// then continues at `to + 1`. [`Bounds::purged_log_id`] returns `encoded_log_id`.
     fn purge_to(
         &self,
         to: Position,

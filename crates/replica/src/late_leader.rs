@@ -24,15 +24,15 @@ pub(crate) async fn watch<S: State, T: Transport>(
 ) {
     let vote = || raft.metrics().borrow_watched().vote;
     let max_silence = config.heartbeat_period * 2;
-    let mut handled_append = links.last_append();
+    let mut handled_append = links.last_append_at();
     loop {
-        let last_append = links.last_append();
+        let last_append = links.last_append_at();
         let old_vote = vote();
         if last_append == handled_append || !old_vote.committed {
             sleep(max_silence).await;
             continue;
         }
-        let is_unchanged = || links.last_append() == last_append && vote() == old_vote;
+        let is_unchanged = || links.last_append_at() == last_append && vote() == old_vote;
         sleep_until(last_append + max_silence).await;
         if !is_unchanged() {
             continue;

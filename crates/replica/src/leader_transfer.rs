@@ -54,7 +54,7 @@ impl<S: State> Replica<S> {
         let call = self.inner.rng.run_seeded(trigger.transfer_leader(target));
         call.await.map_err(Error::fatal)?;
         let election = async {
-            let mut status = self.watch();
+            let mut status = self.status_watch();
             loop {
                 if let Some(leader) = self.leader_after(term) {
                     return Ok(leader);

@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use self::complaint::Complaint;
 use crate::Replica;
 use crate::interfaces::State;
-use crate::link_report::{STALL_LIMIT, WatchdogStatus};
+use crate::link_report::{DISK_STALL_LIMIT, WatchdogStatus};
 
 /// How often a node checks its work in one period of the probes.
 const CHECKS_PER_PERIOD: u32 = 4;
@@ -102,7 +102,7 @@ impl<S: State> Replica<S> {
     }
 
     async fn until_leader_after(&self, term: u64) {
-        let mut status = self.watch();
+        let mut status = self.status_watch();
         let election = status.wait_for(|status| status.term > term && status.leader.is_some());
         // An error means that consensus has ended, and then no answer comes either.
         drop(election.await);
@@ -121,8 +121,9 @@ impl<S: State> Replica<S> {
         loop {
             let link_map = links.link_map();
             let checkpoint = health.checkpoint_size();
-            let (own_id, leader, term, committed, applied) =
-                self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
+            let (own_id, leader, term) = self.read_status(|it| (it.ordinal, it.leader, it.term));
+            let (committed, applied) =
+                self.read_status(|it| (it.committed_index, it.applied_index));
             let is_stalled = committed > applied && applied == last_applied;
             stalled_checks = stalled_checks.saturating_add(1) * u32::from(is_stalled);
             let is_leaderless = leader.is_none_or(|leader| !link_map.is_linked(own_id, leader));
@@ -138,33 +139,32 @@ impl<S: State> Replica<S> {
                 .fetch_and(!has_progress, Relaxed);
             let mut complaint = *watchdog.complaint.lock();
             if has_progress {
-                complaint.end();
+                complaint.end_wait();
             } else if has_waiting_leaves || is_waiting || link_map.has_waiting_submission() {
                 complaint.waiting_since.get_or_insert_with(Instant::now);
             }
             // A node that is cut off or cannot apply does not know whether the leader works.
             if is_stalled || link_map.is_cut_off(own_id) {
-                complaint.restart();
+                complaint.restart_wait();
             }
-            let max_wait = (period + links.disk_flushes.delay().min(STALL_LIMIT)) * WAIT_PERIODS;
+            let max_wait =
+                (period + links.disk_flushes.current_delay().min(DISK_STALL_LIMIT)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own_id);
-            complaint.advance(interval, max_wait, (leader, term), link_map.deposed);
+            complaint.advance(interval, max_wait, (leader, term), link_map.deposed_leader);
             let before = std::mem::replace(&mut *watchdog.complaint.lock(), complaint);
+            let wait = self.checkpoint_wait();
             if let Some(leader) = complaint.accused.filter(|it| before.accused != Some(*it)) {
-                let waited = self.checkpoint_wait();
-                self.inner.config.observer.on_accused(leader, term, waited);
+                self.inner.config.observer.on_accused(leader, term, wait);
             }
             let needs_leader_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             watchdog.needs_leader_test.store(needs_leader_test, Relaxed);
-            let is_leader_needed =
-                self.checkpoint_wait() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
+            let is_leader_needed = wait >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
             self.inner.candidacy.set_leader_needed(is_leader_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
             let can_lead = health.can_lead();
-            let is_late = self.checkpoint_wait() >= period / 2;
             links.set_watchdog_status(WatchdogStatus {
-                is_waiting: (is_waiting && !has_progress)
-                    || (has_waiting_leaves && is_late && can_lead),
+                has_waiting_report: (is_waiting && !has_progress)
+                    || (has_waiting_leaves && wait >= period / 2 && can_lead),
                 accused_leader: complaint.accused,
                 cannot_lead: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
             });

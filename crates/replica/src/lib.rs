@@ -59,7 +59,7 @@ pub mod trace;
 
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
-pub use fetch::{fetch_missing_state, last_stored, other_members};
+pub use fetch::{fetch_missing_state, last_stored_index, other_members};
 pub use inbound::Inbound;
 pub use leader_watchdog::{LeaderHealthSource, leader_test_entry};
 pub use links::LinkMap;
@@ -242,7 +242,7 @@ impl<S: State> Replica<S> {
         // Joins the round of another caller or starts one. In a box, as `write` is: callers nest
         // this future deeply, and compilers lay out only so many futures within each other.
         let rounds = &self.inner.read_rounds;
-        let read = Box::pin(rounds.join(async || self.ensure_linearizable().await));
+        let read = Box::pin(rounds.join_next_round(async || self.ensure_linearizable().await));
         let call = timeout(self.inner.config.proposal_deadline, read).await;
         call.unwrap_or(Err(Error::Unavailable {
             what: "the state did not catch up within the deadline",
@@ -295,7 +295,7 @@ impl<S: State> Replica<S> {
     /// Watches the status. Receivers wake up when another node leads, when the members or this
     /// node's role change, and when the replica fails. Log positions and answer times are kept up
     /// to date too, but wake no receiver: they change with every entry and every heartbeat.
-    pub fn watch(&self) -> watch::Receiver<ReplicaStatus> {
+    pub fn status_watch(&self) -> watch::Receiver<ReplicaStatus> {
         self.inner.status.clone()
     }
 
@@ -319,23 +319,23 @@ impl<S: State> Replica<S> {
     /// The largest tree size all of whose entries are on this node's own disk. The node may cosign
     /// trees up to that size.
     pub fn flushed_tree_size(&self) -> TreeSize {
-        TreeSize::new(self.inner.watermark.tree_size())
+        TreeSize::new(self.inner.watermark.durable_tree_size())
     }
 
     /// Watches [`flushed_tree_size`](Self::flushed_tree_size), which only grows.
-    pub fn flushed_watch(&self) -> watch::Receiver<u64> {
-        self.inner.watermark.watch_tree_size()
+    pub fn flushed_size_watch(&self) -> watch::Receiver<u64> {
+        self.inner.watermark.watch_durable_size()
     }
 
     /// Passes an event from outside consensus to the observer, for the trace.
-    pub fn emit(&self, event: &Event) {
+    pub fn emit_trace_event(&self, event: &Event) {
         self.inner.config.observer.on_event(event);
     }
 
     /// The digest of the ledger's state without leaves, as it was after this log entry. `None`
     /// unless the entry is one of the last that this process has applied.
     pub fn side_digest_after(&self, log_index: u64) -> Option<Hash> {
-        self.inner.digests.after(log_index)
+        self.inner.digests.after_entry(log_index)
     }
 
     /// How far the state machine has applied the log. It is updated after the state was written, so
@@ -345,7 +345,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Requests a snapshot now, regardless of the settings. Returns before the snapshot is made.
-    pub async fn snapshot(&self) -> Result<(), Error> {
+    pub async fn request_snapshot(&self) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
         let call = trigger.snapshot();
         self.inner.rng.run_seeded(call).await.map_err(Error::fatal)
@@ -377,7 +377,7 @@ impl<S: State> Replica<S> {
     /// Resolves when the replica has failed, with the reason: the process then ends. Never
     /// resolves after an orderly [`shutdown`](Self::shutdown).
     pub async fn wait_for_failure(&self) -> Error {
-        let mut watch = self.watch();
+        let mut watch = self.status_watch();
         loop {
             let status = watch.borrow_and_update().clone();
             if let Some(what) = status.failure {
@@ -440,7 +440,7 @@ async fn open_disk<L: Log, S: State, T: Transport>(
         rejoin(config, log, &**state, transport).await?;
     }
     let state = Arc::clone(state);
-    let syncing = config.blocking.run(move || {
+    let syncing = config.executor.run(move || {
         state.sync()?;
         state_machine::applied_position(&*state)
     });

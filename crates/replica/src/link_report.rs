@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::types::Vote;
 
 /// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
-pub(crate) const STALL_LIMIT: Duration = Duration::from_secs(3);
+pub(crate) const DISK_STALL_LIMIT: Duration = Duration::from_secs(3);
 
 /// What one node knows first-hand.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub(crate) struct LinkReport {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WatchdogStatus {
     /// Whether a report waits there for the leader's answer or for a checkpoint.
-    pub(crate) is_waiting: bool,
+    pub(crate) has_waiting_report: bool,
     /// The leader under which it has waited too long for a checkpoint.
     pub(crate) accused_leader: Option<u64>,
     /// Whether it could not use the lead.
@@ -38,6 +38,6 @@ pub(crate) struct WatchdogStatus {
 impl LinkReport {
     /// Whether the sender votes and stores entries.
     pub(crate) fn can_vote(&self) -> bool {
-        !self.has_torn_log && self.flush_time < STALL_LIMIT
+        !self.has_torn_log && self.flush_time < DISK_STALL_LIMIT
     }
 }

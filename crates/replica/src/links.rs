@@ -88,7 +88,7 @@ impl Links {
     }
 
     /// When a leader's last entries or heartbeat came.
-    pub(crate) fn last_append(&self) -> Instant {
+    pub(crate) fn last_append_at(&self) -> Instant {
         *self.last_append.lock()
     }
 
@@ -152,7 +152,7 @@ impl Links {
 
     fn is_unreached(&self, node: u64) -> bool {
         let map = self.map.borrow();
-        let own_report = map.report(self.ordinal);
+        let own_report = map.link_report(self.ordinal);
         own_report.is_some_and(|own_report| own_report.unreached.contains(&node))
     }
 
@@ -170,7 +170,7 @@ impl Links {
         let map = Arc::new(LinkMap::new(voters, reports));
         let old_map = self.map.send_replace(Arc::clone(&map));
         let summary = |map: &LinkMap| {
-            let own_report = map.report(self.ordinal).cloned().unwrap_or_default();
+            let own_report = map.link_report(self.ordinal).cloned().unwrap_or_default();
             (
                 own_report.unreached,
                 own_report.unreached_by,
@@ -202,7 +202,7 @@ impl Links {
             unreached: unreached_nodes.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),
             has_torn_log: self.torn_log.is_torn(),
-            flush_time: self.disk_flushes.delay(),
+            flush_time: self.disk_flushes.current_delay(),
             vote: None,
         }
     }

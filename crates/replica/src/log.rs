@@ -166,7 +166,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
 
     async fn get_log_state(&mut self) -> io::Result<LogState<TypeConfig>> {
         let bounds = self.log.bounds()?;
-        let last_purged = bounds.purged.map(wire::log_id_from_bytes);
+        let last_purged = bounds.purged_log_id.map(wire::log_id_from_bytes);
         let last_purged = last_purged.transpose().map_err(corrupt)?;
         let mut last = None;
         if let Some(Position { index, .. }) = bounds.last {

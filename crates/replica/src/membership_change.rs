@@ -71,7 +71,7 @@ impl<S: State> Replica<S> {
         former: FormerVoter,
     ) -> Result<(), Error> {
         let status = self.leader_status()?;
-        if !status.joint && status.members.voters == voters {
+        if !status.is_joint_membership && status.members.voters == voters {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);

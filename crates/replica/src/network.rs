@@ -74,7 +74,7 @@ impl<T: Transport, S: State> Network<T, S> {
             main_lane: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
-                max_wait: self.config.append_stall_timeout,
+                stall_timeout: self.config.append_stall_timeout,
                 acknowledged: Arc::clone(&self.acknowledged),
                 links: Arc::clone(&self.links),
             },
@@ -250,7 +250,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let last = snapshot.meta.last_log_id;
         let failure = ErrorSlot::default();
         let image = snapshot.snapshot;
-        let executor = self.config.blocking;
+        let executor = self.config.executor;
         let frames = snapshot::frames(header, image, executor, Arc::clone(&failure));
         let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.main_lane.snapshot(frames));

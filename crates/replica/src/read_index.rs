@@ -29,7 +29,7 @@ struct Round<T> {
 impl<T: Clone> CoalescedReadIndex<T> {
     /// The answer of a round that begins after this call. If no other caller starts that round,
     /// this one does, with `request`.
-    pub async fn join(&self, request: impl AsyncFnOnce() -> T) -> T {
+    pub async fn join_next_round(&self, request: impl AsyncFnOnce() -> T) -> T {
         let ticket = self.arrivals.fetch_add(1, Ordering::SeqCst);
         // Locked for a whole round. A caller that waits here arrived after that round had begun, or
         // finds its answer.
@@ -85,7 +85,7 @@ mod tests {
                 tokio::time::sleep(ROUND_DURATION).await;
                 began
             };
-            (self.rounds.join(round).await, at)
+            (self.rounds.join_next_round(round).await, at)
         }
     }
 

@@ -17,7 +17,7 @@ pub(crate) struct RecentDigests {
 
 impl RecentDigests {
     /// The digest of the state after this entry, if it is still kept.
-    pub(crate) fn after(&self, index: u64) -> Option<Hash> {
+    pub(crate) fn after_entry(&self, index: u64) -> Option<Hash> {
         let digests = self.digests.lock();
         let (first, _) = digests.front()?;
         let offset = usize::try_from(index.checked_sub(*first)?).ok()?;
@@ -57,14 +57,14 @@ mod tests {
         let add_digests = |range: std::ops::Range<u64>| {
             recent.extend(range.map(|index| (index, digest(index))).collect());
         };
-        assert_eq!(recent.after(3), None);
+        assert_eq!(recent.after_entry(3), None);
         add_digests(3..5_000);
-        assert_eq!(recent.after(903), None);
-        assert_eq!(recent.after(904), Some(digest(904)));
-        assert_eq!(recent.after(4_999), Some(digest(4_999)));
-        assert_eq!(recent.after(5_000), None);
+        assert_eq!(recent.after_entry(903), None);
+        assert_eq!(recent.after_entry(904), Some(digest(904)));
+        assert_eq!(recent.after_entry(4_999), Some(digest(4_999)));
+        assert_eq!(recent.after_entry(5_000), None);
         add_digests(9_000..9_001);
-        assert_eq!(recent.after(4_999), None);
-        assert_eq!(recent.after(9_000), Some(digest(9_000)));
+        assert_eq!(recent.after_entry(4_999), None);
+        assert_eq!(recent.after_entry(9_000), Some(digest(9_000)));
     }
 }

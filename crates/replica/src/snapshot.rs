@@ -119,13 +119,13 @@ impl<I: Image> SnapshotSender<I> {
                 };
                 let frame = Frame::File(FileStart {
                     name: file.name.clone(),
-                    size_bytes: file.bytes,
+                    size_bytes: file.size_bytes,
                 });
                 self.stage = Stage::InFile(file, 0, Sha256::new());
                 Ok(Some(frame))
             }
             Stage::InFile(file, offset, mut hash) => {
-                if offset == file.bytes {
+                if offset == file.size_bytes {
                     self.files_sent = self.files_sent.saturating_add(1);
                     self.stage = Stage::BetweenFiles;
                     let sha256 = Bytes::copy_from_slice(&hash.finalize());
@@ -141,7 +141,7 @@ impl<I: Image> SnapshotSender<I> {
     }
 
     async fn chunk(&self, file: &ImageFile, offset: u64) -> io::Result<Bytes> {
-        let remaining = file.bytes.saturating_sub(offset);
+        let remaining = file.size_bytes.saturating_sub(offset);
         let max_len = usize::try_from(remaining).map_or(CHUNK_BYTES, |it| it.min(CHUNK_BYTES));
         let image = self.image.clone();
         let name = file.name.clone();
@@ -215,7 +215,7 @@ pub(crate) async fn receive<S: State, H, E>(
 /// Checks the header of a snapshot that node `from` sends as leader. openraft asserts that it
 /// agrees with the vote and with what is committed here, and would panic if it does not, so it is
 /// refused here.
-pub(crate) fn check_sent(
+pub(crate) fn check_sent_header(
     header: SnapshotHeader,
     from: u64,
     committed: Option<LogId>,
@@ -238,7 +238,7 @@ pub(crate) fn check_sent(
 }
 
 /// Checks the header of a snapshot that was fetched and has to cover the log up to `needed_log_id`.
-pub(crate) fn check_fetched(
+pub(crate) fn check_fetched_header(
     header: SnapshotHeader,
     needed_log_id: LogId,
 ) -> Result<(LogId, SnapshotMeta), RefusedMessage> {

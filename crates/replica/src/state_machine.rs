@@ -60,7 +60,7 @@ impl<S: State> StateMachine<S> {
             state,
             watermark,
             digests: Arc::default(),
-            blocking: config.blocking,
+            blocking: config.executor,
             observer: Arc::clone(&config.observer),
             max_entries: config.max_apply_entries.max(1),
             announce_delay: config.announce_delay,
@@ -312,9 +312,9 @@ mod tests {
     async fn a_snapshot_is_told_after_what_it_contains() {
         let recorder = Arc::new(EventRecorder::default());
         let mut config = ReplicaConfig::new(1, 1);
-        config.blocking = BlockingExecutor::InPlace;
+        config.executor = BlockingExecutor::InPlace;
         config.observer = Arc::<EventRecorder>::clone(&recorder);
-        let state = Arc::new(SimDisk::new(1, 0..1).state());
+        let state = Arc::new(SimDisk::new(1, 0..1).open_state());
         let watermark = Arc::new(DurableWatermark::new(AppliedPosition::default(), None));
         let mut machine = StateMachine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let leader = LeaderId {

@@ -37,11 +37,11 @@ pub struct ReplicaStatus {
     pub role: Role,
     pub term: u64,
     /// The last entry in this node's log, flushed or not.
-    pub last_log: Option<u64>,
+    pub last_log_index: Option<u64>,
     /// The last entry this node knows to be committed.
-    pub committed: Option<u64>,
+    pub committed_index: Option<u64>,
     /// The last entry applied here.
-    pub applied: Option<u64>,
+    pub applied_index: Option<u64>,
     /// The last entry the current snapshot covers.
     pub snapshot_index: Option<u64>,
     /// The last entry removed from the log.
@@ -51,7 +51,7 @@ pub struct ReplicaStatus {
     /// The log position of that entry.
     pub membership_index: Option<u64>,
     /// Whether the membership is between two configurations.
-    pub joint: bool,
+    pub is_joint_membership: bool,
     /// On the leader: how far each follower's log is known to agree.
     pub matched_indexes: BTreeMap<u64, Option<u64>>,
     /// On the leader: milliseconds since a majority last answered, as of when this status was
@@ -73,7 +73,7 @@ impl ReplicaStatus {
 
     /// Whether entries were appended or applied since this status.
     fn lags(&self, metrics: &Metrics) -> bool {
-        (self.last_log, self.applied)
+        (self.last_log_index, self.applied_index)
             != (metrics.last_log_index, index(metrics.last_applied.as_ref()))
     }
 }
@@ -109,14 +109,14 @@ impl From<&Metrics> for ReplicaStatus {
             leader: metrics.current_leader,
             role: role(metrics),
             term: metrics.current_term,
-            last_log: metrics.last_log_index,
-            committed: index(metrics.local_committed.as_ref()),
-            applied: index(metrics.last_applied.as_ref()),
+            last_log_index: metrics.last_log_index,
+            committed_index: index(metrics.local_committed.as_ref()),
+            applied_index: index(metrics.last_applied.as_ref()),
             snapshot_index: index(metrics.snapshot.as_ref()),
             purged_index: index(metrics.purged.as_ref()),
             members: MembersStatus::from(membership),
             membership_index: index(metrics.membership_config.log_id().as_ref()),
-            joint: membership.get_joint_config().len() > 1,
+            is_joint_membership: membership.get_joint_config().len() > 1,
             matched_indexes: matched_log_ids
                 .map(|(ordinal, log_id)| (*ordinal, index(log_id.as_ref())))
                 .collect(),

@@ -60,11 +60,11 @@ impl DurableWatermark {
         self.applied.subscribe()
     }
 
-    pub(crate) fn watch_tree_size(&self) -> watch::Receiver<u64> {
+    pub(crate) fn watch_durable_size(&self) -> watch::Receiver<u64> {
         self.durable_size.subscribe()
     }
 
-    pub(crate) fn tree_size(&self) -> u64 {
+    pub(crate) fn durable_tree_size(&self) -> u64 {
         *self.durable_size.borrow()
     }
 
@@ -172,20 +172,20 @@ mod tests {
     fn an_applied_leaf_waits_for_its_own_flush() {
         let watermark = fresh();
         watermark.record_applied(&[(1, 0), (2, 1), (3, 2)]);
-        assert_eq!(watermark.tree_size(), 0);
+        assert_eq!(watermark.durable_tree_size(), 0);
         watermark.record_flushed(2);
-        assert_eq!(watermark.tree_size(), 1);
+        assert_eq!(watermark.durable_tree_size(), 1);
         watermark.record_flushed(3);
-        assert_eq!(watermark.tree_size(), 2);
+        assert_eq!(watermark.durable_tree_size(), 2);
     }
 
     #[test]
     fn a_flushed_leaf_waits_for_its_apply() {
         let watermark = fresh();
         watermark.record_flushed(9);
-        assert_eq!(watermark.tree_size(), 0);
+        assert_eq!(watermark.durable_tree_size(), 0);
         watermark.record_applied(&[(8, 4), (9, 4)]);
-        assert_eq!(watermark.tree_size(), 4);
+        assert_eq!(watermark.durable_tree_size(), 4);
     }
 
     /// Old entries 3 to 5 were flushed, then truncated. The new entry 4 is applied before its
@@ -196,9 +196,9 @@ mod tests {
         watermark.record_flushed(5);
         watermark.record_truncated(Some(2));
         watermark.record_applied(&[(3, 1), (4, 2)]);
-        assert_eq!(watermark.tree_size(), 0);
+        assert_eq!(watermark.durable_tree_size(), 0);
         watermark.record_flushed(4);
-        assert_eq!(watermark.tree_size(), 2);
+        assert_eq!(watermark.durable_tree_size(), 2);
     }
 
     #[test]
@@ -208,11 +208,11 @@ mod tests {
             log_index: Some(40),
             tree_size: 17,
         });
-        assert_eq!(watermark.tree_size(), 17);
+        assert_eq!(watermark.durable_tree_size(), 17);
         watermark.record_applied(&[(41, 18)]);
-        assert_eq!(watermark.tree_size(), 17);
+        assert_eq!(watermark.durable_tree_size(), 17);
         watermark.record_flushed(41);
-        assert_eq!(watermark.tree_size(), 18);
+        assert_eq!(watermark.durable_tree_size(), 18);
     }
 
     /// Entries 3 to 5 were flushed, then truncated. Their replacements are not on disk yet.
@@ -249,6 +249,6 @@ mod tests {
         watermark.record_flushed(3);
         watermark.record_applied(&[(3, 3)]);
         watermark.record_truncated(None);
-        assert_eq!(watermark.tree_size(), 3);
+        assert_eq!(watermark.durable_tree_size(), 3);
     }
 }

@@ -385,7 +385,7 @@ pub(crate) fn encode_link_report(report: &LinkReport, padding: Bytes) -> raft::L
         torn_log: report.has_torn_log,
         flush_ms: milliseconds(report.flush_time),
         vote: report.vote.as_ref().map(encode_vote),
-        waiting: report.watchdog.is_waiting,
+        waiting: report.watchdog.has_waiting_report,
         accused: report.watchdog.accused_leader.unwrap_or_default(),
         unfit: report.watchdog.cannot_lead,
         padding,
@@ -401,7 +401,7 @@ pub(crate) fn decode_link_report(report: raft::LinkReport) -> LinkReport {
         flush_time: Duration::from_millis(report.flush_ms),
         vote: decode_vote(report.vote).ok(),
         watchdog: WatchdogStatus {
-            is_waiting: report.waiting,
+            has_waiting_report: report.waiting,
             accused_leader: Some(report.accused).filter(|ordinal| *ordinal != 0),
             cannot_lead: report.unfit,
         },

@@ -95,7 +95,7 @@ fn settings(ordinal: u64) -> ReplicaConfig {
     config.election_max = Duration::from_millis(320);
     config.quorum_loss_probe_interval = Some(Duration::from_millis(700));
     config.append_stall_timeout = Duration::from_millis(640);
-    config.snapshot_every = 20;
+    config.entries_per_snapshot = 20;
     config.keep_entries = 20;
     config
 }
@@ -272,7 +272,7 @@ async fn propose(nodes: &[Node], command: &Command) -> (u64, Outcome) {
 }
 
 async fn wait_until_caught_up(node: &Node, tree_size: u64) {
-    let mut watch = node.replica().flushed_watch();
+    let mut watch = node.replica().flushed_size_watch();
     let reached = watch.wait_for(|size| *size >= tree_size);
     tokio::time::timeout(Duration::from_mins(1), reached)
         .await
@@ -304,7 +304,7 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     let manifest_command = found_cluster(&mut nodes, &fixture).await;
 
     let mut reports = fixture.night.reports.iter().map(|report| {
-        let note = fixture.submission(report);
+        let note = fixture.first_report_note(report);
         Command::note(UnixMillis::new(2), note.bytes())
     });
     let mut leader = 0;
@@ -356,7 +356,7 @@ async fn found_cluster(nodes: &mut [Node], fixture: &Fixture) -> Command {
     let first = nodes[0].replica();
     first.initialize(members.clone()).await.unwrap();
     assert!(first.initialize(members).await.is_err(), "founded twice");
-    let manifest = fixture.manifest.bytes().to_vec();
+    let manifest = fixture.manifest_note.bytes().to_vec();
     let manifest_command = Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
     let (_, outcome) = propose(nodes, &manifest_command).await;
     assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");

@@ -80,7 +80,7 @@ async fn send(number: usize, command: Bytes, acknowledgements: &Mutex<Vec<(usize
     loop {
         let answer = net::propose(to, command.clone(), Duration::from_millis(400)).await;
         match answer {
-            CommandReply::Leaf(index) => {
+            CommandReply::Recorded(index) => {
                 let at = turmoil::elapsed().as_micros() as u64;
                 acknowledgements.lock().unwrap().push((number, index, at));
                 return;
@@ -168,9 +168,9 @@ fn has_converged(cluster: &Cluster<'_>) -> bool {
         .collect();
     let first = statuses.first();
     statuses.len() == 3
-        && first.is_some_and(|first| first.applied == first.last_log)
+        && first.is_some_and(|first| first.applied_index == first.last_log_index)
         && statuses.iter().all(|status| {
-            Some(status.applied) == first.map(|first| first.applied)
+            Some(status.applied_index) == first.map(|first| first.applied_index)
                 && Some(status.leader) == first.map(|first| first.leader)
                 && status.leader.is_some()
         })
@@ -300,7 +300,7 @@ fn a_new_leader_changes_its_members_when_it_is_told_to() {
 fn a_state_that_is_gone_comes_back_from_another_member() {
     for (seed, others_are_down) in [(1, false), (2, true), (3, false), (4, true)] {
         let mut plan = plan(seed);
-        plan.config.snapshot_every = 15;
+        plan.config.entries_per_snapshot = 15;
         plan.config.keep_entries = 15;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));
@@ -325,7 +325,7 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
             victim.running_replica.lock().unwrap().is_none(),
             others_are_down
         );
-        cluster.down.retain(|node| *node != victim.ordinal);
+        cluster.down_nodes.retain(|node| *node != victim.ordinal);
         cluster.inject(Fault::RestartAll);
         while !has_converged(&cluster) {
             cluster.sim.step().unwrap();

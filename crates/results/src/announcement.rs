@@ -104,11 +104,11 @@ impl Announcement {
         let mut open_precincts = OpenPrecincts::read_partially(view, summary)?;
         let (lead_can_change, delegates_can_change) =
             open_precincts.can_change(view, summary, &ranking)?;
-        let counts = open_precincts.counts();
+        let counts = open_precincts.counts_by_reason();
         let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, wording.names_winners) {
             _ if wording.hides_outcome
-                || summary.progress().included() == 0 && !wording.names_winners =>
+                || summary.progress().included_count() == 0 && !wording.names_winners =>
             {
                 None
             }
@@ -117,7 +117,7 @@ impl Announcement {
             }
             (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
             // Precincts elsewhere can change the outcome of a partial count.
-            (false, false) if !counts.is_empty() && !ranking.method().is_partial() => {
+            (false, false) if !counts.is_empty() && !ranking.method().is_partial_count() => {
                 Some(caucus::Sentence::cannot_change())
             }
             (false, _) => None,
@@ -133,11 +133,12 @@ impl Announcement {
                 .candidates_among(&winners.elected)
                 .filter(|_| ranking.elects_winners())
         };
+        let is_left_to_party = is_certified && !ranking.leaves_nothing_open();
         let not_final = [
             (wording.stage == "counting", "not_certified"),
             (wording.stage == "corrected", "corrected"),
             (winners.is_in_doubt, "in_doubt"),
-            (is_certified && !ranking.is_settled(), "party_decides"),
+            (is_left_to_party, "party_decides"),
             (can_change, "can_change"),
         ];
         let not_final = not_final.into_iter().filter(|(applies, _)| *applies);
@@ -146,7 +147,7 @@ impl Announcement {
             stage: wording.stage,
             elected: elected_lines().map(|it| it.group.to_string()).collect(),
             elected_names: elected_lines().map(|it| it.name.clone()).collect(),
-            passed: winners.passed,
+            passed: winners.question_passed,
             is_final: not_final.is_empty(),
             not_final,
             is_certified,
@@ -154,13 +155,13 @@ impl Announcement {
             sentences: with_names(wording.sentences, wording.certified_names),
             correction: wording.correction.into_iter().map(Into::into).collect(),
             outlook: outlook.map(Into::into),
-            contest: summary.rules().contest().map(|it| it.id),
+            contest: summary.rules().contest_heading().map(|it| it.id),
             ranking,
         }))
     }
 
     /// What the certified figures mean for a line, such as `Elected`. Empty if they mean nothing special.
-    pub fn label(&self, line: &Line) -> &'static str {
+    pub fn outcome_label(&self, line: &Line) -> &'static str {
         let is_in_favour = self.ranking.yes_line() == Some(line);
         match (self.passed.filter(|_| is_in_favour), line.seat) {
             _ if !self.is_certified => "",
@@ -181,8 +182,12 @@ impl Announcement {
         visibility: Visibility,
     ) -> Result<Vec<Self>, Fault> {
         let summaries = Summary::of_contests(view, visibility)?.into_iter();
-        let announcements = summaries
-            .map(|it| Self::read(&view.of_contest(it.rules().contest().map(|it| it.id)), &it));
+        let announcements = summaries.map(|it| {
+            Self::read(
+                &view.of_contest(it.rules().contest_heading().map(|it| it.id)),
+                &it,
+            )
+        });
         announcements.filter_map(Result::transpose).collect()
     }
 
@@ -230,7 +235,7 @@ impl Wording {
         ranking: &Ranking,
     ) -> Result<Self, Fault> {
         let mut wording = Self::default();
-        let certification = match summary.official() {
+        let certification = match summary.official_status() {
             _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
                 wording.sentences = caucus::Sentence::outcome_withheld().into();
                 wording.stage = "counting";

@@ -35,7 +35,7 @@ impl Counts {
     fn add_unit(&mut self, row: &UnitRow) {
         self.units += 1;
         match row.report.publish_state() {
-            PublishState::Silent => {}
+            PublishState::NotReported => {}
             PublishState::Withheld => self.withheld += 1,
             PublishState::Released => {
                 self.reported += 1;

@@ -9,13 +9,15 @@ mod lead;
 use std::collections::BTreeMap;
 
 use caucus::{FindingCode, Roster, SheetRules, Standing, Unit, Worksheet};
-use ledger::{Fault, Paper, PaperState, Release, Tables, UnitChange, UnitEvent, UnitSummary, View};
+use ledger::{
+    Fault, PaperCheck, PaperState, Release, Tables, UnitChange, UnitEvent, UnitSummary, View,
+};
 use serde::{Deserialize, Serialize};
 
 pub use self::counts::{PaperCounts, PaperStates};
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 use crate::names::{area_name, csv_name, csv_text};
-use crate::{Summary, Visibility, current_sheet, precincts};
+use crate::{Summary, Visibility, current_sheet, precinct_summaries};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,7 +86,7 @@ struct UnitRecords<'r> {
     unit: &'r Unit,
     standing: Standing,
     sheet: Option<Worksheet>,
-    paper: Paper,
+    paper: PaperCheck,
     is_shown: bool,
 }
 
@@ -98,7 +100,7 @@ impl Canvass {
             return Ok(None);
         };
         let mut units = Vec::with_capacity(roster.unit_count());
-        for precinct in precincts(view, &roster)? {
+        for precinct in precinct_summaries(view, &roster)? {
             units.push(UnitRecords::read(view, &rules, &precinct, visibility)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
@@ -160,7 +162,7 @@ impl<'r> UnitRecords<'r> {
             unit,
             standing: precinct.standing,
             sheet: current_sheet(view, &unit.id, rules)?,
-            paper: view.paper(unit)?,
+            paper: view.paper_check(unit)?,
             is_shown: visibility == Visibility::Everything || precinct.release == Release::Released,
         })
     }
@@ -178,7 +180,7 @@ impl<'r> UnitRecords<'r> {
             area: roster.area_of(unit).to_owned(),
             county: area_name(roster, rules, unit).to_owned(),
             paper: self.paper.state,
-            entry: self.paper.record.map(tlog::LeafIndex::get),
+            entry: self.paper.record_leaf.map(tlog::LeafIndex::get),
             reason: self.reason(view)?.filter(|_| self.is_shown),
         })
     }
@@ -202,7 +204,7 @@ impl<'r> UnitRecords<'r> {
 /// The reviewer's reason for overruling the paper. It may contain figures.
 pub(crate) fn overrule_reason<T: Tables>(
     view: &View<'_, T>,
-    paper: &Paper,
+    paper: &PaperCheck,
 ) -> Result<Option<String>, Fault> {
     let reason = paper.overruled_by.map(|review| view.reason_of(review));
     Ok(reason.transpose()?.flatten().map(|it| it.to_string()))

@@ -12,7 +12,7 @@ pub(crate) type ExportCell = (Basis, ColumnId, String);
 pub(crate) fn area_cells(rules: &SheetRules, basis: Basis, row: &ResultRow) -> Vec<ExportCell> {
     let columns = match &row.group {
         Some(_) => rules.form().group_columns(),
-        None => rules.form().room(),
+        None => rules.form().room_columns(),
     };
     let numbers = columns.iter().zip(&row.numbers);
     let numbers = numbers.map(|(column, number)| (basis, column.id, number.to_string()));
@@ -38,7 +38,7 @@ pub(crate) fn unit_group_cells(
         })
         .collect();
     if rules.award().is_some() {
-        let delegates = figures.recomputed.by_group.get(group).to_string();
+        let delegates = figures.recomputed_award.by_group.get(group).to_string();
         let sde = sde_of(&figures.sde, group).decimal(4);
         cells.push((Basis::Reported, ColumnId::SDE, sde));
         let result_columns = rules.form().result_sum().columns();

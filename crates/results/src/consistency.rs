@@ -30,10 +30,10 @@ fn row_layouts(rules: &SheetRules) -> impl Iterator<Item = (Option<&GroupId>, &[
     let form = rules.form();
     let groups = rules.groups().iter();
     let has_sheet_wide_row =
-        rules.award().is_none() && !rules.has_contests() && !form.room().is_empty();
+        rules.award().is_none() && !rules.has_contests() && !form.room_columns().is_empty();
     groups
         .map(|group| (Some(&group.id), form.group_columns()))
-        .chain(has_sheet_wide_row.then(|| (None, form.room())))
+        .chain(has_sheet_wide_row.then(|| (None, form.room_columns())))
 }
 
 /// Returns the first contradiction.
@@ -44,7 +44,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
         return Err(ExportFault::of_file(format, Difference::Inconsistent(what)));
     }
     for row in &publication.units {
-        let is_silent = matches!(row.report, ShownReport::Silent);
+        let is_silent = matches!(row.report, ShownReport::NotReported);
         if is_silent != (row.standing == Standing::NotReported) {
             let key = Key {
                 place: Level::Unit.with_id(row.unit.as_str()),

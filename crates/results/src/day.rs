@@ -88,7 +88,7 @@ impl Moment {
     }
 
     /// Its day in UTC.
-    pub fn day(self) -> Day {
+    pub fn utc_day(self) -> Day {
         Day(self.date_time().date())
     }
 

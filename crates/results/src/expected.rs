@@ -240,22 +240,22 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::Mode, publication.mode.as_str());
         self.add_field(document, Field::Day, publication.day);
         self.add_field(document, Field::Generated, publication.generated_at);
-        self.add_field(document, Field::LogSize, publication.log.size);
-        self.add_field(document, Field::LogRoot, publication.log.root.to_hex());
+        self.add_field(document, Field::LogSize, publication.log_head.size);
+        self.add_field(document, Field::LogRoot, publication.log_head.root.to_hex());
         self.add_field(document, Field::Build, publication.build.as_str());
         self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
         self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
         self.add_field(document, Field::ResultStatus, publication.file_status());
-        if let Some(certification) = publication.certified {
+        if let Some(certification) = publication.certification {
             self.add_field(document, Field::CertifiedAt, certification.at);
         }
         let rules = &publication.rules;
-        if let Some(contest) = rules.contest() {
+        if let Some(contest) = rules.contest_heading() {
             self.add_field(document, Field::Contest, contest.id.as_str());
             self.add_field(document, Field::ContestName, contest.name.as_str());
         }
         if rules.has_contests() {
-            for contest_rules in rules.parts() {
+            for contest_rules in rules.contests_in_order() {
                 self.add_contest(publication, contest_rules);
             }
         } else {
@@ -264,7 +264,7 @@ impl<'a> ExpectedValues<'a> {
                 self.add_field(place, Field::Name, group.name.as_str());
             }
         }
-        for group in &publication.withdrawn {
+        for group in &publication.withdrawn_groups {
             let group = Level::Group.with_id(group.as_str());
             self.add_field(group, Field::Candidacy, "withdrawn");
         }
@@ -278,7 +278,7 @@ impl<'a> ExpectedValues<'a> {
             }
         }
         let winners = rules
-            .parts()
+            .contests_in_order()
             .flat_map(|contest_rules| self.publication.certified_winners(contest_rules));
         for group in winners.filter_map(|id| rules.group(&id)) {
             let place = Level::Group.with_id(group.id.as_str());
@@ -297,7 +297,7 @@ impl<'a> ExpectedValues<'a> {
 
     /// One contest of a whole election, and its groups.
     fn add_contest(&mut self, publication: &'a Publication, contest_rules: &'a ContestRules) {
-        let Some(contest) = contest_rules.contest() else {
+        let Some(contest) = contest_rules.contest_heading() else {
             return;
         };
         let place = Level::Contest.with_id(contest.id.as_str());
@@ -311,7 +311,7 @@ impl<'a> ExpectedValues<'a> {
             self.add_field(place, Field::ContestUnits, ids);
         }
         for group in contest_rules.groups() {
-            let row_id = contest_rules.whole_group(&group.id);
+            let row_id = contest_rules.group_in_report(&group.id);
             if let Some(row_group) = publication.rules.group(&row_id) {
                 let place = Level::Group.with_id(row_group.id.as_str());
                 self.add_field(place, Field::Name, group.name.as_str());
@@ -353,13 +353,13 @@ impl<'a> ExpectedValues<'a> {
             }
             return;
         }
-        self.add_field(place, Field::Undecided, figures.recomputed.undecided);
+        self.add_field(place, Field::Undecided, figures.recomputed_award.undecided);
         for group in rules.groups() {
             let id = &group.id;
             let name = group.id.as_str();
             for column in rules.form().result_sum().columns() {
                 let column = Column::Cell(Basis::Recomputed, column, name);
-                self.add(place, column, figures.recomputed.by_group.get(id));
+                self.add(place, column, figures.recomputed_award.by_group.get(id));
             }
             self.add_sde(place, Basis::Reported, name, &sde_of(&figures.sde, id));
             let recomputed_sde = sde_of(&figures.recomputed_sde, id);
@@ -395,7 +395,7 @@ impl<'a> ExpectedValues<'a> {
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
                 let columns = match &row.group {
                     Some(_) => form.group_columns(),
-                    None => form.room(),
+                    None => form.room_columns(),
                 };
                 for (column, number) in columns.iter().zip(&row.numbers) {
                     self.add(place, Column::Cell(basis, column.id, name), number);

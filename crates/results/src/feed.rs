@@ -124,12 +124,15 @@ pub fn page(
     serde_json::to_vec(&PageJson {
         schema: SCHEMA,
         election: publication.election.as_str(),
-        contest: publication.rules.contest().map(|it| it.id.as_str()),
-        contest_name: publication.rules.contest().map(|it| it.name.as_str()),
+        contest: publication.rules.contest_heading().map(|it| it.id.as_str()),
+        contest_name: publication
+            .rules
+            .contest_heading()
+            .map(|it| it.name.as_str()),
         mode: publication.mode.as_str(),
         from: from.get(),
         next: next.get(),
-        log: json::log_json(publication.log),
+        log: json::log_json(publication.log_head),
         rows: rows.collect(),
     })
 }

@@ -21,7 +21,7 @@ pub struct PublicationInfo {
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
     pub day: Day,
-    pub generated: Moment,
+    pub generated_at: Moment,
     pub build: String,
 }
 
@@ -60,14 +60,14 @@ impl Publication {
             mode: manifest.kind,
             issuer: info.issuer,
             day: info.day,
-            generated_at: info.generated,
+            generated_at: info.generated_at,
             build: info.build,
             rules_hash: manifest.rules_hash,
-            log: night.log,
-            withdrawn: view.withdrawn_groups()?,
+            log_head: night.log_head,
+            withdrawn_groups: view.withdrawn_groups()?,
             units: units.map(|unit| unit.row).collect(),
             national_delegates: national.collect(),
-            certified: night.certification.and_then(|certification| {
+            certification: night.certification.and_then(|certification| {
                 Some(Certified {
                     at: Moment::from_unix(certification.signed_at.get())?,
                     is_corrected: certification.has_changed_since,

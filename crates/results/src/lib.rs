@@ -62,7 +62,7 @@ pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
     ShownReport, UnitRow,
 };
-pub use summary::{OfficialStatus, Progress, Summary, current_sheet, precincts};
+pub use summary::{OfficialStatus, Progress, Summary, current_sheet, precinct_summaries};
 
 use std::borrow::Cow;
 
@@ -116,7 +116,7 @@ pub fn write_checked(format: Format, publication: &Publication) -> Result<Vec<u8
 }
 
 /// Checks that a file contains exactly what a publication contains: no cell is missing, added or different.
-pub fn reimport(
+pub fn check_file(
     format: Format,
     publication: &Publication,
     bytes: &[u8],
@@ -127,7 +127,7 @@ pub fn reimport(
 fn subset_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
     match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
-        Format::Nist => Cow::Owned(nist::subset(publication)),
+        Format::Nist => Cow::Owned(nist::exportable_part(publication)),
     }
 }
 

@@ -23,7 +23,7 @@ pub enum Visibility {
 #[derive(Debug, Clone, PartialEq)]
 pub struct Night {
     /// The log from which they were read.
-    pub log: LogHead,
+    pub log_head: LogHead,
     /// Which reports they include.
     pub visibility: Visibility,
     /// Counties and units in force.
@@ -32,7 +32,7 @@ pub struct Night {
     /// How many units have reported, are verified, under review and disputed, released or not.
     pub counts: UnitCounts,
     /// How many units are released and verified.
-    pub released_verified: u64,
+    pub released_verified_count: u64,
     /// The sums without the test line, one entry for each basis.
     pub results: Vec<Results>,
     /// How much of each section of a county has reported and is released.
@@ -78,7 +78,7 @@ impl Night {
         let mut results = Vec::with_capacity(Basis::ALL.len());
         for released_results in view.released_results_on(bases)? {
             if released_results.results.basis == Basis::Verified {
-                released_verified = released_results.units;
+                released_verified = released_results.unit_count;
             }
             counties = released_results.counties;
             pools = released_results.pools;
@@ -111,13 +111,13 @@ impl Night {
             }
         }
         Ok(Some(Self {
-            log: LogHead {
+            log_head: LogHead {
                 size: view.tree_size()?,
                 root: view.root()?,
             },
             visibility,
             counts: view.unit_counts()?,
-            released_verified,
+            released_verified_count: released_verified,
             certification: view.certification()?,
             withheld_counties: withheld,
             results,
@@ -162,7 +162,7 @@ impl NightUnit {
                     sde: sdes_of(&worksheet),
                     recomputed_sde: sdes_of(&recomputed_sheet),
                     worksheet,
-                    recomputed: recomputed_award,
+                    recomputed_award,
                 })
             });
         let findings = unit_view.findings.iter();
@@ -173,7 +173,7 @@ impl NightUnit {
                 marks: unit_view.marks.names().filter_map(Mark::parse).collect(),
                 findings: findings.map(|it| it.finding.code).collect(),
                 report: match (head, figures) {
-                    (None, _) => ShownReport::Silent,
+                    (None, _) => ShownReport::NotReported,
                     (Some(head), None) => ShownReport::Withheld(head),
                     (Some(head), Some(figures)) => ShownReport::Released(head, figures),
                 },

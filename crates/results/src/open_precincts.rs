@@ -132,7 +132,7 @@ impl OpenPrecincts {
         caucus::outlook(rules, &self.roster, units, &claims).map_err(overflow_fault)
     }
 
-    pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
+    pub(crate) fn counts_by_reason(&self) -> BTreeMap<OpenReason, u64> {
         let mut counts = BTreeMap::new();
         for precinct in self.precincts.values() {
             *counts.entry(precinct.reason).or_default() += 1;
@@ -191,7 +191,9 @@ impl OpenPrecinct {
         let current = self.sheet.iter().flat_map(Worksheet::cells);
         let current = current.map(|(cell, number)| (cell.clone(), [*number; 2]));
         let mut ranges: BTreeMap<Cell, [u64; 2]> = current.collect();
-        for (cell, claim) in cells.filter_map(|(cell, it)| Some((rules.part_cell(&cell)?, it))) {
+        for (cell, claim) in
+            cells.filter_map(|(cell, it)| Some((rules.cell_in_contest(&cell)?, it)))
+        {
             let [lowest, highest] = ranges.entry(cell).or_default();
             *lowest = claim.min(*lowest);
             *highest = claim.max(*highest);

@@ -81,7 +81,7 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
-    let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
+    let contest = publication.rules.contest_heading().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
     let national_headings = delegate_headings(rules);
     let headings = headings.chain(EXTRA_HEADINGS);
@@ -108,9 +108,9 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     };
     let total_row = area_row(publication, rules, &columns, ("", PlaceId::STATE), &units);
     write_row(total_row, PlaceId::STATE, &units)?;
-    for (area, units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
+    for (area @ (_, place), units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
         let row = area_row(publication, rules, &columns, *area, units);
-        write_row(row, area.1, units)?;
+        write_row(row, *place, units)?;
     }
     for ((name, place), units) in &areas {
         for unit in units {
@@ -194,13 +194,16 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         None if form.result_sum().columns().count() > 1 => Some((TOTAL_COLUMN, "Total".to_owned())),
         None => None,
     };
-    let sheet_wide_columns = form.room().iter().map(|column| FigureColumn {
+    let sheet_wide_columns = form.room_columns().iter().map(|column| FigureColumn {
         heading: csv_text(&column.name),
         column: column.id,
         group: None,
     });
     let name = |group: &Group| {
-        caucus::name_with_withdrawal(&group.name, publication.withdrawn.contains(&group.id))
+        caucus::name_with_withdrawal(
+            &group.name,
+            publication.withdrawn_groups.contains(&group.id),
+        )
     };
     let columns = total_column
         .into_iter()
@@ -276,7 +279,7 @@ fn area_row(
 }
 
 fn note_on_sum(impossible: usize, withheld: usize) -> String {
-    let precincts = |count: usize| (count > 0).then(|| caucus::counted(count, "precinct"));
+    let precincts = |count: usize| (count > 0).then(|| caucus::count_with_noun(count, "precinct"));
     let notes = [
         precincts(impossible).map(|text| format!("Includes {text} whose figures cannot be right")),
         precincts(withheld)
@@ -292,7 +295,7 @@ fn unit_row(
     (unit, row): UnitWithRow<'_>,
 ) -> Vec<String> {
     let status = match (&row.report, row.standing) {
-        (ShownReport::Silent, _) | (_, Standing::NotReported) => "Not reported",
+        (ShownReport::NotReported, _) | (_, Standing::NotReported) => "Not reported",
         (ShownReport::Withheld(_), _) => "Not published",
         (ShownReport::Released(..), Standing::ReportedOnce) => "Reported once",
         (ShownReport::Released(..), Standing::Confirmed) => "Confirmed",
@@ -334,7 +337,7 @@ fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
         ElectionKind::Rehearsal => "Rehearsal: do not publish".to_owned(),
         ElectionKind::Live => publication.official_status().to_string(),
     };
-    let contest = publication.rules.contest();
+    let contest = publication.rules.contest_heading();
     let title = csv_name("Election", &publication.title);
     [title, status, publication.generated_at.to_string()]
         .into_iter()
@@ -350,7 +353,7 @@ fn check_sums(
     let mut table = csv::Reader::from_reader(bytes);
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
-    if let Some(contest) = publication.rules.contest() {
+    if let Some(contest) = publication.rules.contest_heading() {
         let name = csv_name(CONTEST_HEADING, &contest.name);
         let headings: Vec<&str> = headings.iter().collect();
         let index = headings.iter().rposition(|it| *it == CONTEST_HEADING);

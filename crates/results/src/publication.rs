@@ -37,12 +37,12 @@ pub struct Publication {
     pub build: String,
     /// SHA-256 of the rule file in force.
     pub rules_hash: Hash,
-    pub log: LogHead,
+    pub log_head: LogHead,
     /// Counties and units in force.
     pub roster: Roster,
     pub rules: ElectionRules,
     /// The groups that have withdrawn, ascending.
-    pub withdrawn: Vec<GroupId>,
+    pub withdrawn_groups: Vec<GroupId>,
     /// Every unit of the roster, ascending by id.
     pub units: Vec<UnitRow>,
     /// The sums of the released units without the test line, on every basis.
@@ -50,7 +50,7 @@ pub struct Publication {
     /// National delegates, on every basis that has them, in the order of the rules.
     pub national_delegates: BTreeMap<Basis, Vec<NationalRow>>,
     /// The certification by two publishers, if there is one.
-    pub certified: Option<Certified>,
+    pub certification: Option<Certified>,
     /// The outcome of each contest. Under an embargo there is none.
     pub outcomes: Vec<Announcement>,
     /// The counties' FIPS codes, if they are those of one US state.
@@ -96,7 +96,7 @@ pub struct UnitRow {
 #[derive(Debug, Clone, PartialEq)]
 pub enum ShownReport {
     /// The unit has no current report.
-    Silent,
+    NotReported,
     /// The unit has a current report, and its figures are not released.
     Withheld(Head),
     Released(Head, Box<Figures>),
@@ -117,7 +117,7 @@ pub struct Figures {
     pub worksheet: Worksheet,
     /// The worth of the reported delegates.
     pub sde: BTreeMap<GroupId, Score>,
-    pub recomputed: AwardByRules,
+    pub recomputed_award: AwardByRules,
     pub recomputed_sde: BTreeMap<GroupId, Score>,
 }
 
@@ -147,7 +147,7 @@ words! {
     /// What is shown of a unit, as a word.
     pub PublishState {
         /// Nothing has been reported.
-        Silent "silent",
+        NotReported "silent",
         /// Reported, but not shown.
         Withheld "withheld",
         /// Shown.
@@ -170,7 +170,7 @@ impl Figures {
                 if basis == Basis::Recomputed
                     && rules.form().result_sum().columns().eq([column]) =>
             {
-                self.recomputed.by_group.get(group).get()
+                self.recomputed_award.by_group.get(group).get()
             }
             Some(_) | None => self.worksheet.number(column, group),
         }
@@ -182,7 +182,10 @@ impl Publication {
     pub fn official_status(&self) -> OfficialStatus {
         let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
         let is_any_withheld = rows.any(|it| it == PublishState::Withheld);
-        OfficialStatus::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
+        OfficialStatus::new(
+            self.certification.map(|it| it.is_corrected),
+            is_any_withheld,
+        )
     }
 
     /// The same, as data files state it. They call results unofficial while a part of them is withheld.
@@ -199,8 +202,8 @@ impl Publication {
     /// the log.
     pub(crate) fn file_stem(&self) -> String {
         let election = &self.election;
-        let size = self.log.size;
-        match self.rules.contest() {
+        let size = self.log_head.size;
+        match self.rules.contest_heading() {
             Some(contest) => format!("{election}-{}-{size}", contest.id),
             None => format!("{election}-{size}"),
         }
@@ -212,10 +215,11 @@ impl Publication {
         contest_rules: &'a ContestRules,
     ) -> impl Iterator<Item = &'a UnitRow> {
         let contest = contest_rules
-            .contest()
+            .contest_heading()
             .filter(|_| self.rules.has_contests());
         let units = self.unit_rows().filter(move |(unit, _)| {
-            contest.is_none_or(|contest| self.rules.of_unit(unit).part(contest.id).is_some())
+            contest
+                .is_none_or(|contest| self.rules.of_unit(unit).contest_rules(contest.id).is_some())
         });
         units.map(|(_, row)| row)
     }
@@ -233,7 +237,7 @@ impl Publication {
     }
 
     pub(crate) fn outcome(&self, rules: &SheetRules) -> Option<&Announcement> {
-        let contest = rules.contest().map(|it| it.id);
+        let contest = rules.contest_heading().map(|it| it.id);
         self.outcomes.iter().find(|it| it.contest == contest)
     }
 
@@ -258,7 +262,7 @@ impl Publication {
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());
         if self.rules.has_contests() {
-            ids.map(|id| contest_rules.whole_group(&id)).collect()
+            ids.map(|id| contest_rules.group_in_report(&id)).collect()
         } else {
             ids.collect()
         }
@@ -286,7 +290,7 @@ impl Publication {
 impl ShownReport {
     pub const fn publish_state(&self) -> PublishState {
         match self {
-            Self::Silent => PublishState::Silent,
+            Self::NotReported => PublishState::NotReported,
             Self::Withheld(_) => PublishState::Withheld,
             Self::Released(..) => PublishState::Released,
         }
@@ -294,14 +298,14 @@ impl ShownReport {
 
     pub const fn head(&self) -> Option<&Head> {
         match self {
-            Self::Silent => None,
+            Self::NotReported => None,
             Self::Withheld(head) | Self::Released(head, _) => Some(head),
         }
     }
 
     pub fn figures(&self) -> Option<&Figures> {
         match self {
-            Self::Silent | Self::Withheld(_) => None,
+            Self::NotReported | Self::Withheld(_) => None,
             Self::Released(_, figures) => Some(figures),
         }
     }

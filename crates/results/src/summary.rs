@@ -41,7 +41,7 @@ impl Summary {
         let Some(roster) = view.shared_roster()? else {
             return Ok(None);
         };
-        Self::from_precincts(view, visibility, &precincts(view, &roster)?)
+        Self::from_precincts(view, visibility, &precinct_summaries(view, &roster)?)
     }
 
     /// One summary for each contest in the order of the paper; one in all if the election has no contests.
@@ -52,15 +52,15 @@ impl Summary {
         let Some(roster) = view.shared_roster()? else {
             return Ok(Vec::new());
         };
-        let units = precincts(view, &roster)?;
-        let contests = view.contests()?;
+        let units = precinct_summaries(view, &roster)?;
+        let contests = view.contest_views()?;
         let summaries = contests
             .iter()
             .map(|view| Self::from_precincts(view, visibility, &units));
         summaries.filter_map(Result::transpose).collect()
     }
 
-    /// As [`Self::read`], for a caller that has the [`precincts`] of this view or of the whole election.
+    /// As [`Self::read`], for a caller that has the [`precinct_summaries`] of this view or of the whole election.
     pub fn from_precincts<T: Tables>(
         view: &View<'_, T>,
         visibility: Visibility,
@@ -134,7 +134,7 @@ impl Summary {
         self.results.as_ref()
     }
 
-    pub const fn official(&self) -> OfficialStatus {
+    pub const fn official_status(&self) -> OfficialStatus {
         self.official
     }
 
@@ -180,7 +180,7 @@ impl Summary {
     ) -> Option<Ranking> {
         let rows = rows.map_or(&[][..], Vec::as_slice);
         let rules = self.contest_rules()?;
-        let ranking = Ranking::of_area(rules, rows, &self.withdrawn);
+        let ranking = Ranking::of_county_or_district(rules, rows, &self.withdrawn);
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
         let doubtful_sheets = self.doubtful_sheets().filter(|(unit, ..)| is_inside(unit));
         Some(ranking.with_doubtful_sheets(rules, doubtful_sheets))
@@ -196,7 +196,7 @@ impl Summary {
 }
 
 /// The state of every precinct of `roster`, without the test line.
-pub fn precincts<'r, T: Tables>(
+pub fn precinct_summaries<'r, T: Tables>(
     view: &View<'_, T>,
     roster: &'r Roster,
 ) -> Result<Vec<UnitSummary<'r>>, Fault> {
@@ -232,7 +232,10 @@ pub fn current_sheet<T: Tables>(
 ) -> Result<Option<Worksheet>, Fault> {
     let current_report = view.head(unit)?;
     let sheet = current_report.map(|report| view.figures_of(&report));
-    Ok(sheet.transpose()?.flatten().and_then(|it| it.part(rules)))
+    Ok(sheet
+        .transpose()?
+        .flatten()
+        .and_then(|it| it.of_contest(rules)))
 }
 
 /// How official the results are. `Display` gives the words that people read.
@@ -305,7 +308,7 @@ pub struct Progress {
 
 impl Progress {
     /// How many precincts have figures in the sums.
-    pub const fn included(&self) -> u64 {
+    pub const fn included_count(&self) -> u64 {
         self.confirmed + self.reported_once + self.under_review
     }
 

@@ -79,9 +79,11 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
-        log_size: publication.log.size.get(),
+        log_size: publication.log_head.size.get(),
         result_status,
-        certified_at: publication.certified.map_or_default(|it| it.at.to_string()),
+        certified_at: publication
+            .certification
+            .map_or_default(|it| it.at.to_string()),
         level,
         place,
         ..CsvRow::default()
@@ -159,12 +161,12 @@ pub(crate) fn sheet_figures<'a>(
     rules: &'a SheetRules,
     figures: &Figures,
 ) -> Vec<LabelledFigure<'a>> {
-    let sheet_wide = rules.form().room().iter().map(|column| {
+    let sheet_wide = rules.form().room_columns().iter().map(|column| {
         let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)
     });
     let undecided = rules.award().map(|_| {
-        let undecided = figures.recomputed.undecided.to_string();
+        let undecided = figures.recomputed_award.undecided.to_string();
         (Basis::Recomputed, "", "undecided".into(), undecided)
     });
     let groups = rules.groups().iter();

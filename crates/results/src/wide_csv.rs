@@ -49,7 +49,9 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let outcome = publication.outcome_cells().map(|it| csv_text(&it));
     let status = [
         publication.file_status().to_string(),
-        publication.certified.map_or_default(|it| it.at.to_string()),
+        publication
+            .certification
+            .map_or_default(|it| it.at.to_string()),
     ];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -74,7 +76,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
 fn figure_headings(rules: &SheetRules) -> Vec<String> {
     let form = rules.form();
     let name = |column: &Column| column.id.to_string();
-    let mut headings: Vec<String> = form.room().iter().map(name).collect();
+    let mut headings: Vec<String> = form.room_columns().iter().map(name).collect();
     let mut group_headings: Vec<String> = form.group_columns().iter().map(name).collect();
     if rules.award().is_some() {
         headings.push("undecided".to_owned());
@@ -94,7 +96,7 @@ fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow)
     [
         publication.election.to_string(),
         publication.mode.to_string(),
-        publication.log.size.to_string(),
+        publication.log_head.size.to_string(),
         row.unit.to_string(),
         unit.kind.as_str().to_owned(),
         csv_text(&unit.name),

@@ -34,11 +34,11 @@ pub struct Deployment {
     pub time_zone: String,
     pub is_drill: bool,
     /// The one or two addresses on the cards.
-    pub pages: Vec<String>,
-    pub readers: Option<String>,
+    pub page_addresses: Vec<String>,
+    pub readers_address: Option<String>,
     /// The hosts of the first nodes.
     pub hosts: Vec<String>,
-    pub spare: Option<String>,
+    pub spare_host: Option<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -95,9 +95,9 @@ impl Deployment {
     /// The first nodes, then the spare.
     pub fn machines(&self) -> impl Iterator<Item = Machine> {
         (1..)
-            .zip(self.hosts.iter().chain(&self.spare))
+            .zip(self.hosts.iter().chain(&self.spare_host))
             .map(|(ordinal, host)| Machine {
-                is_spare: self.spare.as_ref() == Some(host),
+                is_spare: self.spare_host.as_ref() == Some(host),
                 ..Machine::new_node(ordinal, host)
             })
     }
@@ -116,13 +116,16 @@ impl Deployment {
     }
 
     pub(crate) fn page_hosts(&self) -> Vec<String> {
-        self.pages.iter().filter_map(|it| host_of(it)).collect()
+        self.page_addresses
+            .iter()
+            .filter_map(|it| host_of(it))
+            .collect()
     }
 
     /// Why these machines cannot be installed through `ssh`.
     pub fn address_fault(&self) -> Option<String> {
         let machines = self.machines().map(|it| it.host);
-        let readers = self.readers.as_deref().and_then(host_of);
+        let readers = self.readers_address.as_deref().and_then(host_of);
         let mut hosts = machines.chain(self.page_hosts()).chain(readers);
         let address = hosts.find(|it| it.parse::<IpAddr>().is_ok());
         address
@@ -133,7 +136,11 @@ impl Deployment {
     pub(crate) fn port_fault(&self) -> Option<String> {
         let has_port =
             |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
-        let address = self.pages.iter().chain(&self.readers).find(has_port)?;
+        let address = self
+            .page_addresses
+            .iter()
+            .chain(&self.readers_address)
+            .find(has_port)?;
         Some(format!("{address} has a port, and setup opens only 443"))
     }
 
@@ -142,7 +149,7 @@ impl Deployment {
         self.folder.remove(MACHINES)?;
         let origin = Origin::parse_election(&self.origin).or_fail(Exit::Usage, BAD_NAME)?;
         let ca = CertificateAuthority::new(&self.election_id()?, SystemClock::start().unix())?;
-        write_pair(&self.folder, "ca/ca", ca.pair(), passphrase)?;
+        write_pair(&self.folder, "ca/ca", ca.certificate_and_key(), passphrase)?;
         let log_key = LogKey::new(&origin, passphrase)?;
         let mut lines = String::new();
         for machine in self.machines() {
@@ -197,7 +204,7 @@ impl Deployment {
         let now = SystemClock::start().unix();
         write_pair(&dir, "api", &ca.issue_api(&node, &hosts, now)?, passphrase)?;
         write_pair(&dir, "peer", &ca.issue_peer(&node, now)?, passphrase)?;
-        dir.write("ca.crt", &ca.pair().certificate)
+        dir.write("ca.crt", &ca.certificate_and_key().certificate)
     }
 
     /// Gives a machine whose host name was corrected new certificates.
@@ -242,8 +249,8 @@ impl Deployment {
             is_spare: machine.is_spare,
             time_zone: self.time_zone.clone(),
             fingerprint: fingerprint.to_string(),
-            pages: self.pages.clone(),
-            readers: self.readers.clone(),
+            pages: self.page_addresses.clone(),
+            readers: self.readers_address.clone(),
         };
         dir.write_toml(MARKER_FILE, &marker)
     }
@@ -321,7 +328,7 @@ mod tests {
             dir.write(name, &key.sealed).unwrap();
         }
         for name in ["api", "peer"] {
-            write_pair(&dir, name, ca.pair(), &passphrase).unwrap();
+            write_pair(&dir, name, ca.certificate_and_key(), &passphrase).unwrap();
         }
         let [one, other] = [0, 1].map(|_| {
             std::collections::BTreeMap::from_iter(
@@ -340,6 +347,6 @@ mod tests {
             [true, false, false]
         );
         let pem = keyfile::open_pem("api.key", &one["api.key"], &own_passphrase).unwrap();
-        assert_eq!(pem, ca.pair().key);
+        assert_eq!(pem, ca.certificate_and_key().key);
     }
 }

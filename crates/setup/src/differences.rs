@@ -36,8 +36,8 @@ fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
             ("origin", manifest.origin.to_string()),
             ("kind", manifest.kind.to_string()),
             ("authority", authority_threshold_text(manifest)),
-            ("opens", manifest.opens.to_string()),
-            ("closes", manifest.closes.to_string()),
+            ("opens", manifest.opens_at.to_string()),
+            ("closes", manifest.closes_at.to_string()),
             ("quorums", quorums),
         ]
     };

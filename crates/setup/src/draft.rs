@@ -145,8 +145,8 @@ pub(super) fn build_draft(
         nodes: sorted(&parts.nodes, |node| node.ordinal),
         spares: sorted(&parts.spares, |node| node.ordinal),
         witnesses: sorted(&parts.witnesses, |witness| witness.id.clone()),
-        opens: parts.opens,
-        closes: parts.closes,
+        opens_at: parts.opens,
+        closes_at: parts.closes,
         receipt_policy_hash: placeholder,
         final_policy_hash: placeholder,
         roll: counted_file(parts.roll.line_count(), &roll),
@@ -168,7 +168,7 @@ pub(super) fn build_draft(
 pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
     let policies = [
         Policy::of_receipt_level(content).to_string(),
-        Policy::final_file(content),
+        Policy::final_policy_file(content),
     ];
     [content.receipt_policy_hash, content.final_policy_hash] =
         policies.each_ref().map(|file| hash(file));
@@ -267,7 +267,7 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
         return Err(file_error("receipt policy", why.into()));
     }
     let final_policy = file_text("final policy", &manifest.final_policy_hash)?;
-    if !Policy::is_final_file(manifest, final_policy) {
+    if !Policy::is_final_policy_file(manifest, final_policy) {
         let why = "it is not the strong quorum and an outside witness";
         return Err(file_error("final policy", why.into()));
     }

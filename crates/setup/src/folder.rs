@@ -35,7 +35,7 @@ impl Folder {
 
     /// A file's path as a word of a command.
     pub fn quoted_path(&self, name: &str) -> String {
-        shell::path(self.path(name))
+        shell::quote_path(self.path(name))
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -90,7 +90,8 @@ impl Folder {
     /// Writes or replaces a whole file, which only its owner can read.
     pub fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> CliResult<()> {
         let path = self.path(name);
-        whole::replace(&path, bytes.as_ref(), Access::Owner).map_err(file_io::unwritten(&path))
+        whole::replace(&path, bytes.as_ref(), Access::Owner)
+            .map_err(file_io::write_error_for(&path))
     }
 
     pub fn write_toml(&self, name: &str, value: &impl Serialize) -> CliResult<()> {
@@ -113,7 +114,7 @@ impl Folder {
     }
 
     /// The names in an inner folder, sorted. There are none if it does not exist.
-    pub fn list(&self, name: &str) -> Vec<String> {
+    pub fn names_in(&self, name: &str) -> Vec<String> {
         let entries = fs::read_dir(self.path(name)).into_iter().flatten();
         let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
         let mut names: Vec<String> = names
@@ -128,7 +129,7 @@ impl Folder {
         if !self.path(name).is_dir() {
             return to.write(name, file_io::read(&self.path(name))?);
         }
-        self.list(name)
+        self.names_in(name)
             .iter()
             .try_for_each(|child| self.copy(&format!("{name}/{child}"), to))
     }
@@ -149,17 +150,17 @@ impl Folder {
         {
             return Ok(());
         }
-        self.mark_undone(step)?;
+        self.mark_step_undone(step)?;
         work()?;
         self.write(&marker, hash)
     }
 
-    pub fn is_done(&self, step: &str) -> bool {
+    pub fn is_step_done(&self, step: &str) -> bool {
         self.has(&format!("{DONE_FOLDER}/{step}"))
     }
 
     /// Lets [`Folder::run_if_changed`] do a step again.
-    pub fn mark_undone(&self, step: &str) -> CliResult<()> {
+    pub fn mark_step_undone(&self, step: &str) -> CliResult<()> {
         self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
 }

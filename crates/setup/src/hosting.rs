@@ -54,7 +54,7 @@ pub struct Installer<'r, N> {
     pub is_interactive: bool,
     /// The lines of `tally.env` for nodes with these addresses.
     #[debug(skip)]
-    pub environment: &'r dyn Fn(Vec<String>) -> CliResult<String>,
+    pub environment_text: &'r dyn Fn(Vec<String>) -> CliResult<String>,
 }
 
 impl<'r, N: Narrator> Installer<'r, N> {
@@ -66,15 +66,15 @@ impl<'r, N: Narrator> Installer<'r, N> {
         Fingerprint::of(self.genesis)
     }
 
-    pub fn save(&self) -> CliResult<()> {
+    pub fn save_settings(&self) -> CliResult<()> {
         let folder = self.folder();
         folder.write_toml(HOSTING_FILE, &self.hosting)?;
-        let exports = (self.environment)(self.node_addresses()?)?;
+        let exports = (self.environment_text)(self.node_addresses()?)?;
         let user = &self.hosting.ssh_user;
         let hosts = Vec::from_iter(self.known_hosts()?).join(" ");
         let watchers = self.hosting.watchers.join(" ");
         let script = include_str!("hosting/health-page.sh");
-        let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
+        let variables = format!("ssh_user={user} watchers={}", shell::quote_word(&watchers));
         folder.write(HEALTH_SCRIPT, format!("{variables}\n{script}"))?;
         let environment = format!("{exports}ssh_user={user}\nmachines='{hosts}'\n");
         folder.write("tally.env", environment)
@@ -86,7 +86,7 @@ impl<'r, N: Narrator> Installer<'r, N> {
 
     /// From then on one machine's fault does not keep setup from serving the others.
     pub fn has_cluster_started(&self) -> bool {
-        self.folder().is_done(CLUSTER_START_STEP)
+        self.folder().is_step_done(CLUSTER_START_STEP)
     }
 
     /// The hosts of the nodes, and all others that setup has ever changed.
@@ -126,7 +126,7 @@ impl<'r, N: Narrator> Installer<'r, N> {
         let mut voters: Vec<_> = members.filter(|it| it.voter).collect();
         voters.sort_by_key(|it| it.ordinal);
         let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
-        let known_ids = self.folder().list(MACHINES);
+        let known_ids = self.folder().names_in(MACHINES);
         let is_known = voters.iter().all(|id| known_ids.contains(id));
         (is_known && voters != self.hosting.nodes).then_some(voters)
     }
@@ -135,7 +135,7 @@ impl<'r, N: Narrator> Installer<'r, N> {
     pub fn adopt_voters(&mut self, voters: Vec<String>) -> CliResult<Vec<String>> {
         let old_nodes = std::mem::replace(&mut self.hosting.nodes, voters);
         let addresses = self.refresh_nodes()?;
-        self.save()?;
+        self.save_settings()?;
         let nodes = self.hosting.nodes.join(", ");
         self.narrator.say(&format!("the nodes are now {nodes}"));
         self.retire(&old_nodes)?;

@@ -41,7 +41,7 @@ pub use make::{
 pub use node::install::{SLOWEST_ROUND_TRIP_MS, raft_timeouts};
 pub use node_process::{find_node_program, is_node_running, node_command};
 pub use plan::{NodePlan, Plan, WitnessPlan};
-pub use promote::{carried_over, person_names};
+pub use promote::{person_names, shared_with_rehearsal};
 pub use recover::practice::{PracticeNodes, run_recovery_nodes};
 pub use recover::{RecoveryVersion, recovery_version, restored_keys, write_unsigned};
 pub use sample_roster::small_roster;

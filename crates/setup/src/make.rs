@@ -35,7 +35,7 @@ const AUTHORITY_THRESHOLD: u64 = 2;
 pub struct KeyedElection {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
-    pub manifest: SignedNote,
+    pub manifest_note: SignedNote,
     /// The parsed text of `manifest`.
     pub parsed_manifest: Manifest,
     /// Everything a verifier needs.
@@ -53,10 +53,10 @@ pub struct KeyedElection {
 
 #[derive(Debug)]
 pub struct UnitKeys {
-    pub a: SignerKey,
+    pub chair: SignerKey,
     /// The sealed spare.
-    pub b: SignerKey,
-    pub s: SignerKey,
+    pub spare: SignerKey,
+    pub secretary: SignerKey,
     /// Vouchers for reports by telephone. Each is valid for one report.
     pub vouchers: Vec<VoucherCode>,
 }
@@ -129,7 +129,11 @@ pub fn assemble(
         people: public_keys(&keys.people),
         nodes: keys.nodes.iter().map(NodeKeys::manifest_line).collect(),
         spares: Vec::new(),
-        witnesses: plan.witnesses.iter().map(|it| it.line.clone()).collect(),
+        witnesses: plan
+            .witnesses
+            .iter()
+            .map(|it| it.manifest_line.clone())
+            .collect(),
         opens: plan.opens,
         closes: plan.closes,
         roster: plan.roster.clone(),
@@ -150,7 +154,7 @@ pub fn assemble(
     let bundle = Bundle {
         manifests: vec![BundledManifest {
             note: manifest.clone(),
-            leaf: None,
+            leaf_index: None,
             receipt: None,
         }],
         files: texts.map(|(_, text)| (hash(text), text.into())).into(),
@@ -158,7 +162,7 @@ pub fn assemble(
     Ok(KeyedElection {
         plan,
         bundle,
-        manifest,
+        manifest_note: manifest,
         parsed_manifest: draft.manifest,
         genesis,
         fingerprint: Fingerprint::of(genesis),
@@ -222,9 +226,9 @@ pub fn make_unit_keys(
         units.insert(
             unit.id.clone(),
             UnitKeys {
-                a: key_a,
-                b: key_b,
-                s: key_s,
+                chair: key_a,
+                spare: key_b,
+                secretary: key_s,
                 vouchers,
             },
         );
@@ -273,7 +277,11 @@ impl NodeKeys {
 pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
     let mut roll = Roll::default();
     for (unit, keys) in units {
-        let slots = [(Slot::A, &keys.a), (Slot::B, &keys.b), (Slot::S, &keys.s)];
+        let slots = [
+            (Slot::A, &keys.chair),
+            (Slot::B, &keys.spare),
+            (Slot::S, &keys.secretary),
+        ];
         let key_entries = slots.into_iter().map(|(slot, key)| RollKind::Key {
             slot,
             vkey: key.verifier().to_string(),
@@ -348,13 +356,13 @@ mod tests {
     #[test]
     fn the_same_seed_makes_the_same_election() {
         assert_eq!(
-            test_election(1).manifest.bytes(),
-            test_election(1).manifest.bytes()
+            test_election(1).manifest_note.bytes(),
+            test_election(1).manifest_note.bytes()
         );
         assert_eq!(test_election(1).files, test_election(1).files);
         assert_ne!(
-            test_election(1).manifest.bytes(),
-            test_election(2).manifest.bytes()
+            test_election(1).manifest_note.bytes(),
+            test_election(2).manifest_note.bytes()
         );
     }
 
@@ -379,7 +387,7 @@ mod tests {
         assert_eq!(roll.keys().count(), 27);
         assert_eq!(roll.vouchers().count(), 27);
         for (unit, keys) in &election.units {
-            let a = keys.a.verifier().to_string();
+            let a = keys.chair.verifier().to_string();
             assert_eq!(roll.key(unit, Slot::A), Some(a.as_str()));
         }
     }

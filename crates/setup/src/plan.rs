@@ -30,7 +30,7 @@ pub struct Plan {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessPlan {
-    pub line: WitnessLine,
+    pub manifest_line: WitnessLine,
     /// The address at which nodes reach it: `https://…`, or `http://…` on this machine.
     pub url: String,
 }
@@ -46,7 +46,10 @@ impl WitnessPlan {
             key: VerifierKey::parse(key).ok()?,
         };
         let url = url.to_owned();
-        Some(Self { line, url })
+        Some(Self {
+            manifest_line: line,
+            url,
+        })
     }
 }
 
@@ -57,7 +60,7 @@ pub struct NodePlan {
     /// Its id, such as `n1`.
     pub id: NodeId,
     /// Where clients reach it.
-    pub api: SocketAddr,
+    pub api_address: SocketAddr,
     /// Where the other nodes reach it.
     pub peer_address: SocketAddr,
     /// Where its operator reaches `/metrics`, `/livez` and `/readyz`.
@@ -86,7 +89,7 @@ impl NodePlan {
         Some(NodePlan {
             ordinal,
             id: NodeId::parse(&format!("{letter}{ordinal}"))?,
-            api,
+            api_address: api,
             peer_address: peers,
             operations_address: operations,
         })

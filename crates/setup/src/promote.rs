@@ -27,7 +27,7 @@ pub fn person_names(manifest: &Manifest) -> NamesByRole {
 }
 
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
-pub fn carried_over(rehearsal: &[Version], live_election: &KeyedElection) -> Vec<String> {
+pub fn shared_with_rehearsal(rehearsal: &[Version], live_election: &KeyedElection) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live_election.files.roll).unwrap_or_default();
     let live_manifest = &live_election.parsed_manifest;
@@ -106,7 +106,7 @@ mod tests {
     fn every_key_and_voucher_that_would_be_carried_over_is_named() {
         let rehearsal = test_election("dry-run", ElectionKind::Rehearsal, 7);
         let opened = Election::open(&rehearsal.bundle, rehearsal.fingerprint).unwrap();
-        let shared_items = carried_over(
+        let shared_items = shared_with_rehearsal(
             opened.versions(),
             &test_election("night", ElectionKind::Live, 7),
         );
@@ -123,7 +123,7 @@ mod tests {
         }
         let other = test_election("night", ElectionKind::Live, 8);
         assert_eq!(
-            carried_over(opened.versions(), &other),
+            shared_with_rehearsal(opened.versions(), &other),
             Vec::<String>::new()
         );
     }

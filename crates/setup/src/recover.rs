@@ -56,7 +56,9 @@ pub fn recovery_version<L: AsRef<[u8]>>(
     let text = previous.text();
     let size = frontier.size();
     let is_lost = |version: &&receipt::Version| {
-        let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
+        let is_after_leaves = version
+            .leaf_index()
+            .is_some_and(|leaf| leaf.get() >= size.get());
         is_after_leaves && version.manifest().origin == previous.origin
     };
     let lost_versions = election.versions().iter().filter(is_lost);

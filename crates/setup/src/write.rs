@@ -56,12 +56,12 @@ pub fn write(
     calendar: Option<(String, String)>,
     now: UnixSeconds,
 ) -> Result<WrittenPaths, WriteError> {
-    let unfinished = Unfinished::empty_folder(folder, Access::Everyone)?;
+    let unfinished = Unfinished::begin_empty_folder(folder, Access::Everyone)?;
     let temporary_folder = unfinished.path();
     write_files(&election.files, &election.genesis, temporary_folder)?;
     write_file(
         &temporary_folder.join("manifest.note"),
-        election.manifest.bytes(),
+        election.manifest_note.bytes(),
     )?;
     bundle::write_folder(&election.bundle, &temporary_folder.join("bundle"))?;
     write_people(election, temporary_folder)?;
@@ -71,7 +71,7 @@ pub fn write(
         let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
         for config in configs {
             let text = std::fs::read_to_string(&config)? + &section;
-            whole::refresh(&config, text.as_bytes())?;
+            whole::replace_if_changed(&config, text.as_bytes())?;
         }
     }
     write_file(
@@ -90,7 +90,7 @@ pub fn write(
 
 /// Writes an unsigned manifest with its files; the folder must be empty or not exist yet.
 pub fn write_draft(draft: &Draft, folder: &Path) -> io::Result<()> {
-    let folder = Unfinished::empty_folder(folder, Access::Everyone)?;
+    let folder = Unfinished::begin_empty_folder(folder, Access::Everyone)?;
     write_files(&draft.files, &draft.manifest.genesis(), folder.path())?;
     write_file(&folder.path().join("manifest.txt"), draft.manifest.text())?;
     folder.finish()
@@ -122,9 +122,9 @@ fn write_people(election: &KeyedElection, folder: &Path) -> io::Result<()> {
 pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> io::Result<()> {
     let folder = folder.join("chairs");
     for (unit, keys) in units {
-        write_key(&folder.join(format!("{unit}.key")), &keys.a)?;
-        write_key(&folder.join(format!("{unit}.b.key")), &keys.b)?;
-        write_key(&folder.join(format!("{unit}.s.key")), &keys.s)?;
+        write_key(&folder.join(format!("{unit}.key")), &keys.chair)?;
+        write_key(&folder.join(format!("{unit}.b.key")), &keys.spare)?;
+        write_key(&folder.join(format!("{unit}.s.key")), &keys.secretary)?;
         let codes = keys.vouchers.iter().map(|code| code.to_string() + "\n");
         let codes: String = codes.collect();
         write_secret_file(&folder.join(format!("{unit}.vouchers")), &codes)?;
@@ -138,10 +138,13 @@ fn write_nodes(
     now: UnixSeconds,
 ) -> Result<Vec<PathBuf>, WriteError> {
     let ca = CertificateAuthority::new(&election.plan.election, now)?;
-    write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
-    write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
+    write_file(
+        &folder.join("ca.crt"),
+        &ca.certificate_and_key().certificate,
+    )?;
+    write_secret_file(&folder.join("ca.key"), &ca.certificate_and_key().key)?;
     let nodes = &election.plan.nodes;
-    let addresses = nodes.iter().map(|it| format!("https://{}", it.api));
+    let addresses = nodes.iter().map(|it| format!("https://{}", it.api_address));
     let addresses = addresses.collect::<Vec<_>>().join("\n");
     let cluster = DevCluster {
         election: &election.plan.election,
@@ -186,14 +189,17 @@ pub fn write_node(
     write_key(&folder.join("log.key"), &keys.log_key)?;
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
-    let hosts = [plan.api.ip().to_string()];
+    let hosts = [plan.api_address.ip().to_string()];
     let api = cluster.ca.issue_api(&name, &hosts, now)?;
     let peer = cluster.ca.issue_peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(&folder.join("ca.crt"), &cluster.ca.pair().certificate)?;
+    write_file(
+        &folder.join("ca.crt"),
+        &cluster.ca.certificate_and_key().certificate,
+    )?;
     let config = folder.join("node.toml");
     let text = node_config(plan, cluster.genesis, cluster.witnesses);
     write_file(&config, text)?;
@@ -202,12 +208,20 @@ pub fn write_node(
 
 /// The configuration of a node whose keys and certificates are in the same folder.
 pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -> String {
-    let NodePlan { id, api, .. } = plan;
+    let NodePlan {
+        id,
+        api_address: api,
+        ..
+    } = plan;
     let peers = plan.peer_address;
     let operations = plan.operations_address;
     let fingerprint = b64::encode_hash(genesis);
     let mut tables = String::new();
-    for WitnessPlan { line, url } in witnesses {
+    for WitnessPlan {
+        manifest_line: line,
+        url,
+    } in witnesses
+    {
         let id = &line.id;
         // Writing to a string cannot fail.
         let _ = write!(tables, "\n[[witnesses]]\nid = \"{id}\"\nurl = \"{url}\"\n");
@@ -248,7 +262,7 @@ fn env_file_text(election: &KeyedElection, folder: &Path) -> String {
     let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
     let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
     let nodes = election.plan.nodes.iter();
-    let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
+    let nodes: Vec<String> = nodes.map(|node| node.api_address.to_string()).collect();
     format!(
         "export TALLY_NODES={}\nexport TALLY_BUNDLE={}\nexport TALLY_FINGERPRINT={}\n\
          export TALLY_CA={}\nexport TALLY_OUTBOX={}\n",
@@ -265,7 +279,7 @@ fn shell_quote(text: &str) -> String {
 }
 
 fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> io::Result<()> {
-    whole::write_inside(path, bytes, Access::Everyone)
+    whole::write_in_unfinished(path, bytes, Access::Everyone)
 }
 
 fn write_key(path: &Path, key: &SignerKey) -> io::Result<()> {
@@ -273,7 +287,7 @@ fn write_key(path: &Path, key: &SignerKey) -> io::Result<()> {
 }
 
 fn write_secret_file(path: &Path, text: &str) -> io::Result<()> {
-    whole::write_inside(path, text, Access::Owner)
+    whole::write_in_unfinished(path, text, Access::Owner)
 }
 
 impl From<WriteError> for CliError {

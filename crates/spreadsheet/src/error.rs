@@ -2,7 +2,7 @@
 
 use std::{fmt, io};
 
-use caucus::{GroupId, MAX_WRITTEN};
+use caucus::{GroupId, MAX_WRITTEN_COUNT};
 use files::printable;
 use files::text::{NotText, is_digits};
 
@@ -56,7 +56,7 @@ pub enum TableError {
     #[error("read `{path}`")]
     NotText { path: String, source: NotText },
     #[error("read `{path}`")]
-    TooLarge { path: String, source: Limit },
+    TooLarge { path: String, source: ExceededLimit },
     #[error("read `{path}`")]
     Workbook { path: String, source: WorkbookError },
     /// A file of votes has several offices, or lacks the chosen one.
@@ -82,7 +82,7 @@ pub enum WorkbookError {
     )]
     Damaged,
     #[error(transparent)]
-    TooLarge(#[from] Limit),
+    TooLarge(#[from] ExceededLimit),
     /// No visible sheet has a value.
     #[error("the workbook is empty; check that it is the right file")]
     Empty,
@@ -102,7 +102,7 @@ pub enum WorkbookError {
 
 /// The limit that a table is above, with the most that is allowed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Limit {
+pub enum ExceededLimit {
     #[error(
         "the file has more than {0} rows; delete empty rows and those of other elections, or split the file"
     )]
@@ -141,7 +141,7 @@ pub enum FieldError {
     RowTooLong,
     #[error("`{0}` is negative")]
     Negative(String),
-    #[error("`{0}` is too large; a count is at most {max}", max = MAX_WRITTEN)]
+    #[error("`{0}` is too large; a count is at most {max}", max = MAX_WRITTEN_COUNT)]
     TooLarge(String),
     /// A count that is not a whole number in plain digits.
     #[error("`{0}` is not a count")]

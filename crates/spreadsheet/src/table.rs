@@ -23,7 +23,7 @@ use std::io::Read as _;
 use std::ops::RangeBounds;
 use std::path::{Path, PathBuf};
 
-use caucus::{Delegates, MAX_WRITTEN};
+use caucus::{Delegates, MAX_WRITTEN_COUNT};
 use files::text::{self, DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
@@ -50,7 +50,7 @@ pub struct Table {
     decimal_mark: DecimalMark,
     /// The lines that ended before the last named column.
     short_lines: Vec<u64>,
-    pub skipped: Option<SkippedLines>,
+    pub skipped_lines: Option<SkippedLines>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -89,7 +89,7 @@ impl Table {
         let file = path.display().to_string();
         let mut bytes = Vec::new();
         File::open(path)
-            .and_then(|it| it.take(limits::read_limit()).read_to_end(&mut bytes))
+            .and_then(|it| it.take(limits::max_bytes_to_read()).read_to_end(&mut bytes))
             .map_err(|source| TableError::Unreadable {
                 path: file.clone(),
                 source,
@@ -132,7 +132,7 @@ impl Table {
             rows: body.rows,
             decimal_mark: DecimalMark::Point,
             short_lines: Vec::new(),
-            skipped: body.skipped_lines.map(|(first, last)| SkippedLines {
+            skipped_lines: body.skipped_lines.map(|(first, last)| SkippedLines {
                 file: file.to_owned(),
                 first,
                 last,
@@ -177,7 +177,7 @@ impl Table {
     /// spreadsheet shows it: hidden rows and columns, formulas without a value, and numbers without their format.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         let short_rows = (!self.short_lines.is_empty()).then(|| {
-            let count = caucus::counted(self.short_lines.len(), "line");
+            let count = caucus::count_with_noun(self.short_lines.len(), "line");
             let lines = text::joined(self.short_lines.iter().take(MAX_LISTED), ", ");
             format!("the last cells are missing in {count}, and are read as empty; check that none is missing further left, first in line {lines}")
         });
@@ -185,7 +185,7 @@ impl Table {
         source_warnings
             .chain(short_rows)
             .map(|warning| format!("`{}`: {warning}", self.file))
-            .chain(self.skipped.as_ref().map(ToString::to_string))
+            .chain(self.skipped_lines.as_ref().map(ToString::to_string))
     }
 
     /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
@@ -223,7 +223,7 @@ impl Table {
     /// Sets the decimal mark from a column of decimal numbers. It is a comma if the column contains commas
     /// and no points. If the column contains both, the commas are errors.
     #[must_use]
-    pub fn with_decimals_in(mut self, field: &str) -> Self {
+    pub fn with_decimal_mark_from(mut self, field: &str) -> Self {
         let has_char = |character| self.rows().any(|row| row.text(field).contains(character));
         if has_char(',') && !has_char('.') {
             self.decimal_mark = DecimalMark::Comma;
@@ -249,12 +249,12 @@ impl Table {
     }
 
     /// The values in the column with this index, also the empty ones.
-    pub fn column(&self, index: usize) -> impl Iterator<Item = &str> {
+    pub fn column_values(&self, index: usize) -> impl Iterator<Item = &str> {
         self.rows.iter().map(move |row| row.cell(index))
     }
 
     pub fn has_values(&self, column: usize) -> bool {
-        self.column(column).any(|cell| !cell.is_empty())
+        self.column_values(column).any(|cell| !cell.is_empty())
     }
 
     fn field_error(&self, line: u64, field: &str, field_fault: FieldError) -> TableError {
@@ -396,6 +396,9 @@ fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, FieldError> {
             FieldError::NotACount(text.to_owned())
         }
     })?;
-    let count = digits.parse().ok().filter(|count| *count <= MAX_WRITTEN);
+    let count = digits
+        .parse()
+        .ok()
+        .filter(|count| *count <= MAX_WRITTEN_COUNT);
     count.ok_or_else(|| FieldError::TooLarge(text.to_owned()))
 }

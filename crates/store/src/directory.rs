@@ -180,7 +180,7 @@ impl DataDir {
         })
     }
 
-    pub(crate) fn cache(&self) -> &BlockCache {
+    pub(crate) fn block_cache(&self) -> &BlockCache {
         &self.cache
     }
 
@@ -200,7 +200,7 @@ impl DataDir {
         self.root.join("state")
     }
 
-    pub(crate) fn damaged_path(&self) -> PathBuf {
+    pub(crate) fn set_aside_path(&self) -> PathBuf {
         self.root.join("damaged")
     }
 

@@ -130,7 +130,7 @@ pub trait LogObserver: Send + Sync {
 
 impl LogObserver for () {}
 
-/// The key of the empty value that [`LogDb::rewrite`] writes.
+/// The key of the empty value that [`LogDb::rewrite_files`] writes.
 const REWRITE_KEY: &str = "rewritten";
 
 #[derive(Clone, derive_more::Debug)]
@@ -255,7 +255,7 @@ impl LogDb {
     /// Rewrites the log's files, so that nothing of a purged entry is left on the disk. Returns
     /// false if something still reads old entries; the caller can try again. Appending goes on
     /// meanwhile.
-    pub fn rewrite(&self) -> Result<bool, Error> {
+    pub fn rewrite_files(&self) -> Result<bool, Error> {
         // A rewrite needs a row that was written since the log was opened, and only the writer
         // writes.
         let (sender, written) = std::sync::mpsc::sync_channel(1);
@@ -263,7 +263,7 @@ impl LogDb {
         self.save_meta(REWRITE_KEY, Bytes::new(), on_done);
         let writer_ended_error = |_| Error::stopped("its writer has ended");
         written.recv().map_err(writer_ended_error)??;
-        self.disk.rewrite()
+        self.disk.rewrite_files()
     }
 
     /// Ends [`TailState::TornTail`] for good. The log and its small values must again have

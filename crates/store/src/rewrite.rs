@@ -123,7 +123,7 @@ mod tests {
         change(&store, None);
         assert!(holds_secret(folder.path()), "the row is still in a file");
 
-        assert!(state.rewrite().unwrap());
+        assert!(state.rewrite_files().unwrap());
         assert!(!holds_secret(folder.path()));
         assert_eq!(
             state.get("unit", b"P-1").unwrap(),
@@ -135,7 +135,7 @@ mod tests {
 
         // The files are rewritten although nothing was written since the state was opened.
         let state = open().current();
-        assert!(state.rewrite().unwrap());
+        assert!(state.rewrite_files().unwrap());
         assert_eq!(state.erasure_mark().unwrap().as_deref(), Some(&b"1"[..]));
         let mut rows = 0;
         let mut count = |_: &[u8], _: &[u8]| {
@@ -184,7 +184,7 @@ mod tests {
         done.recv().unwrap();
         assert!(holds_secret(folder.path()), "the entry is still in a file");
 
-        assert!(log.rewrite().unwrap());
+        assert!(log.rewrite_files().unwrap());
         assert!(!holds_secret(folder.path()));
         drop(log);
         let log = open();

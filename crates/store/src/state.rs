@@ -54,7 +54,7 @@ impl StateStore {
         let folder = directory.states_path();
         make_directory(&folder)?;
         let pointer = directory.current_state_file();
-        let cache = directory.cache().clone();
+        let cache = directory.block_cache().clone();
         let generation = match read_pointer(&pointer)? {
             Some(generation) => {
                 let path = generation_path(&folder, generation);
@@ -156,7 +156,7 @@ impl DataDir {
     pub fn set_state_aside(&self) -> Result<PathBuf, Error> {
         // The pointer is moved first. After a crash in between, a state without its pointer is refused and set aside
         // again, and never taken for current.
-        let parent = self.damaged_path();
+        let parent = self.set_aside_path();
         make_directory(&parent)?;
         // One above the highest number, so that numbers are not used again if an operator has moved folders away.
         let existing = files::list(&parent)?;
@@ -180,11 +180,11 @@ impl DataDir {
     }
 
     pub fn delete_states_set_aside(&self) -> Result<(), Error> {
-        files::remove_tree(&self.damaged_path())
+        files::remove_tree(&self.set_aside_path())
     }
 
     pub fn set_aside_count(&self) -> Result<usize, Error> {
-        Ok(files::list(&self.damaged_path())?.len())
+        Ok(files::list(&self.set_aside_path())?.len())
     }
 }
 

@@ -308,7 +308,7 @@ impl<'a> Figures<'a> {
         let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;
         let sheet = self.rules.of_unit(unit);
         let part = |id| match ContestId::parse(id)? {
-            id if sheet.has_contests() => sheet.part(id).map(AsRef::as_ref),
+            id if sheet.has_contests() => sheet.contest_rules(id).map(AsRef::as_ref),
             id => (Some(id) == self.first_contest).then(|| sheet.first_contest()),
         };
         Ok((
@@ -327,7 +327,7 @@ impl<'a> Figures<'a> {
     ) -> Result<Option<u64>, TableError> {
         let column = row.parse(field, |_| ColumnId::parse(field), FieldError::NotAnId)?;
         let group = group.cloned();
-        let cell = part.whole_cell(&Cell { column, group });
+        let cell = part.cell_in_report(&Cell { column, group });
         let cells = self.units.entry(unit).or_default();
         Ok(cells.insert(cell, row.count(field)?))
     }

@@ -55,7 +55,7 @@ pub struct Fixture {
     pub night: Night,
     pub election: ElectionId,
     /// The signed manifest, version 1.
-    pub manifest: SignedNote,
+    pub manifest_note: SignedNote,
     /// The parsed text of `manifest`.
     pub parsed_manifest: Manifest,
     /// Roll, roster, rules, receipt policy and final policy, as bytes.
@@ -87,7 +87,7 @@ impl Fixture {
             night.roster.to_string(),
             night.rules.to_string(),
             Policy::of_receipt_level(&content).to_string(),
-            Policy::final_file(&content),
+            Policy::final_policy_file(&content),
         ];
         let hashes = files.each_ref().map(|file| sha256(file.as_bytes()));
         [
@@ -105,7 +105,7 @@ impl Fixture {
         Self {
             night,
             election,
-            manifest,
+            manifest_note: manifest,
             parsed_manifest: content,
             files: files.map(String::into_bytes).into(),
             seed,
@@ -142,7 +142,7 @@ impl Fixture {
 
     /// SHA-256 of the manifest's text.
     pub fn genesis(&self) -> Hash {
-        self.manifest.text_hash()
+        self.manifest_note.text_hash()
     }
 
     /// The fingerprint that people pin.
@@ -154,8 +154,8 @@ impl Fixture {
         let files = self.files.iter();
         Bundle {
             manifests: vec![BundledManifest {
-                note: self.manifest.clone(),
-                leaf: None,
+                note: self.manifest_note.clone(),
+                leaf_index: None,
                 receipt: None,
             }],
             files: files.map(|file| (sha256(file), file.clone())).collect(),
@@ -173,12 +173,12 @@ impl Fixture {
     }
 
     /// The chair's first report, with the sheet of the night.
-    pub fn submission(&self, report: &Report) -> SignedNote {
-        self.report(&report.unit, report.worksheet.clone(), 1, None)
+    pub fn first_report_note(&self, report: &Report) -> SignedNote {
+        self.report_note(&report.unit, report.worksheet.clone(), 1, None)
     }
 
     /// A report with any sheet and place in its unit's chain, signed with the chair's key.
-    pub fn report(
+    pub fn report_note(
         &self,
         unit: &UnitId,
         worksheet: Worksheet,
@@ -339,8 +339,8 @@ impl KeyDeriver {
             nodes,
             spares: Vec::new(),
             witnesses: Vec::new(),
-            opens: OPENS,
-            closes: CLOSES,
+            opens_at: OPENS,
+            closes_at: CLOSES,
             receipt_policy_hash: placeholder.hash,
             final_policy_hash: placeholder.hash,
             roll: placeholder,

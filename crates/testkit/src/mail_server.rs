@@ -108,7 +108,7 @@ impl MailServer {
     }
 
     /// Ends the failures.
-    pub fn recover(&self) {
+    pub fn stop_failing(&self) {
         lock(&self.state).failure = None;
     }
 
@@ -118,7 +118,7 @@ impl MailServer {
     }
 
     /// Every command received so far, without its tag.
-    pub fn commands(&self) -> Vec<String> {
+    pub fn received_commands(&self) -> Vec<String> {
         lock(&self.state).commands.clone()
     }
 }

@@ -25,9 +25,9 @@ pub struct Night {
     /// One report a unit, in the order of arrival.
     pub reports: Vec<Report>,
     /// Corrections in the later stages of the count, in their order. Each stage has at most one for a unit.
-    pub corrections: Vec<Vec<Report>>,
+    pub correction_batches: Vec<Vec<Report>>,
     /// Events in the files of a real night that cannot be represented here.
-    pub remarks: Vec<String>,
+    pub unsupported_events: Vec<String>,
     /// The published results by unit. Empty for a generated night.
     pub published_units: BTreeMap<UnitId, PublishedUnit>,
 }
@@ -82,8 +82,8 @@ impl Night {
             rules,
             roster,
             reports,
-            corrections: Vec::new(),
-            remarks: Vec::new(),
+            correction_batches: Vec::new(),
+            unsupported_events: Vec::new(),
             published_units: BTreeMap::new(),
         }
     }
@@ -109,15 +109,15 @@ impl Night {
                 .remove(&arrival.unit)
                 .expect("every unit of a snapshot has a sheet"),
             unit: arrival.unit,
-            arrival_ms: arrival.ms,
+            arrival_ms: arrival.offset_ms,
             slip: None,
         };
         Ok(Self {
             reports: arrivals(&snapshot).into_iter().map(report).collect(),
             rules,
             roster: roster_files.roster,
-            corrections: Vec::new(),
-            remarks: Vec::new(),
+            correction_batches: Vec::new(),
+            unsupported_events: Vec::new(),
             published_units: snapshot.units,
         })
     }
@@ -144,7 +144,7 @@ impl Night {
 
     /// The stages of the count: first the reports, then the corrections of each later stage.
     pub fn report_batches(&self) -> impl Iterator<Item = &[Report]> {
-        let corrections = self.corrections.iter().map(Vec::as_slice);
+        let corrections = self.correction_batches.iter().map(Vec::as_slice);
         std::iter::once(self.reports.as_slice()).chain(corrections)
     }
 
@@ -200,8 +200,8 @@ impl Night {
             rules,
             roster,
             reports,
-            corrections,
-            remarks,
+            correction_batches: corrections,
+            unsupported_events: remarks,
             published_units: BTreeMap::new(),
         }
     }

@@ -156,7 +156,7 @@ impl ProgramOutput {
 
     /// A number of [`json`](Self::json), which must be there.
     #[track_caller]
-    pub fn number(&self, name: &str) -> u64 {
+    pub fn json_number(&self, name: &str) -> u64 {
         let Some(number) = self.json.get(name).and_then(Value::as_u64) else {
             self.fail(&format!("a number `{name}`"));
         };
@@ -164,7 +164,7 @@ impl ProgramOutput {
     }
 
     /// A list of [`json`](Self::json), or an empty one if it is missing.
-    pub fn list(&self, name: &str) -> &[Value] {
+    pub fn json_list(&self, name: &str) -> &[Value] {
         let list = self.json.get(name).and_then(Value::as_array);
         list.map_or(&[], Vec::as_slice)
     }

@@ -53,20 +53,20 @@ fn six_releases_add_units_and_change_nothing() {
     assert_eq!(series.steps.len(), RELEASES.len());
     for (step, (name, added, first, last)) in series.steps.iter().zip(RELEASES) {
         assert_eq!(
-            (step.snapshot.name.as_str(), step.added.len()),
+            (step.snapshot.name.as_str(), step.added_units.len()),
             (name, added)
         );
-        assert!(step.gone.is_empty(), "{:?}", step.gone);
+        assert!(step.removed_units.is_empty(), "{:?}", step.removed_units);
         let units = step.snapshot.units.values();
         let sums = units.fold((0, 0), |(first, last), unit| {
             (
-                first + unit.first_total().get(),
-                last + unit.final_total().get(),
+                first + unit.first_alignment_total().get(),
+                last + unit.final_alignment_total().get(),
             )
         });
         assert_eq!(sums, (first, last), "{name}");
     }
-    assert_eq!(series.changed().count(), 0);
+    assert_eq!(series.changed_units().count(), 0);
 }
 
 /// R9: the attendance of each pool is the number by which all its sites were divided, in every release that
@@ -141,7 +141,10 @@ fn every_contradiction_of_the_last_release_is_counted() {
     for code in FindingCode::ALL {
         let listed = CONTRADICTIONS.iter().find(|(listed, ..)| *listed == code);
         let expected = listed.map_or((0, 0), |(_, count, satellites)| (*count, *satellites));
-        let found = (audit.count(code), audit.satellites_outside_analysis(code));
+        let found = (
+            audit.places_with_finding(code),
+            audit.satellites_outside_analysis(code),
+        );
         if found != expected {
             wrong.push(format!("{code}: {found:?}, expected {expected:?}"));
         }
@@ -161,16 +164,26 @@ fn every_contradiction_of_the_last_release_is_counted() {
 #[ignore = "needs the shared data"]
 fn the_rules_reproduce_what_they_did_and_every_equivalent_is_exact() {
     let last = audit(6);
-    assert_eq!(last.units, fraction(1765, 1765));
-    assert_eq!(last.reproduced_awards.consistent, fraction(1364, 1421));
-    assert_eq!(last.reproduced_awards.all, fraction(1546, 1676));
+    assert_eq!(last.shown_units, fraction(1765, 1765));
+    assert_eq!(
+        last.reproduced_awards.consistent_precincts,
+        fraction(1364, 1421)
+    );
+    assert_eq!(last.reproduced_awards.all_precincts, fraction(1546, 1676));
     assert_eq!(last.exact_sdes.precincts, fraction(1677, 1677));
     assert_eq!(last.exact_sdes.satellites, fraction(83, 83));
     let first = audit(1);
-    assert_eq!(first.units, fraction(1250, 1765));
-    assert_eq!(first.reproduced_awards.consistent, fraction(1150, 1154));
+    assert_eq!(first.shown_units, fraction(1250, 1765));
     assert_eq!(
-        first.reproduced_awards.consistent.percent().as_deref(),
+        first.reproduced_awards.consistent_precincts,
+        fraction(1150, 1154)
+    );
+    assert_eq!(
+        first
+            .reproduced_awards
+            .consistent_precincts
+            .percent()
+            .as_deref(),
         Some("99.65")
     );
     // The published 40 count Scott B52, whose double D52 came with a later release.

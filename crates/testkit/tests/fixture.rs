@@ -10,8 +10,8 @@ use tlog::{InclusionProof, LeafIndex, TreeSize, node_hash};
 fn its_bundle_opens_under_its_own_fingerprint_and_no_other() {
     let fixture = Fixture::small();
     let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
-    assert_eq!(election.first().roster(), &fixture.night.roster);
-    assert_eq!(election.first().rules(), &fixture.night.rules);
+    assert_eq!(election.first_version().roster(), &fixture.night.roster);
+    assert_eq!(election.first_version().rules(), &fixture.night.rules);
     let other = Fixture::new(Night::small(20), 3, 1);
     assert!(Election::open(&fixture.bundle(), other.fingerprint()).is_err());
 }
@@ -21,12 +21,15 @@ fn every_report_is_signed_by_the_chair_on_the_roll() {
     let fixture = Fixture::small();
     let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
     for report in &fixture.night.reports {
-        let note = fixture.submission(report);
+        let note = fixture.first_report_note(report);
         let Leaf::Submission(submission) = Leaf::parse(&note).unwrap() else {
             panic!("a submission was signed");
         };
         assert_eq!(submission.figures.worksheet, report.worksheet);
-        let chair = election.first().key_of_slot(&report.unit, Slot::A).unwrap();
+        let chair = election
+            .first_version()
+            .key_of_slot(&report.unit, Slot::A)
+            .unwrap();
         let [line] = note.signatures() else {
             panic!("one signature was made");
         };
@@ -39,8 +42,8 @@ fn a_receipt_over_two_leaves_verifies_with_a_majority_and_not_without() {
     let fixture = Fixture::small();
     let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
     let report = fixture.night.reports.first().unwrap();
-    let note = fixture.submission(report);
-    let first = *fixture.manifest.leaf_hash().as_hash();
+    let note = fixture.first_report_note(report);
+    let first = *fixture.manifest_note.leaf_hash().as_hash();
     let root = node_hash(&first, note.leaf_hash().as_hash());
     let size = TreeSize::new(2);
     let verdict = |nodes: &[u64]| {

@@ -121,7 +121,7 @@ fn six_satellites_had_another_attendance() {
     let pools = totals(&night).pools;
     let pools: Vec<(u64, u64)> = pools
         .values()
-        .map(|pool| (pool.units, pool.attendees.get()))
+        .map(|pool| (pool.unit_count, pool.attendees.get()))
         .collect();
     assert_eq!(
         pools,

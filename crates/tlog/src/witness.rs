@@ -1,9 +1,9 @@
 //! Decides whether to cosign a tree head. Two functions make this decision, both pure: they read
 //! and write nothing. In addition, [`gossip`] compares the tree heads that other nodes have signed.
 //!
-//! * [`Witness::consider`] is for an outside witness: `c2sp.org/tlog-witness` with one more rule,
+//! * [`Witness::decide_cosigning`] is for an outside witness: `c2sp.org/tlog-witness` with one more rule,
 //!   that a checkpoint must already carry the cosignatures of a quorum of the log's nodes.
-//! * [`gate::consider`] is for a node of the log. It has the tree itself, so it compares roots
+//! * [`gate::decide_cosigning`] is for a node of the log. It has the tree itself, so it compares roots
 //!   where an outside witness needs proofs.
 //!
 //! The module uses no clock, no files, no signing keys and no network. The caller must save what was

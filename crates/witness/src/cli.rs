@@ -181,7 +181,10 @@ impl BundleSource {
                 let bundle = bundle.map_err(|error| StartFailure::Read(folder.clone(), error))?;
                 Ok(Election::open(&bundle, fingerprint)?)
             }
-            Self::Nodes(nodes) => Ok(bundle::fetch(nodes, fingerprint).await?.1),
+            Self::Nodes(nodes) => {
+                let (_, election) = bundle::fetch(nodes, fingerprint).await?;
+                Ok(election)
+            }
         }
     }
 
@@ -210,7 +213,7 @@ async fn reload(source: BundleSource, followed_log: Arc<FollowedLog>) {
             Ok(None) => {}
             Ok(Some(election)) => {
                 let mut current = followed_log.election.write();
-                if election.in_force_count() > current.in_force_count() {
+                if election.versions_in_force() > current.versions_in_force() {
                     *current = Arc::new(election);
                 }
             }

@@ -119,7 +119,7 @@ async fn checkpoint(
     if origin_hash != tlog::sha256(service.followed_log.origin.as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
-    let newest = service.witness.lock().memory.newest().cloned();
+    let newest = service.witness.lock().memory.newest_checkpoint().cloned();
     match newest {
         Some(newest) => media_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),

@@ -141,17 +141,18 @@ impl Memory {
         &self.key
     }
 
-    pub(crate) const fn newest(&self) -> Option<&SignedCheckpoint> {
+    pub(crate) const fn newest_checkpoint(&self) -> Option<&SignedCheckpoint> {
         self.newest.as_ref()
     }
 
     pub(crate) fn last_seen(&self) -> Option<LastSeen> {
-        self.newest().map(|newest| size_and_root(Some(newest)))
+        self.newest_checkpoint()
+            .map(|newest| size_and_root(Some(newest)))
     }
 
     /// The time of its cosignature. Later cosignatures never state an earlier time.
-    pub(crate) fn last_time(&self) -> UnixSeconds {
-        self.newest()
+    pub(crate) fn last_cosigned_at(&self) -> UnixSeconds {
+        self.newest_checkpoint()
             .and_then(|newest| own_cosignature_time(&self.key, newest))
             .unwrap_or_default()
     }

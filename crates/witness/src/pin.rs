@@ -24,17 +24,17 @@ pub(crate) struct CosignPolicy {
 impl FollowedLog {
     pub(crate) fn new(election: Election) -> Self {
         Self {
-            origin: election.latest().manifest().origin.clone(),
+            origin: election.latest_version().manifest().origin.clone(),
             election: RwLock::new(Arc::new(election)),
         }
     }
 
     /// The rules for this checkpoint; `None` for another log's. They come from the manifest in force at its size, so
     /// that the witness follows changes of the nodes.
-    pub(crate) fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
+    pub(crate) fn policy_for(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
         let election = Arc::clone(&self.election.read());
         let origin = &checkpoint.origin;
-        if *origin != self.origin || *origin != election.latest().manifest().origin {
+        if *origin != self.origin || *origin != election.latest_version().manifest().origin {
             return None;
         }
         let version = election.version_in_force(origin, checkpoint.size)?;

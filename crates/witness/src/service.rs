@@ -44,7 +44,7 @@ impl WitnessService {
             Err(error) => return WitnessReply::Malformed(error),
         };
         let signed = &request.checkpoint;
-        let Some(policy) = followed_log.judge(signed.checkpoint()) else {
+        let Some(policy) = followed_log.policy_for(signed.checkpoint()) else {
             return WitnessReply::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
@@ -57,8 +57,11 @@ impl WitnessService {
             return self.stop(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
-        let now = now.max(self.memory.last_time());
-        match policy.witness.consider(last.as_ref(), &request, now) {
+        let now = now.max(self.memory.last_cosigned_at());
+        match policy
+            .witness
+            .decide_cosigning(last.as_ref(), &request, now)
+        {
             WitnessDecision::Decline(decline) => WitnessReply::Declined(decline),
             WitnessDecision::Cosign {
                 checkpoint, time, ..

@@ -232,7 +232,7 @@ impl Run<'_> {
                 .chain([nextest.get_program()])
                 .chain(nextest.get_args());
             let report = format!("target/nextest/{}/junit.xml", choice.profile);
-            let report_copy = self.summary.next_report();
+            let report_copy = self.summary.next_report_path();
             self.step(name, |shell| {
                 shell.remove_path(&report)?;
                 // The message of xshell would repeat the whole filter.

@@ -75,7 +75,7 @@ impl InitialMembers {
     }
 
     /// Admits this node to a cluster of these members. They must name this data directory.
-    pub(crate) fn admit(&self, core: &Core) -> Result<(), Status> {
+    pub(crate) fn admit_this_node(&self, core: &Core) -> Result<(), Status> {
         let incarnation = core.disk.incarnation.to_string();
         let node = self.0.get(&core.whoami.ordinal);
         let node =
@@ -102,7 +102,7 @@ impl InitialMembers {
         let hash = self.hash();
         let is_founded = core.is_initialized();
         if !is_founded {
-            let agreement = core.disk.membership.agree(hash);
+            let agreement = core.disk.membership.agree_to_members(hash);
             agreement.map_err(|error| to_status(core, &error))?;
         }
         let peers = self.0.iter();
@@ -110,7 +110,7 @@ impl InitialMembers {
         let mut level = RuleLevel::NEWEST;
         for (ordinal, node) in peers {
             let response = core
-                .peers
+                .peer_calls
                 .request_agreement(*ordinal, node, hash, is_founded)
                 .await;
             level = level.min(response.map_err(|why| {
@@ -135,13 +135,13 @@ impl InitialMembers {
 }
 
 /// Whether this node is new and starts with the members that have this hash.
-pub(crate) fn agree(core: &Core, members_hash: Hash) -> Result<(), Status> {
+pub(crate) fn agree_to_members(core: &Core, members_hash: Hash) -> Result<(), Status> {
     if core.is_initialized() {
         return Err(Status::failed_precondition(
             "this node belongs to a cluster already; a node that lost its directory must be replaced",
         ));
     }
-    let agreement = core.disk.membership.agree(members_hash);
+    let agreement = core.disk.membership.agree_to_members(members_hash);
     agreement.map_err(|error| to_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
     core.disk.allowed_builds.mark_up_to_date();

@@ -182,7 +182,7 @@ mod tests {
     #[test]
     fn a_version_counts_by_the_authoritys_signature_before_it_is_read() {
         let fixture = Fixture::small();
-        let first = &fixture.manifest;
+        let first = &fixture.manifest_note;
         let second = next_version(&fixture, &fixture.parsed_manifest);
         let second = fixture.sign(&second.into(), &authority());
         let key = fixture.key(&Person::Staff(Role::Admin, 1));
@@ -204,10 +204,10 @@ mod tests {
     #[test]
     fn a_version_that_comes_again_and_again_is_looked_at_once() {
         let fixture = Fixture::small();
-        let mut many = bundle(&vec![&fixture.manifest; MAX_VERSIONS]);
+        let mut many = bundle(&vec![&fixture.manifest_note; MAX_VERSIONS]);
         dedup_and_verify(&mut many, fixture.genesis()).unwrap();
         assert_eq!(many.manifests.len(), 1);
-        let mut too_many = bundle(&vec![&fixture.manifest; MAX_VERSIONS + 1]);
+        let mut too_many = bundle(&vec![&fixture.manifest_note; MAX_VERSIONS + 1]);
         assert!(
             error_text(dedup_and_verify(&mut too_many, fixture.genesis()))
                 .contains("too many manifest versions")
@@ -227,8 +227,8 @@ mod tests {
         let verify_error = |notes: &[&SignedNote]| {
             error_text(dedup_and_verify(&mut bundle(notes), fixture.genesis()))
         };
-        assert_eq!(verify_error(&[&third, &fixture.manifest, &second]), "");
-        let error = verify_error(&[&third, &fixture.manifest]);
+        assert_eq!(verify_error(&[&third, &fixture.manifest_note, &second]), "");
+        let error = verify_error(&[&third, &fixture.manifest_note]);
         assert!(
             error.contains("1 of the authority's keys signed"),
             "{error}"

@@ -82,7 +82,7 @@ pub(crate) fn check(
     let amendments = bundle.lost_amendments(&election).into_iter();
     Ok(RecoveryPlan {
         amendments: amendments.map(|it| it.entry().to_vec()).collect(),
-        required_level: RuleLevel::new(election.latest().rules().level()),
+        required_level: RuleLevel::new(election.latest_version().rules().rule_level()),
         members: InitialMembers::new(&manifest, members)?,
         bundle,
         manifest,

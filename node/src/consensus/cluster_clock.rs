@@ -105,7 +105,7 @@ impl PeerClocks {
     }
 
     /// The current times of the peers that were heard lately.
-    pub(crate) fn times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
+    pub(crate) fn current_times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
         let samples = self.samples.values();
         let fresh_samples = samples.filter(move |sample| sample.age(uptime) <= MAX_ANSWER_AGE);
         fresh_samples.map(move |sample| sample.time_at(uptime))
@@ -113,7 +113,7 @@ impl PeerClocks {
 
     /// The cluster's time, by the table at the head of this file.
     fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
-        let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
+        let mut times: Vec<Duration> = self.current_times(uptime).chain([own_time]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
             times.extend(self.last_agreed.map(|sample| sample.time_at(uptime)));
         }

@@ -28,7 +28,7 @@ struct KnownIncarnations {
 
 impl KnownIncarnations {
     fn update(&mut self, status: &ReplicaStatus) {
-        let committed = status.committed.max(status.applied);
+        let committed = status.committed_index.max(status.applied_index);
         if status.membership_index == self.log_index || status.membership_index > committed {
             return;
         }
@@ -58,9 +58,9 @@ mod tests {
             leader: None,
             role: Role::Follower,
             term: 1,
-            last_log: Some(log_index),
-            committed: Some(committed),
-            applied: None,
+            last_log_index: Some(log_index),
+            committed_index: Some(committed),
+            applied_index: None,
             snapshot_index: None,
             purged_index: None,
             members: MembersStatus {
@@ -68,7 +68,7 @@ mod tests {
                 nodes: nodes.iter().map(node).collect(),
             },
             membership_index: Some(log_index),
-            joint: false,
+            is_joint_membership: false,
             matched_indexes: BTreeMap::new(),
             quorum_ack_ms_ago: None,
             answered_ms_ago: BTreeMap::new(),

@@ -93,7 +93,7 @@ impl PeerCalls {
             let mut request = Request::new(ForwardRequest { command, authentic });
             let parent = traces::current_parent().and_then(|parent| parent.parse().ok());
             if let Some(parent) = parent {
-                request.metadata_mut().insert(traces::HEADER, parent);
+                request.metadata_mut().insert(traces::TRACE_HEADER, parent);
             }
             client.forward(request).await
         });
@@ -192,7 +192,7 @@ impl PeerCalls {
     /// request.
     pub(crate) async fn read_index(&self, leader: u64) -> Result<u64, replica::Error> {
         let fetch = async || self.fetch_read_index(leader).await;
-        self.read_indexes.join(fetch).await
+        self.read_indexes.join_next_round(fetch).await
     }
 
     async fn fetch_read_index(&self, leader: u64) -> Result<u64, replica::Error> {

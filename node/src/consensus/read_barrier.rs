@@ -20,7 +20,7 @@ pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>
         let requested_at = core.uptime();
         match timeout(TIMEOUT, catch_up(core)).await {
             Ok(result) => {
-                result.inspect(|()| core.observations().record_confirmation(requested_at))
+                result.inspect(|()| core.observations().record_state_current(requested_at))
             }
             Err(_elapsed) => Err(replica::Error::Unavailable {
                 what: "no leader confirmed the state within a second",
@@ -32,8 +32,9 @@ pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>
 async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
     match core.replica.linearize_read().await {
         Err(replica::Error::NotLeader { hint: Some(leader) }) => {
-            let index = core.peers.read_index(leader).await?;
-            core.observations().record_leader(index, core.uptime());
+            let index = core.peer_calls.read_index(leader).await?;
+            core.observations()
+                .record_leader_commit(index, core.uptime());
             let mut applied = core.replica.applied_watch();
             let wait_result = applied
                 .wait_for(|progress| progress.log_index >= Some(index))
@@ -45,9 +46,10 @@ async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
                 })
         }
         result => result.inspect(|()| {
-            let committed = core.replica.read_status(|status| status.committed);
+            let committed = core.replica.read_status(|status| status.committed_index);
             let committed = committed.unwrap_or_default();
-            core.observations().record_leader(committed, core.uptime());
+            core.observations()
+                .record_leader_commit(committed, core.uptime());
         }),
     }
 }

@@ -31,7 +31,7 @@ pub(crate) struct ActiveManifests {
 
 impl ActiveManifests {
     /// The manifest that is active for a tree of `size` leaves; `None` before the first manifest.
-    pub(crate) fn at<T: Tables>(
+    pub(crate) fn at_size<T: Tables>(
         &self,
         view: &View<'_, T>,
         size: TreeSize,
@@ -59,7 +59,7 @@ impl ActiveManifests {
         &self,
         view: &View<'_, T>,
     ) -> Result<Option<Arc<ActiveManifest>>, Fault> {
-        self.at(view, view.tree_size()?)
+        self.at_size(view, view.tree_size()?)
     }
 }
 
@@ -91,7 +91,7 @@ impl ActiveManifest {
         self.manifest.node(ordinal)
     }
 
-    pub(crate) fn witness(&self, id: &str) -> Option<&VerifierKey> {
+    pub(crate) fn witness_key(&self, id: &str) -> Option<&VerifierKey> {
         let mut witnesses = self.manifest.witnesses.iter();
         Some(&witnesses.find(|witness| witness.id.as_str() == id)?.key)
     }

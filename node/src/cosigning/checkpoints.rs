@@ -235,7 +235,7 @@ impl Checkpoints {
     }
 
     /// The first published checkpoint whose tree contains this leaf.
-    pub(crate) fn covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
+    pub(crate) fn first_covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
         let store = self.store.lock();
         let first_size = store.size_covering(leaf);
         first_size.map_or(Ok(None), |size| store.read(size))

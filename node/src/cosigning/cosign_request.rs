@@ -69,7 +69,7 @@ async fn try_sign(core: &Arc<Core>, caller: u64, tree: ProposedHead) -> CosignAn
 
 pub(crate) fn encode_response(core: &Core, result: CosignAnswer) -> CosignResponse {
     let is_behind = result == Err(Refusal::Behind);
-    let signed_size = is_behind.then(|| core.disk.cosigner.last_size().get());
+    let signed_size = is_behind.then(|| core.disk.cosigner.last_signed_size().get());
     CosignResponse {
         clock_unix_seconds: core.clock.seconds().get(),
         last_signed_size: signed_size.unwrap_or_default(),
@@ -89,7 +89,7 @@ pub(crate) fn parse_response(response: &CosignResponse) -> Option<CosignAnswer> 
 }
 
 async fn wait_flushed(core: &Core, size: TreeSize) -> bool {
-    let mut flushed = core.replica.flushed_watch();
+    let mut flushed = core.replica.flushed_size_watch();
     let flush_wait = flushed.wait_for(|flushed| *flushed >= size.get());
     matches!(timeout(DISK_TIMEOUT, flush_wait).await, Ok(Ok(_)))
 }
@@ -104,7 +104,7 @@ fn decide<T: Tables>(
 ) -> Result<CosignAnswer, cosigner::CosignError> {
     // Leaves that are being imported from a lost log are never signed on their own. Under this node's origin, the
     // smallest tree is the one with the recovering version.
-    let active = core.manifests.at(view, tree.size)?;
+    let active = core.manifests.at_size(view, tree.size)?;
     let Some(active) = active.filter(|active| active.manifest.origin == core.whoami.origin) else {
         return Ok(Err(Refusal::NotYet));
     };
@@ -124,7 +124,7 @@ fn decide<T: Tables>(
     let clocks = cosigner::clocks(core.clock.seconds(), core.peer_clocks());
     let durable = core.replica.flushed_tree_size();
     // Reported while the cosigner is locked, so that the trace has the signatures in their order.
-    let on_sign = |event: &Event| core.replica.emit(event);
+    let on_sign = |event: &Event| core.replica.emit_trace_event(event);
     let cosigner = &core.disk.cosigner;
     let answer =
         cosigner.sign_if_allowed(tree, durable, |size| view.root_at(size), clocks, on_sign)?;

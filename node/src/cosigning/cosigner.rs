@@ -177,10 +177,10 @@ impl<F: ChecksummedFile> Cosigner<F> {
         };
         let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
         let own_roots = OwnRoots {
-            at_asked: own_root(tree.size)?,
-            at_signed: at_last,
+            at_requested_size: own_root(tree.size)?,
+            at_signed_size: at_last,
         };
-        match gate::consider(last.as_ref(), &tree, &own_roots, &clocks) {
+        match gate::decide_cosigning(last.as_ref(), &tree, &own_roots, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
                 warn_of_clock(clock);
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
@@ -261,7 +261,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
-    pub fn last_size(&self) -> TreeSize {
+    pub fn last_signed_size(&self) -> TreeSize {
         let memory = self.memory.lock();
         memory.last.map_or(TreeSize::ZERO, |last| last.size)
     }

@@ -70,11 +70,11 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
         let to_recheck = state_digests::recheck_positions(&core, peer);
         request.compare_at.extend(to_recheck);
         calls.spawn(async move {
-            match core.peers.gossip(peer, request).await {
+            match core.peer_calls.gossip(peer, request).await {
                 Ok(peer_gossip) => {
                     core.observations().record_peer_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
-                    let confirmation_age = core.observations().confirmation_age(core.uptime());
+                    let confirmation_age = core.observations().state_age(core.uptime());
                     let disk = &core.disk;
                     if confirmation_age.is_none()
                         && let Some(evidence) = stale_directory::detect(
@@ -123,7 +123,7 @@ fn own_gossip(core: &Core, tables: &TablesSnapshot<'_>) -> Result<GossipResponse
         published: published.as_deref().map_or_default(encode),
         // This checkpoint may have gained its last line after larger ones were published.
         completed: newest_final.as_ref().map_or_default(encode),
-        freeze: core.disk.allowed_builds.bytes().into(),
+        freeze: core.disk.allowed_builds.signed_freeze_bytes().into(),
         // A leader of 1.3.0 takes no command for headquarters without it.
         work: true,
         excluded: is_build_excluded(core),
@@ -287,13 +287,13 @@ fn receive_checkpoint<T: Tables>(
     if stored.is_some_and(|stored| stored == signed) {
         return Ok(true);
     }
-    let Some(active) = core.manifests.at(view, size)? else {
+    let Some(active) = core.manifests.at_size(view, size)? else {
         return Ok(true);
     };
     if !active.has_quorum(&signed) {
         return Ok(false);
     }
-    let last_signed = core.disk.cosigner.last_size();
+    let last_signed = core.disk.cosigner.last_signed_size();
     if last_signed < size && active.is_signed_by(&signed, core.disk.cosigner.verifier()) {
         let reason = stale_directory::lost_signature_reason(size, last_signed);
         exclude_this_node(core, &reason);
@@ -311,10 +311,10 @@ fn receive_checkpoint<T: Tables>(
 
 fn end_this_node(core: &Core, evidence: StaleEvidence) {
     match evidence {
-        StaleEvidence::Signed(reason) => exclude_this_node(core, &reason),
+        StaleEvidence::OwnSignature(reason) => exclude_this_node(core, &reason),
         StaleEvidence::Unproven(error) => {
             core.disk.membership.stop_taking_part();
-            core.fatal.set(error);
+            core.fatal_error.set(error);
         }
     }
 }
@@ -322,7 +322,7 @@ fn end_this_node(core: &Core, evidence: StaleEvidence) {
 /// Ends this node for good, because its directory is an old copy.
 fn exclude_this_node(core: &Core, reason: &str) {
     core.stop_cosigning(StopKind::MemoryLost, reason);
-    core.fatal.set(core.disk.membership.exclude(reason));
+    core.fatal_error.set(core.disk.membership.exclude(reason));
 }
 
 /// Publishes a checkpoint that satisfies the receipt policy. Returns whether it was new.
@@ -386,7 +386,7 @@ fn compare_signed<T: Tables>(
     let Ok(signed) = SignedCheckpoint::parse(bytes) else {
         return Ok(None);
     };
-    let Some(active) = core.manifests.at(view, signed.checkpoint().size)? else {
+    let Some(active) = core.manifests.at_size(view, signed.checkpoint().size)? else {
         return Ok(None);
     };
     let node = active.node(from);
@@ -411,7 +411,7 @@ fn handle_comparison<T: Tables>(
 ) -> Result<(), Fault> {
     match state_comparison {
         StateComparison::NotCompared | StateComparison::Agrees => return Ok(()),
-        StateComparison::Unconfirmed(position) => {
+        StateComparison::FirstMismatch(position) => {
             tracing::info!(
                 peer = from,
                 place = ?position,

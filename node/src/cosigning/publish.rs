@@ -30,7 +30,7 @@ const SMALL_CLUSTER: usize = 3;
 
 pub(crate) async fn run(core: Arc<Core>) {
     let mut newest = core.disk.checkpoints.watch();
-    let mut status = core.replica.watch();
+    let mut status = core.replica.status_watch();
     let mut transfers = Transfers::default();
     loop {
         let checkpoint = newest.borrow_and_update().clone();
@@ -128,7 +128,8 @@ impl Transfers {
                         *since + IDLE_PAUSE
                     } else if is_small && core.peer_completions.was_requested(size) {
                         let grace = self.grace_deadlines.entry(peer);
-                        grace.or_insert((size, now + GRACE)).1
+                        let (_, deadline) = *grace.or_insert((size, now + GRACE));
+                        deadline
                     } else if is_small
                         && all_reached
                         && !core.peer_completions.may_await_receipt(peer, core.uptime())
@@ -151,7 +152,7 @@ impl Transfers {
             let checkpoint = Arc::clone(checkpoint);
             self.sends.spawn(async move {
                 let bytes = checkpoint.to_bytes().into();
-                if core.peers.publish(peer, bytes).await.is_ok() {
+                if core.peer_calls.publish(peer, bytes).await.is_ok() {
                     return (peer, Some(checkpoint));
                 }
                 sleep(RETRY_PAUSE).await;

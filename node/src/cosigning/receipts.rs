@@ -86,7 +86,7 @@ pub(crate) fn build<T: Tables>(
     if view.tree_size()? < size {
         return Ok(ReceiptLookup::Pending);
     }
-    let proof = optional_proof(view.inclusion(leaf, size))?;
+    let proof = optional_proof(view.inclusion_proof(leaf, size))?;
     // The proof exists: the leaf is below the checkpoint's size, and the checkpoint is not larger than the tree.
     Ok(proof.map_or(ReceiptLookup::Pending, |proof| {
         ReceiptLookup::Receipt(
@@ -106,7 +106,7 @@ pub(crate) fn optional_proof<P>(proof: Result<P, ProveError<Fault>>) -> Result<O
 
 /// The proof that the tree of `to` leaves begins with that of `from`. From the empty tree the proof is empty, as
 /// witnesses expect.
-pub(crate) fn consistency<T: Tables>(
+pub(crate) fn consistency_proof<T: Tables>(
     view: &View<'_, T>,
     from: TreeSize,
     to: TreeSize,
@@ -114,5 +114,5 @@ pub(crate) fn consistency<T: Tables>(
     if from == TreeSize::ZERO {
         return Ok(Some(ConsistencyProof { hashes: Vec::new() }));
     }
-    optional_proof(view.consistency(from, to))
+    optional_proof(view.consistency_proof(from, to))
 }

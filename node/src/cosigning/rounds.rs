@@ -56,7 +56,7 @@ const REPUBLISH_PAUSE: Duration = Duration::from_millis(200);
 /// Runs rounds for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
-    let mut status = core.replica.watch();
+    let mut status = core.replica.status_watch();
     let mut late_rounds = LateRounds::new();
     let mut open_rounds = JoinSet::new();
     let mut open_sizes = BTreeSet::new();
@@ -241,7 +241,7 @@ impl Round {
     async fn start(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
         let found = core.read_on_this_thread(|core, tables| {
             let view = View::new(tables);
-            Ok((core.manifests.at(&view, size)?, view.root_at(size)?))
+            Ok((core.manifests.at_size(&view, size)?, view.root_at(size)?))
         });
         let found =
             found.inspect_err(|error| tracing::error!(%error, "no round: the tree cannot be read"));
@@ -383,7 +383,7 @@ async fn request_line(
     peer: u64,
     signed: &SignedCheckpoint,
 ) -> Result<CosignAnswer, String> {
-    let response = core.peers.cosign(peer, signed).await?;
+    let response = core.peer_calls.cosign(peer, signed).await?;
     core.record_clock(peer, tlog::UnixSeconds::new(response.clock_unix_seconds));
     cosign_request::parse_response(&response).ok_or_else(|| "an invalid answer".to_owned())
 }

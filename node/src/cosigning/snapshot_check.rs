@@ -83,10 +83,10 @@ mod tests {
     /// A state with the manifest and one report, and the rows in `extra_rows`.
     fn sender_state(folder: &Path, fixture: &Fixture, extra_rows: Vec<Row>) -> RocksState {
         let state = open(folder);
-        let report = fixture.submission(&fixture.night.reports[0]);
+        let report = fixture.first_report_note(&fixture.night.reports[0]);
         let now = UnixMillis::new(1);
         for command in [
-            Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone()),
+            Command::manifest(now, fixture.manifest_note.bytes(), fixture.files.clone()),
             Command::note(now, report.bytes()),
         ] {
             let (_outcome, changes) = ledger::apply(&state, &command).unwrap();
@@ -103,7 +103,7 @@ mod tests {
         let mut incoming = to.receive().unwrap();
         for file in image.files().unwrap() {
             incoming.create(&file.name).unwrap();
-            let length = usize::try_from(file.bytes).unwrap();
+            let length = usize::try_from(file.size_bytes).unwrap();
             incoming
                 .write(&image.read(&file.name, 0, length).unwrap())
                 .unwrap();

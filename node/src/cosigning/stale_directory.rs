@@ -67,7 +67,7 @@ impl PeerRecords {
         let mut records = self.0.lock();
         for (peer, matched_index) in &status.matched_indexes {
             let record = records.entry(*peer).or_default();
-            let acknowledged_index = status.committed.min(*matched_index).unwrap_or(0);
+            let acknowledged_index = status.committed_index.min(*matched_index).unwrap_or(0);
             record.stored_index = record.stored_index.max(acknowledged_index);
         }
     }
@@ -85,7 +85,7 @@ impl PeerRecords {
 #[derive(Debug)]
 pub(crate) enum StaleEvidence {
     /// Its own signature proves it, so the directory is marked for good.
-    Signed(String),
+    OwnSignature(String),
     /// One node says so. That ends this process, and marks nothing.
     Unproven(NodeError),
 }
@@ -101,19 +101,19 @@ pub(crate) fn detect(
     (peer, answer): (u64, &GossipResponse),
 ) -> Option<StaleEvidence> {
     let key = cosigner.verifier();
-    let last_signed = cosigner.last_size();
+    let last_signed = cosigner.last_signed_size();
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
         && let (head, Some(line)) = (signed.checkpoint(), signed.line_of(key))
         && last_signed < head.size
         && key.signs_checkpoint(head, line)
     {
-        return Some(StaleEvidence::Signed(lost_signature_reason(
+        return Some(StaleEvidence::OwnSignature(lost_signature_reason(
             head.size,
             last_signed,
         )));
     }
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
-    let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
+    let own_end = replica::last_stored_index(&RocksLog::new(Arc::clone(log)), state).ok()?;
     let acknowledged_index = answer.caller_stored;
     (log.tail_state() == TailState::Clean && own_end < acknowledged_index).then(|| {
         StaleEvidence::Unproven(NodeError::Identity {

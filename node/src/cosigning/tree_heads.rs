@@ -22,7 +22,7 @@ pub(crate) fn evaluate<T: Tables>(
     head: &SignedCheckpoint,
 ) -> Result<Option<HeadComparison>, Fault> {
     let size = head.checkpoint().size;
-    let active = core.manifests.at(view, size)?;
+    let active = core.manifests.at_size(view, size)?;
     // Leaves that are being imported from a lost log have no head of this node's origin.
     let active = active.filter(|active| active.manifest.origin == core.whoami.origin);
     let Some(active) = active else {
@@ -104,7 +104,7 @@ fn find_contradiction<T: Tables>(
         return Ok(None);
     };
     // There is no proof from the empty tree, and empty trees do not differ.
-    let Ok(proof) = view.consistency(head_size, larger.checkpoint().size) else {
+    let Ok(proof) = view.consistency_proof(head_size, larger.checkpoint().size) else {
         return Ok(None);
     };
     let nodes = active.node_keys().into_iter();

@@ -117,7 +117,7 @@ impl WitnessClient {
     /// Requests signatures for as long as the node runs.
     pub(crate) async fn run(mut self, core: Arc<Core>) {
         let mut newest = core.disk.checkpoints.watch();
-        let mut status = core.replica.watch();
+        let mut status = core.replica.status_watch();
         let mut pause = MIN_RETRY_PAUSE;
         let mut had_size_mismatch = false;
         loop {
@@ -236,7 +236,7 @@ impl WitnessClient {
         let size = signed.checkpoint().size;
         let active = core.active_manifest(size).await?;
         let active = active.ok_or(WitnessError::NotInManifest)?;
-        let key = active.witness(&self.id);
+        let key = active.witness_key(&self.id);
         let key = key.ok_or(WitnessError::NotInManifest)?;
         if signed.line_of(key).is_some() {
             self.signed_size = self.signed_size.max(size);
@@ -327,7 +327,7 @@ impl WitnessClient {
         core.read(move |_, view| {
             // The size has not changed. The proof is then empty, as it is from the empty tree.
             let from = if old == size { TreeSize::ZERO } else { old };
-            let proof = receipts::consistency(view, from, size)?;
+            let proof = receipts::consistency_proof(view, from, size)?;
             Ok(proof.map(|proof| AddCheckpoint {
                 old_size: old,
                 proof,

@@ -135,7 +135,7 @@ impl DirectoryMembership {
     }
 
     /// Agrees to start with these members, and from now on with no others.
-    pub(crate) fn agree(&self, members: Hash) -> Result<(), AdmitError> {
+    pub(crate) fn agree_to_members(&self, members: Hash) -> Result<(), AdmitError> {
         self.change(|membership| match membership {
             Membership::Founder { members: known, .. } if known == members => {
                 Ok(Membership::Founder {
@@ -255,17 +255,17 @@ mod tests {
             || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
         let members = |n| tlog::sha256(&[n]);
         let membership = open();
-        membership.agree(members(1)).unwrap_err();
+        membership.agree_to_members(members(1)).unwrap_err();
         membership.admit(members(1)).unwrap();
-        open().agree(members(2)).unwrap_err();
+        open().agree_to_members(members(2)).unwrap_err();
         membership.admit(members(2)).unwrap();
-        membership.agree(members(1)).unwrap_err();
-        membership.agree(members(2)).unwrap();
+        membership.agree_to_members(members(1)).unwrap_err();
+        membership.agree_to_members(members(2)).unwrap();
         let reopened = open();
         reopened.admit(members(2)).unwrap();
-        reopened.agree(members(2)).unwrap();
+        reopened.agree_to_members(members(2)).unwrap();
         reopened.admit(members(1)).unwrap_err();
-        reopened.agree(members(1)).unwrap_err();
+        reopened.agree_to_members(members(1)).unwrap_err();
     }
 
     #[test]
@@ -276,7 +276,9 @@ mod tests {
         membership.join().unwrap();
         for membership in [membership, DirectoryMembership::open(file).unwrap()] {
             membership.admit(tlog::sha256(b"members")).unwrap_err();
-            membership.agree(tlog::sha256(b"members")).unwrap_err();
+            membership
+                .agree_to_members(tlog::sha256(b"members"))
+                .unwrap_err();
         }
     }
 

@@ -55,7 +55,7 @@ pub(crate) struct Disk {
     /// The random id of this data directory.
     pub(crate) incarnation: Incarnation,
     /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).
-    pub(crate) fatal: Arc<FatalError>,
+    pub(crate) fatal_error: Arc<FatalError>,
 }
 
 /// Opens the data directory, and refuses one of another node.
@@ -123,7 +123,7 @@ pub(crate) fn open_disk(
         checkpoints,
         log_key: keys.log,
         incarnation: identity.incarnation,
-        fatal,
+        fatal_error: fatal,
     })
 }
 
@@ -229,7 +229,9 @@ pub(crate) async fn check_with_members(
     let mut unconfirmed_error = None;
     for (peer, answer) in &answers {
         match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
-            Some(StaleEvidence::Signed(reason)) => return Err(disk.membership.exclude(&reason)),
+            Some(StaleEvidence::OwnSignature(reason)) => {
+                return Err(disk.membership.exclude(&reason));
+            }
             Some(StaleEvidence::Unproven(error)) => unconfirmed_error = Some(error),
             None => {}
         }
@@ -352,7 +354,7 @@ fn check_state(
     if size == TreeSize::ZERO {
         return Ok(());
     }
-    let active = ActiveManifests::default().at(&view, size);
+    let active = ActiveManifests::default().at_size(&view, size);
     match active.map_err(NodeError::UnreadableState)? {
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.

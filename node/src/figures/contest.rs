@@ -31,14 +31,14 @@ pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<Contest
 }
 
 fn find_contest(rules: Option<&ElectionRules>, query: &str) -> Result<Option<ContestId>, Problem> {
-    let contest_rules = rules.into_iter().flat_map(ElectionRules::parts);
+    let contest_rules = rules.into_iter().flat_map(ElectionRules::contests_in_order);
     let mut ids = contest_rules
-        .filter_map(|it| it.contest())
+        .filter_map(|it| it.contest_heading())
         .map(|contest| contest.id);
     if query.is_empty() {
         return Ok(ids.next());
     }
-    if let Some(contest) = rules.and_then(|it| it.part_named(query)?.contest()) {
+    if let Some(contest) = rules.and_then(|it| it.contest_named(query)?.contest_heading()) {
         return Ok(Some(contest.id));
     }
     let query = query.chars().take(MAX_ECHOED_ID);
@@ -65,8 +65,8 @@ impl ContestNames {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let mut names = Self::default();
         let rules = view.of_contest(None).shared_rules()?;
-        let contest_rules = rules.iter().flat_map(|rules| rules.parts());
-        for contest in contest_rules.filter_map(|it| it.contest()) {
+        let contest_rules = rules.iter().flat_map(|rules| rules.contests_in_order());
+        for contest in contest_rules.filter_map(|it| it.contest_heading()) {
             if Some(contest.id) == view.contest() {
                 names.current = encode_name(contest);
             } else {
@@ -98,8 +98,10 @@ pub(crate) fn unit_contests<T: Tables>(
         Some(unit) => Some(rules.of_unit(unit)),
         None => view.unit(id)?.map(|closed| rules.of_unit(&closed.unit)),
     };
-    let contest_rules = unit_rules.into_iter().flat_map(ElectionRules::parts);
-    let contests = contest_rules.filter_map(|it| it.contest());
+    let contest_rules = unit_rules
+        .into_iter()
+        .flat_map(ElectionRules::contests_in_order);
+    let contests = contest_rules.filter_map(|it| it.contest_heading());
     Ok(contests.map(|it| it.id).collect())
 }
 

@@ -10,12 +10,12 @@ use crate::Core;
 /// The current reports from before the election opened. Sheets of zeros, such as the canary's, are left out.
 pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<EarlyReport>, Fault> {
     let size = view.tree_size()?;
-    let active = core.manifests.at(view, size)?;
+    let active = core.manifests.at_size(view, size)?;
     let active = active.filter(|active| !active.is_rehearsal());
     let (Some(active), Some(roster)) = (active, view.shared_roster()?) else {
         return Ok(Vec::new());
     };
-    let opens = active.manifest.opens;
+    let opens = active.manifest.opens_at;
     // Publishers who opened the night have seen the reports before it.
     if view.opening_time()?.is_some_and(|opening| opening < opens) {
         return Ok(Vec::new());
@@ -30,7 +30,7 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
             continue;
         };
         // After a recovery or a snapshot this node lacks the older checkpoints. Only the signer's time is left then.
-        let cosign_time = checkpoints.time_of(report.index);
+        let cosign_time = checkpoints.leaf_cosigned_at(report.index);
         let times = [cosign_time, claimed_time(view, report.index)?];
         if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
             && has_figures(view, &report)?
@@ -50,7 +50,7 @@ pub(super) fn claimed_time<T: Tables>(
     view: &View<'_, T>,
     leaf: LeafIndex,
 ) -> Result<Option<UnixSeconds>, Fault> {
-    let change = view.changes(leaf, 1)?.pop();
+    let change = view.leaf_changes_from(leaf, 1)?.pop();
     Ok(change.and_then(|change| change.signed_at))
 }
 

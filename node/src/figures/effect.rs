@@ -64,14 +64,14 @@ impl EffectQuery {
         // The key of a card outlasts the card, so desks need their session.
         let is_of_card = |line: &SignatureLine| PersonNumber::of_key(&line.name).is_some();
         let is_hq_caller = match (&self.session, &self.read_request) {
-            (Some(session), _) => hq.signed_in(session)?.is_some(),
+            (Some(session), _) => hq.signed_in_person(session)?.is_some(),
             (None, Some(note)) if !note.signatures().iter().any(is_of_card) => {
                 View::new(tables).read_access(note, now)? == Some(ReadAccess::Everything)
             }
             (None, _) => false,
         };
         let leaf = self.leaf.as_ref().filter(|_| is_hq_caller);
-        leaf.map_or(Ok(false), |leaf| hq.is_listed_person_in(leaf))
+        leaf.map_or(Ok(false), |leaf| hq.reason_names_person(leaf))
     }
 }
 
@@ -93,7 +93,7 @@ pub(crate) async fn read(
         let mut node = NodeFacts {
             now: core.clock.seconds(),
             early_reports: Vec::new(),
-            recorded_at: &|index| core.disk.checkpoints.time_of(index),
+            recorded_at: &|index| core.disk.checkpoints.leaf_cosigned_at(index),
         };
         if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
             node.early_reports = early_reports::find(core, &View::new(tables))?;
@@ -141,7 +141,7 @@ fn compute<T: Tables>(
     }
     let warnings = WarningList {
         tables,
-        node,
+        node_facts: node,
         leaf: &leaf,
         extra_scopes: &extra_scopes,
         effect: &effect,
@@ -185,8 +185,11 @@ fn plan_acts<T: Tables>(
                 reported: exception.reported,
             });
             let decided_by = view.gate(&exception.scope)?.leaf;
-            let is_seen =
-                || decided_by.map_or(Ok(true), |decided_by| view.has_seen(&leaf, decided_by));
+            let is_seen = || {
+                decided_by.map_or(Ok(true), |decided_by| {
+                    view.signers_have_seen(&leaf, decided_by)
+                })
+            };
             if query.with_exceptions && (query.is_unsigned || is_seen()?) {
                 extra_scopes.push(exception.scope);
             }
@@ -204,7 +207,7 @@ fn plan_acts<T: Tables>(
     });
     effect.acts = acts.collect();
     if query.is_unsigned {
-        leaf = leaf.naming(&last_seen_leaf);
+        leaf = leaf.naming_seen_leaf(&last_seen_leaf);
     }
     Ok(Some((leaf, extra_scopes)))
 }
@@ -295,7 +298,9 @@ fn cached_night_state<T: Tables>(tables: &T) -> Result<NightState, Fault> {
 
 fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
-    let units = roster.as_ref().map(|it| results::precincts(view, it));
+    let units = roster
+        .as_ref()
+        .map(|it| results::precinct_summaries(view, it));
     let units = units.transpose()?.unwrap_or_default();
     let summary = Summary::from_precincts(view, Visibility::Released, &units)?;
     let reported = units
@@ -311,8 +316,10 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         units: to_u64(units.len()),
         reported: to_u64(reported.count()),
         verified: count_with(Standing::Confirmed),
-        published: summary.as_ref().map_or(0, |it| it.progress().included()),
-        official: (summary.map_or_default(|it| it.official().as_str().to_owned())),
+        published: summary
+            .as_ref()
+            .map_or(0, |it| it.progress().included_count()),
+        official: (summary.map_or_default(|it| it.official_status().as_str().to_owned())),
         under_review: count_with(Standing::UnderReview),
         embargoed: view.is_embargoed()?,
         closed: view.first_close()?.is_some(),
@@ -326,7 +333,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
 fn with_key_counts<T: Tables>(state: NightState, view: &View<'_, T>) -> Result<NightState, Fault> {
     let rules = view.shared_rules()?;
     let roles = rules.iter().flat_map(|rules| Role::of_rules(rules));
-    let keys = roles.map(|role| Ok((role.to_string(), to_u64(view.keys_of(role)?.len()))));
+    let keys = roles.map(|role| Ok((role.to_string(), to_u64(view.keys_of_role(role)?.len()))));
     let keys = keys.collect::<Result<_, Fault>>()?;
     Ok(NightState { keys, ..state })
 }
@@ -401,7 +408,7 @@ fn newest_record<T: Tables>(view: &View<'_, T>, unit: &UnitId) -> Result<Option<
 }
 
 fn other_keys<T: Tables>(view: &View<'_, T>, enrol: &Enrol) -> Result<Vec<String>, Fault> {
-    let mut keys = view.keys_in_force(enrol.key.name().as_str())?;
+    let mut keys = view.keys_in_force_named(enrol.key.name().as_str())?;
     keys.retain(|key| key.id != enrol.key.id() && Some(key) != enrol.replaces.as_ref());
     Ok(keys.iter().map(|key| key.id.to_string()).collect())
 }

@@ -22,6 +22,6 @@ pub(crate) fn status<T: Tables>(
         expected: planned_release.map_or_else(String::new, |time| time.to_string()),
         overdue_seconds: release_time
             .map_or(0, |release_time| now.get().saturating_sub(release_time)),
-        readers: u64::try_from(view.keys_of(Role::Reader)?.len()).unwrap_or(u64::MAX),
+        readers: u64::try_from(view.keys_of_role(Role::Reader)?.len()).unwrap_or(u64::MAX),
     }))
 }

@@ -75,7 +75,7 @@ async fn newest(core: &Arc<Core>, contest: Option<ContestId>) -> Result<Arc<Expo
         let read = core
             .read_low_priority(move |core, view| ExportSet::read(core, &view.of_contest(contest)));
         let export_set = read.await?.ok_or_else(undated_error)?;
-        Ok((export_set.publication.log.size.get(), export_set))
+        Ok((export_set.publication.log_head.size.get(), export_set))
     };
     let size = core.applied_size().get();
     cache.get(contest, size, Duration::ZERO, compute).await
@@ -91,7 +91,7 @@ pub(crate) async fn all_export_sets(
     }
     let compute = async {
         let read = core.read_low_priority(|core, view| {
-            let views = view.contests()?;
+            let views = view.contest_views()?;
             let exports = views.iter().map(|view| ExportSet::read(core, view));
             let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
             Ok((view.tree_size()?.get(), exports))
@@ -131,7 +131,7 @@ pub(crate) async fn file(
 }
 
 /// The changes of a contest's units from leaf `cursor` on, for at most `limit` leaves. 0 means the largest page.
-pub(crate) async fn page(
+pub(crate) async fn feed_page(
     core: &Arc<Core>,
     contest: Option<ContestId>,
     cursor: u64,
@@ -142,7 +142,7 @@ pub(crate) async fn page(
         limit => limit.min(MAX_PAGE_LEAVES),
     };
     let export_set = newest(core, contest).await?;
-    let size = export_set.publication.log.size.get();
+    let size = export_set.publication.log_head.size.get();
     if cursor > size {
         let message = "the cursor is after the end of this node's log";
         return Err(Problem::invalid(message));
@@ -151,7 +151,7 @@ pub(crate) async fn page(
     let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
     let from = LeafIndex::new(cursor);
     let lookup = core.read_low_priority(move |_, view| {
-        filter_by_contest(view, contest, view.changes(from, leaf_count)?)
+        filter_by_contest(view, contest, view.leaf_changes_from(from, leaf_count)?)
     });
     let changes = lookup.await?;
     let publication = &export_set.publication;
@@ -222,7 +222,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let Some(generated_at) = Moment::from_unix(core.clock.seconds().get()) else {
         return Ok(None);
     };
-    let opening_day = || Moment::from_unix(active.manifest.opens.get()).map(Moment::day);
+    let opening_day = || Moment::from_unix(active.manifest.opens_at.get()).map(Moment::utc_day);
     let config = &core.config.publisher;
     let Some(day) = config.day.map(|day| day.0).or_else(opening_day) else {
         return Ok(None);
@@ -240,7 +240,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     let info = PublicationInfo {
         issuer,
         day,
-        generated: generated_at,
+        generated_at,
         build: format!("tally {}", files::VERSION),
     };
     Publication::of(view, info)

@@ -11,7 +11,7 @@ use proto::v1;
 use results::{OpenPrecincts, Summary, Visibility, current_sheet};
 
 use super::contest::ContestNames;
-use super::{DECIMALS, summary};
+use super::{SDE_DECIMALS, summary};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OpenUnitFilter {
@@ -141,7 +141,9 @@ fn encode_area(
     let rules = summary.rules();
     let (id, name, ranking) = match &outlook.area {
         OutlookArea::Statewide => {
-            let name = rules.contest().map_or_else(|| rules.title(), |it| &it.name);
+            let name = rules
+                .contest_heading()
+                .map_or_else(|| rules.title(), |it| &it.name);
             ("state".to_owned(), name.to_owned(), summary.ranking())
         }
         OutlookArea::District(district) => (
@@ -151,7 +153,7 @@ fn encode_area(
         ),
     };
     // Votes are whole numbers.
-    let decimals = rules.award().map_or(0, |_| DECIMALS);
+    let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
     let is_wanted = |kind| filter == OpenUnitFilter::All || kind == OpenReason::UnderReview;
     let units = outlook.questions.iter();
     let units = units.filter(|it| is_wanted(it.reason)).take(limit);
@@ -168,12 +170,18 @@ fn encode_area(
         }
     });
     let rivals = outlook.rivals.iter().map(|it| encode_rival(it, decimals));
-    let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
+    let tied: Vec<String> = outlook
+        .tied_leaders()
+        .iter()
+        .map(ToString::to_string)
+        .collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         headline: ranking.map_or_default(|it| it.headline_text()),
         questions: count_open_units(outlook, rules, roster, open_units),
-        outcome_decided: outlook.whole_decision.map(|it| it == Decision::Decided),
+        outcome_decided: outlook
+            .decision_with_seats
+            .map(|it| it == Decision::Decided),
         id,
         name,
         leader: leader.unwrap_or_default(),
@@ -191,11 +199,11 @@ fn encode_rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
         group: rival.group.to_string(),
         margin: rival.margin.decimal(decimals),
         margin_exact: rival.margin.fraction_text(),
-        open: rival.open_sizes.total().decimal(decimals),
-        open_held: rival.open_sizes.under_review.decimal(decimals),
-        open_disputed: rival.open_sizes.disputed.decimal(decimals),
-        open_silent: rival.open_sizes.missing.decimal(decimals),
-        open_coins: rival.open_sizes.chance.decimal(decimals),
+        open: rival.swing_by_reason.total().decimal(decimals),
+        open_held: rival.swing_by_reason.under_review.decimal(decimals),
+        open_disputed: rival.swing_by_reason.disputed.decimal(decimals),
+        open_silent: rival.swing_by_reason.missing.decimal(decimals),
+        open_coins: rival.swing_by_reason.unrecorded_chance.decimal(decimals),
         decided: rival.decision == Decision::Decided,
     }
 }
@@ -212,12 +220,13 @@ mod tests {
         let night = Night::generate(2020, &NightSize::iowa_2020());
         let fixture = Fixture::new(night, 3, 1);
         let now = UnixMillis::new(1);
-        let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
+        let manifest = Command::manifest(now, fixture.manifest_note.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter().skip(30);
-        let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
+        let reports = reports.map(|it| Command::note(now, fixture.first_report_note(it).bytes()));
         let mut state = Memory::new();
         for command in std::iter::once(manifest).chain(reports) {
-            state.absorb(ledger::apply(&state, &command).unwrap().1);
+            let (_, changes) = ledger::apply(&state, &command).unwrap();
+            state.absorb(changes);
         }
         let view = View::new(&state);
         let summary = Summary::read(&view, Visibility::Everything)

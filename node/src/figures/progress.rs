@@ -59,7 +59,10 @@ impl Progress {
         let (Some(active), None) = (active, view.first_close()?) else {
             return Ok(0);
         };
-        let opening_hours = (active.manifest.opens.get(), active.manifest.closes.get());
+        let opening_hours = (
+            active.manifest.opens_at.get(),
+            active.manifest.closes_at.get(),
+        );
         let now = core.clock.seconds().get();
         Ok(self.observe_stall(&mut core.observations().last_progress, opening_hours, now))
     }

@@ -10,7 +10,7 @@ use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep_until};
 
 /// The shortest time between the starts of two computations. It allows ten a second.
-pub(crate) const MIN_GAP: Duration = Duration::from_millis(100);
+pub(crate) const MIN_COMPUTE_GAP: Duration = Duration::from_millis(100);
 
 /// The pause is also at least this many times as long as the last computation took, so that readers cannot
 /// take the cores that chairs need.
@@ -76,7 +76,7 @@ impl<K: Ord, T> ResponseCache<K, T> {
         let computed_at = Instant::now();
         let (size, value) = compute.await?;
         let value = Arc::new(value);
-        let pause = MIN_GAP.max(computed_at.elapsed().saturating_mul(PAUSE_FACTOR));
+        let pause = MIN_COMPUTE_GAP.max(computed_at.elapsed().saturating_mul(PAUSE_FACTOR));
         *entry = Some(CachedResponse {
             computed_at,
             next_allowed: computed_at.checked_add(pause).unwrap_or(computed_at),
@@ -172,7 +172,11 @@ mod tests {
             assert!(tree.get(SHORT).await >= size);
         }
         assert_eq!(tree.computations.get(), 20);
-        assert!(started.elapsed() >= MIN_GAP * 19, "{:?}", started.elapsed());
+        assert!(
+            started.elapsed() >= MIN_COMPUTE_GAP * 19,
+            "{:?}",
+            started.elapsed()
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -227,7 +231,7 @@ mod tests {
         assert_eq!((get(5).await, get(5).await, get(6).await), (5, 5, 5));
         tokio::time::advance(Duration::from_secs(1)).await;
         assert_eq!((get(5).await, get(6).await, computations.get()), (5, 6, 2));
-        tokio::time::advance(MIN_GAP).await;
+        tokio::time::advance(MIN_COMPUTE_GAP).await;
         assert_eq!(get(7).await, 7, "a lone caller gets no old response");
     }
 }

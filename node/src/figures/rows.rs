@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use caucus::{Column, ColumnId, ElectionRules, GroupId, ResultRow, Score, SheetRules};
 use proto::v1::GroupResult;
 
-use super::DECIMALS;
+use super::SDE_DECIMALS;
 
 pub(crate) fn encode_area(rules: &SheetRules, rows: &[ResultRow]) -> Vec<GroupResult> {
     rows.iter().map(|row| encode_row(rules, row)).collect()
@@ -26,7 +26,7 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
         let columns = match group {
             Some(row_id) if is_contest_row => rules.columns_in_row(row_id),
             Some(_) => form.group_columns(),
-            None => form.room(),
+            None => form.room_columns(),
         }
         .iter();
         let to_entry = |(column, number): (&Column, &u64)| (column.id.to_string(), *number);
@@ -38,7 +38,7 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
             result.final_alignment = row.sum_of(rules, &award.inputs().last);
             result.delegates = row.sum_of(rules, form.result_sum());
             result.sde_exact = row.sde.fraction_text();
-            result.sde = row.sde.decimal(DECIMALS);
+            result.sde = row.sde.decimal(SDE_DECIMALS);
         }
         (None, Some(_)) if !is_contest_row => result.result = row.sum_of(rules, form.result_sum()),
         (None, Some(_) | None) => {}
@@ -62,21 +62,22 @@ pub(crate) fn encode_sheet(
             .unwrap_or_default(),
     };
     let mut rows = Vec::new();
-    for contest_rules in rules.parts() {
+    for contest_rules in rules.contests_in_order() {
         let has_contests = rules.has_contests();
         for group in contest_rules.groups() {
-            let full_id = has_contests.then(|| contest_rules.whole_group(&group.id));
+            let full_id = has_contests.then(|| contest_rules.group_in_report(&group.id));
             let id = full_id.as_ref().unwrap_or(&group.id);
             rows.push(row(Some(id), form.group_columns()));
         }
         let contest_columns = contest_rules.per_contest_columns();
         let contest_row = contest_rules
-            .contest()
+            .contest_heading()
             .filter(|_| has_contests && !contest_columns.is_empty());
         rows.extend(contest_row.map(|contest| row(Some(&contest.id.row_id()), contest_columns)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
-    let has_room_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
-    rows.extend(has_room_row.then(|| row(None, form.room())));
+    let has_room_row =
+        form.column(ColumnId::ATTENDEES).is_none() && !form.room_columns().is_empty();
+    rows.extend(has_room_row.then(|| row(None, form.room_columns())));
     encode_area(rules, &rows)
 }

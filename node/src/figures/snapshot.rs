@@ -22,7 +22,7 @@ pub(crate) fn read<T: Tables>(
     visibility: Visibility,
 ) -> Result<ResultsSnapshot, Fault> {
     let size = view.tree_size()?;
-    let active = core.manifests.at(view, size)?;
+    let active = core.manifests.at_size(view, size)?;
     let night = Night::read(view, visibility, detail == Detail::Units)?;
     let ContestNames { current, others } = ContestNames::read(view)?;
     let mut units = Vec::new();
@@ -31,7 +31,7 @@ pub(crate) fn read<T: Tables>(
     if let Some(night) = &night
         && (has_areas || has_national_rule(night))
     {
-        units = results::precincts(view, &night.roster)?;
+        units = results::precinct_summaries(view, &night.roster)?;
         summary = Summary::from_precincts(view, visibility, &units)?;
     }
     let national = summary.as_ref().and_then(Summary::national_delegates);
@@ -115,12 +115,12 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     if core.is_leader() && core.has_leader() {
         return 0;
     }
-    let age = core.observations().confirmation_age(core.uptime());
+    let age = core.observations().state_age(core.uptime());
     if let Some(age) = age {
         return u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
     }
     // A node that has just started may have been off for hours. Its state was current when its last entry was made.
-    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
+    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).latest_command_time());
     let now = core.clock.millis().get();
     now.saturating_sub(log_time.map_or(0, ledger::UnixMillis::get))
 }
@@ -136,7 +136,7 @@ fn encode(
         Some(&results.statewide)
     });
     let national_results = national.map(|it| encode_national(rules, it));
-    let first_results = rules.first_results().map(ToString::to_string);
+    let first_results = rules.first_results_time().map(ToString::to_string);
     let mut snapshot = ResultsSnapshot {
         units_total: u64::try_from(night.roster.unit_count()).unwrap_or(u64::MAX),
         units_reported: night.counts.reported,
@@ -144,7 +144,7 @@ fn encode(
         units_verified: night.counts.verified,
         units_disputed: night.counts.disputed,
         units_released: night.released_count(),
-        units_released_verified: night.released_verified,
+        units_released_verified: night.released_verified_count,
         statewide: total.groups,
         recomputed: total.recomputed,
         verified: total.verified,
@@ -159,7 +159,7 @@ fn encode(
         first_results: first_results.unwrap_or_default(),
         certification: night.certification.map(|certification| Certification {
             leaf_index: certification.leaf.get(),
-            totals_leaf: certification.totals.get(),
+            totals_leaf: certification.totals_leaf.get(),
             time: certification.signed_at.get(),
             corrected: certification.has_changed_since,
         }),

@@ -27,7 +27,7 @@ const PACE_WINDOW_SECONDS: u64 = 10 * 60;
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Timeline {
-    pub(crate) size: TreeSize,
+    pub(crate) tree_size: TreeSize,
     moments: Vec<Moment>,
     /// The progress of each contest, by the time of the moment. Empty in an election without contests.
     contests: BTreeMap<u64, Arc<BTreeMap<ContestId, Moment>>>,
@@ -116,7 +116,7 @@ impl Timeline {
         // The time never decreases, even if a new leader's clock is behind.
         moment.time = moment.time.max(time.get());
         let mut contests = self.contests.values().next_back().cloned();
-        for leaf in (self.size.get()..size.get()).map(LeafIndex::new) {
+        for leaf in (self.tree_size.get()..size.get()).map(LeafIndex::new) {
             let changes = view.unit_changes(leaf)?;
             if !changes.is_empty() {
                 self.add_signers(view, leaf, &changes)?;
@@ -139,7 +139,7 @@ impl Timeline {
                     .add(view, (leaf, Some(moment.time)), &change)?;
             }
         }
-        self.size = size;
+        self.tree_size = size;
         self.push_moment(moment);
         if let Some(contests) = contests {
             self.contests.insert(moment.time, contests);
@@ -209,7 +209,7 @@ impl Timeline {
         });
         let current = ContestNames::read(view)?.current;
         Ok(TimelineJson {
-            tree_size: self.size.get(),
+            tree_size: self.tree_size.get(),
             contest: view.contest().map(|_| current.id),
             contest_name: view.contest().map(|_| current.name),
             moments: moments.collect(),
@@ -273,11 +273,11 @@ fn read_more<T: Tables>(
     view: &View<'_, T>,
     timeline: &mut Arc<Timeline>,
 ) -> Result<ControlFlow<()>, Fault> {
-    let start = timeline.size.get();
+    let start = timeline.tree_size.get();
     let applied = view.tree_size()?;
-    while timeline.size.get().saturating_sub(start) < LEAVES_PER_READ {
-        let next = LeafIndex::new(timeline.size.get());
-        let signed = log_if_unreadable(core.disk.checkpoints.covering(next));
+    while timeline.tree_size.get().saturating_sub(start) < LEAVES_PER_READ {
+        let next = LeafIndex::new(timeline.tree_size.get());
+        let signed = log_if_unreadable(core.disk.checkpoints.first_covering(next));
         // A checkpoint may arrive from a peer before this node has applied its last leaves.
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));

@@ -78,8 +78,8 @@ fn restrict<T: Tables>(
 const fn origin_word(origin: HeadOrigin) -> &'static str {
     match origin {
         HeadOrigin::Submitted => "submitted",
-        HeadOrigin::Taken => "taken",
-        HeadOrigin::Adopted => "adopted",
+        HeadOrigin::TakenByReview => "taken",
+        HeadOrigin::AdoptedRecount => "adopted",
         HeadOrigin::CellsCorrected => "corrected",
         HeadOrigin::ChangedCodelessCall => "changed_call",
     }
@@ -95,7 +95,7 @@ fn build<T: Tables>(
     };
     let valuation = &valuation;
     let size = view.tree_size()?;
-    let active = core.manifests.at(view, size)?;
+    let active = core.manifests.at_size(view, size)?;
     let unit = &unit_view.unit;
     let area = valuation.roster.area_of(unit).to_owned();
     let (county, pool) = match unit.kind {
@@ -115,15 +115,15 @@ fn build<T: Tables>(
         roster_line: unit_view.unit.to_line(),
         open: unit_view.roster_status == RosterStatus::InForce,
         head: unit_view.head.map(Into::into),
-        settled: view.is_settled(unit)?,
+        settled: view.next_report_needs_review(unit)?,
         findings: findings(view, &unit_view)?,
         story: Some(encode_story(Story::read(view, &unit_view)?)),
         witnesses: unit_view.confirmations.iter().map(|it| it.get()).collect(),
         beside: other_reports(view, &unit_view)?,
-        paper: view.paper(unit)?.state.to_string(),
+        paper: view.paper_check(unit)?.state.to_string(),
         ..empty_trace(view, unit)?
     };
-    if let Some(source) = &unit_view.source {
+    if let Some(source) = &unit_view.head_source {
         trace.origin.push_str(origin_word(source.origin));
         trace.figures_leaf = source.figures_leaf.get();
     }
@@ -154,8 +154,10 @@ fn build<T: Tables>(
 fn empty_trace<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
     let current = contest::ContestNames::read(view)?.current;
     let all_rules = view.of_contest(None).shared_rules()?;
-    let contest_rules = all_rules.iter().flat_map(|it| it.of_unit(unit).parts());
-    let contests = contest_rules.filter_map(|it| it.contest());
+    let contest_rules = all_rules
+        .iter()
+        .flat_map(|it| it.of_unit(unit).contests_in_order());
+    let contests = contest_rules.filter_map(|it| it.contest_heading());
     Ok(v1::UnitTrace {
         contest: current.id,
         contest_name: current.name,
@@ -225,7 +227,7 @@ pub(super) fn encode_finding(finding: &caucus::Finding) -> v1::Finding {
         details: finding.detail.clone(),
         code: finding.code.as_str().to_owned(),
         severity: finding.severity().to_string(),
-        for_chair: finding.fixed_text(),
+        for_chair: finding.fixed_text_for_chair(),
         for_headquarters: finding.for_headquarters(),
         cells: finding.cells.iter().map(ToString::to_string).collect(),
         ..v1::Finding::default()
@@ -262,7 +264,7 @@ fn other_reports<T: Tables>(
             leaf_index: attest.leaf.get(),
             leaf_hash: hash.unwrap_or_default(),
             standing: match attest.standing {
-                AttestStanding::Waits => "attestation, nothing to compare with yet",
+                AttestStanding::AwaitsHead => "attestation, nothing to compare with yet",
                 AttestStanding::Agrees => "attestation, agrees",
                 AttestStanding::Incomplete => "attestation, agrees as far as it could be read",
                 AttestStanding::Differs => "attestation, differs",

@@ -42,7 +42,7 @@ pub(crate) fn encode_result(
             let recomputed =
                 |column, group: Option<&_>| figures.number(rules, Basis::Recomputed, column, group);
             result.recomputed = rows::encode_sheet(rules, recomputed, &figures.recomputed_sde);
-            result.undecided = figures.recomputed.undecided.get();
+            result.undecided = figures.recomputed_award.undecided.get();
         }
     }
     result

@@ -92,7 +92,7 @@ impl Access {
     }
 
     /// Refuses a caller who may not read the files of published figures.
-    pub(super) fn check_files(&self, core: &Core) -> Result<(), CallError> {
+    pub(super) fn check_export_access(&self, core: &Core) -> Result<(), CallError> {
         self.refuse_unless_state_allows(core, None, |view| {
             Ok(*self.read_access() == ReadAccess::Everything || !view.is_wholly_embargoed()?)
         })
@@ -108,7 +108,11 @@ impl Access {
     }
 
     /// Streams call this between making and sending each message: sessions end, requests expire, and keys are revoked.
-    pub(crate) fn check_again(&self, core: &Core, visibility: Visibility) -> Result<(), CallError> {
+    pub(crate) fn recheck_access(
+        &self,
+        core: &Core,
+        visibility: Visibility,
+    ) -> Result<(), CallError> {
         match visibility {
             Visibility::Released => Ok(()),
             Visibility::Everything => self.refresh(core)?.check_all_figures(),
@@ -143,7 +147,7 @@ impl Access {
         match &self.phase {
             EmbargoPhase::Embargo(notice, _) if !is_allowed => {
                 let mut notice = notice.clone();
-                notice.leaf = leaf;
+                notice.requested_leaf = leaf;
                 Err(CallError::Embargoed(notice))
             }
             EmbargoPhase::Embargo(..) | EmbargoPhase::Unknown | EmbargoPhase::Open => Ok(()),
@@ -173,7 +177,7 @@ fn read_phase<T: Tables>(
         election: core.whoami.election.clone(),
         genesis,
         node_time: core.clock.seconds(),
-        leaf: None,
+        requested_leaf: None,
     };
     let read_access = credential.map_or(Ok(ReadAccess::Nothing), |it| it.read_access(core, tables));
     Ok(EmbargoPhase::Embargo(Box::new(notice), read_access?))
@@ -187,7 +191,7 @@ impl From<Fault> for CallError {
 
 impl Credential {
     fn from_request(core: &Core, source: CallerNetwork, request: &Parts) -> Option<Self> {
-        if let Some(session) = claim::session(&request.headers) {
+        if let Some(session) = claim::session_hash(&request.headers) {
             let is_desk_network = networks::check(&core.config.desks, &request.extensions).is_ok();
             return is_desk_network.then_some(Self::Session(session));
         }
@@ -201,7 +205,7 @@ impl Credential {
         match self {
             Self::Session(session) => {
                 let hq = Headquarters::new(tables, 0);
-                let Some((person, _)) = hq.signed_in(session)? else {
+                let Some((person, _)) = hq.signed_in_person(session)? else {
                     return Ok(ReadAccess::Nothing);
                 };
                 // One supervisor can admit a person. Only two registrars can let her read.

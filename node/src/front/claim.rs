@@ -21,8 +21,8 @@ pub(crate) fn desk_claim<T: Tables>(
     body: &[u8],
 ) -> Result<Claim, Fault> {
     let hq = Headquarters::new(tables, 0);
-    if let Some(session) = session(headers)
-        && hq.signed_in(&session)?.is_some()
+    if let Some(session) = session_hash(headers)
+        && hq.signed_in_person(&session)?.is_some()
     {
         return Ok(Claim::DeskSecret);
     }
@@ -49,7 +49,7 @@ pub(crate) fn desk_claim<T: Tables>(
         | DeskRequest::Scan { note }
         | DeskRequest::Chairs { note }
         | DeskRequest::Chair { note } => signer_claim(tables, note.as_bytes()),
-        DeskRequest::Card { key, card } if hq.holder_of(Some(&key), &card)?.is_some() => {
+        DeskRequest::Card { key, card } if hq.card_holder(Some(&key), &card)?.is_some() => {
             Ok(Claim::DeskSecret)
         }
         DeskRequest::Knock { .. }
@@ -88,7 +88,7 @@ pub(crate) fn signer_claim<T: Tables>(tables: &T, note: &[u8]) -> Result<Claim, 
 
 pub(crate) const JSON: &str = "application/json";
 
-pub(crate) fn session(headers: &HeaderMap) -> Option<SecretHash> {
+pub(crate) fn session_hash(headers: &HeaderMap) -> Option<SecretHash> {
     let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let session = value.strip_prefix("Bearer ")?.trim();
     Some(SecretHash::of_session(session))

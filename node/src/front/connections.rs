@@ -147,7 +147,7 @@ impl Connections {
     }
 
     /// Closes connections that have been idle for too long or do not take their responses.
-    pub(crate) fn sweep(&self, now: Instant) {
+    pub(crate) fn close_idle(&self, now: Instant) {
         let mut table = self.table.lock();
         let connections = table.connections.values();
         let expired = connections.filter(|it| it.is_expired(&self.limits, now));
@@ -385,7 +385,7 @@ mod tests {
             (51, [true, false, true]),
             (102, [true, true, true]),
         ] {
-            connections.sweep(at(seconds));
+            connections.close_idle(at(seconds));
             assert_eq!(closing(&all), expected, "after {seconds} s");
         }
         assert_eq!(connections.count(), 0);

@@ -65,6 +65,6 @@ impl Freshness {
 
 /// A log that a recovery has replaced, or is still importing, is behind although it has a leader.
 pub(crate) fn is_current(core: &Core) -> bool {
-    let age = core.observations().confirmation_age(core.uptime());
+    let age = core.observations().state_age(core.uptime());
     age.is_some_and(|age| age <= MAX_AGE) && core.gives_receipts()
 }

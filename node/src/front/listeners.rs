@@ -204,7 +204,7 @@ impl Port {
 }
 
 /// Closes idle connections on the API's port and on the others, and counts the API's connections.
-pub(crate) async fn sweep(
+pub(crate) async fn sweep_connections(
     api: Arc<Connections>,
     other_ports: Vec<Arc<Connections>>,
     metrics: Arc<Metrics>,
@@ -213,7 +213,7 @@ pub(crate) async fn sweep(
     loop {
         tick.tick().await;
         for connections in other_ports.iter().chain([&api]) {
-            connections.sweep(Instant::now());
+            connections.close_idle(Instant::now());
         }
         metrics.api_connections.set(api.count());
     }

@@ -85,7 +85,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let admitted = if origin.is_some() || port.allows_calling_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
     } else {
-        Err(CallError::ForeignPage)
+        Err(CallError::CrossSiteRequest)
     };
     let result = match admitted {
         Ok((request, permit)) => {
@@ -118,7 +118,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let nosniff = HeaderValue::from_static("nosniff");
     headers.insert(header::X_CONTENT_TYPE_OPTIONS, nosniff);
     headers.append(header::ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED_HEADERS);
-    if policy.any_origin {
+    if policy.allows_any_origin {
         let any_origin = HeaderValue::from_static("*");
         headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, any_origin);
     } else if let Some(origin) = origin {
@@ -193,7 +193,7 @@ impl PortKind {
     /// Whether the web page that sent this call may do so. Pages of other web sites may read public data and submit
     /// notes, because notes are signed.
     fn allows_calling_page(&self, policy: &CallPolicy, request: &Request) -> bool {
-        let is_open_to_all = !policy.writes || policy.any_origin;
+        let is_open_to_all = !policy.writes_to_log || policy.allows_any_origin;
         is_open_to_all || is_own_page(request.headers(), request.uri(), || self.addresses())
     }
 
@@ -220,7 +220,7 @@ impl Core {
         let (mut parts, body) = request.into_parts();
         let (body, claim) = match policy.request_body {
             RequestBody::Stream => (body, Claim::Nothing),
-            RequestBody::Whole(max_bytes) => {
+            RequestBody::UpToBytes(max_bytes) => {
                 let body_permit = self.admission.admit_body(max_bytes, source)?;
                 let body = read_body(&parts.headers, body, max_bytes).await?;
                 drop(body_permit);
@@ -233,7 +233,7 @@ impl Core {
             // Results that a desk reads use a permit for desks.
             policy.class = Class::Desk;
         }
-        let caller = self.admission.caller(policy.class, source, claim);
+        let caller = self.admission.classify_caller(policy.class, source, claim);
         let permit = self.admission.admit(&policy, caller).inspect_err(|_| {
             if matches!(policy.class, Class::Submission(_)) {
                 let rejected = SubmissionOutcome::Rejected;
@@ -253,7 +253,7 @@ impl Core {
             let access = Access::from_request(self, source, &parts)?;
             match policy.disclosure {
                 Disclosure::Figures => access.check_all_figures()?,
-                Disclosure::Files => access.check_files(self)?,
+                Disclosure::Files => access.check_export_access(self)?,
                 Disclosure::NoFigures | Disclosure::Released | Disclosure::OneUnit => {}
             }
             parts.extensions.insert(access);

@@ -72,7 +72,7 @@ pub(crate) fn incoming(
                         tokio::time::sleep(ERROR_PAUSE).await;
                     }
                 },
-                _ = sweep.tick() => connections.sweep(Instant::now()),
+                _ = sweep.tick() => connections.close_idle(Instant::now()),
                 Some(_done) = handshakes.join_next() => {}
                 () = sender.closed() => return,
             }
@@ -90,6 +90,7 @@ async fn accept_peer(
     let peer = stream.peer_addr()?;
     let stream = GuardedStream::admit(&connections, stream, peer)?;
     let mut stream = handshake(&identity, stream, HANDSHAKE_TIMEOUT).await?;
-    stream.get_mut().0.mark_busy();
+    let (guarded_stream, _) = stream.get_mut();
+    guarded_stream.mark_busy();
     Ok(stream)
 }

@@ -70,7 +70,7 @@ impl Permits {
         })
     }
 
-    pub(super) fn free(&self) -> usize {
+    pub(super) fn free_count(&self) -> usize {
         self.free.available_permits()
     }
 

@@ -21,9 +21,9 @@ pub(crate) struct CallPolicy {
     /// Whether the call can be answered only after the node has its election.
     pub(crate) needs_election: bool,
     /// Whether it adds to the log. Such calls are rejected while the node accepts no notes.
-    pub(crate) writes: bool,
+    pub(crate) writes_to_log: bool,
     /// Whether pages of every web site may show the response. It is then public and does not depend on the caller.
-    pub(crate) any_origin: bool,
+    pub(crate) allows_any_origin: bool,
     /// Which figures its response can contain. Only an embargo makes a difference of it.
     pub(crate) disclosure: Disclosure,
     /// Whether a node that may be behind lets the call in although it can show figures.
@@ -84,19 +84,19 @@ pub(crate) enum NoteTransport {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RequestBody {
     /// At most this many bytes. The call takes its permit after all of them have arrived.
-    Whole(usize),
+    UpToBytes(usize),
     /// A stream, which the service reads.
     Stream,
 }
 
 /// The largest request of most kinds. It has room for a note of 8,192 bytes with its frame.
-pub(crate) const SMALL_BODY: usize = 16 * 1024;
+pub(crate) const SMALL_BODY_BYTES: usize = 16 * 1024;
 
 /// The largest part of a photograph. It is so small that a bad network loses little with one part.
-pub(crate) const IMAGE_PART: usize = 64 * 1024;
+pub(crate) const IMAGE_PART_BYTES: usize = 64 * 1024;
 
 /// The largest request: a manifest with roster and roll, as large as the largest command, and its frame.
-pub(crate) const LARGE_BODY: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
+pub(crate) const LARGE_BODY_BYTES: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
 
 pub(crate) const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -111,12 +111,12 @@ const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
 const READ: CallPolicy = CallPolicy {
     class: Class::PublicRead,
-    request_body: RequestBody::Whole(SMALL_BODY),
+    request_body: RequestBody::UpToBytes(SMALL_BODY_BYTES),
     response_timeout: Some(RESPONSE_TIMEOUT),
     total_timeout: Some(TOTAL_TIMEOUT),
     needs_election: false,
-    writes: false,
-    any_origin: false,
+    writes_to_log: false,
+    allows_any_origin: false,
     disclosure: Disclosure::Figures,
     is_admitted_if_behind: false,
 };
@@ -129,7 +129,7 @@ const RESULTS: CallPolicy = CallPolicy {
 /// Requests that chairs need while many people read results.
 pub(crate) const CHAIR_READ: CallPolicy = CallPolicy {
     class: Class::ChairRead,
-    any_origin: true,
+    allows_any_origin: true,
     ..READ
 };
 
@@ -158,19 +158,19 @@ pub(crate) const DESK: CallPolicy = CallPolicy {
 };
 
 pub(crate) const DESK_WRITE: CallPolicy = CallPolicy {
-    writes: true,
+    writes_to_log: true,
     ..DESK
 };
 
 const NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Grpc),
-    writes: true,
+    writes_to_log: true,
     ..RESULTS
 };
 
 const MANIFESTS: CallPolicy = CallPolicy {
     class: Class::Manifest,
-    request_body: RequestBody::Whole(LARGE_BODY),
+    request_body: RequestBody::UpToBytes(LARGE_BODY_BYTES),
     response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
@@ -183,7 +183,7 @@ const ORDER: CallPolicy = CallPolicy {
 
 const FOUNDING: CallPolicy = CallPolicy {
     class: Class::Founding,
-    request_body: RequestBody::Whole(LARGE_BODY),
+    request_body: RequestBody::UpToBytes(LARGE_BODY_BYTES),
     response_timeout: None,
     total_timeout: None,
     ..READ
@@ -195,15 +195,15 @@ pub(crate) const PROBE: CallPolicy = CallPolicy {
 };
 
 /// The log and its files over HTTP.
-pub(crate) const PUBLIC: CallPolicy = CallPolicy {
-    any_origin: true,
+pub(crate) const PUBLIC_LOG: CallPolicy = CallPolicy {
+    allows_any_origin: true,
     ..READ
 };
 
 /// Results, which exist only with an election.
 pub(crate) const PUBLIC_RESULTS: CallPolicy = CallPolicy {
     needs_election: true,
-    ..PUBLIC
+    ..PUBLIC_LOG
 };
 
 /// A page or a part of one. It is available even if the node has no election.
@@ -213,8 +213,8 @@ pub(crate) const PAGE: CallPolicy = CallPolicy {
 };
 
 /// Streams of results for programs and for pages of other web sites.
-pub(crate) const EVENTS: CallPolicy = CallPolicy {
-    any_origin: true,
+pub(crate) const EVENT_STREAM: CallPolicy = CallPolicy {
+    allows_any_origin: true,
     ..RESULTS_STREAM
 };
 
@@ -226,14 +226,14 @@ pub(crate) const CHAIR_FORM: CallPolicy = CallPolicy {
 
 pub(crate) const PHOTOGRAPH: CallPolicy = CallPolicy {
     class: Class::Photograph,
-    request_body: RequestBody::Whole(IMAGE_PART),
+    request_body: RequestBody::UpToBytes(IMAGE_PART_BYTES),
     ..DESK_WRITE
 };
 
 /// A note over HTTP. If the node that served a page is unreachable, the page sends its note to another node.
 pub(crate) const POSTED_NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Http),
-    any_origin: true,
+    allows_any_origin: true,
     ..NOTE
 };
 
@@ -293,7 +293,7 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     (
         "/tally.v1.Cluster/Succeed",
         CallPolicy {
-            writes: true,
+            writes_to_log: true,
             ..MANIFESTS.no_figures()
         },
     ),

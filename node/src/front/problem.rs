@@ -114,7 +114,7 @@ impl Problem {
         self
     }
 
-    pub(crate) fn with_pushback(mut self, delay: Duration) -> Self {
+    pub(crate) fn with_retry_delay(mut self, delay: Duration) -> Self {
         self.pushback = Some(delay);
         self
     }
@@ -197,7 +197,7 @@ impl From<RejectReason> for Problem {
             }
             RejectReason::Draining => node_problem("this node is shutting down", Code::Unavailable),
         };
-        problem.with_pushback(retry_after(reason))
+        problem.with_retry_delay(retry_after(reason))
     }
 }
 
@@ -222,7 +222,7 @@ impl From<CallError> for Problem {
                 "this node may be behind; use another node, or add `local=true` for figures that may be old",
             )
             .with_grpc_message("this node may be behind: no leader confirms its state")
-            .with_pushback(SHORT_RETRY),
+            .with_retry_delay(SHORT_RETRY),
             CallError::TimedOut => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
@@ -232,7 +232,7 @@ impl From<CallError> for Problem {
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "the request is too large or was interrupted",
             ),
-            CallError::ForeignPage => Self::new(
+            CallError::CrossSiteRequest => Self::new(
                 StatusCode::FORBIDDEN,
                 "this request comes from a web page that is not this election's",
             )

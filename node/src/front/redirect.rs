@@ -47,7 +47,7 @@ impl Visit {
     pub(super) fn from_request(policy: &CallPolicy, request: &Request) -> Option<Self> {
         let headers = request.headers();
         let is_file =
-            policy.class == Class::PublicRead && policy.any_origin && policy.needs_election;
+            policy.class == Class::PublicRead && policy.allows_any_origin && policy.needs_election;
         let mode = headers.get("sec-fetch-mode");
         let is_visit = (is_file || policy.class == Class::Page)
             && matches!(*request.method(), Method::GET | Method::HEAD)

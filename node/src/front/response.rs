@@ -31,11 +31,11 @@ pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
 
 /// JSON that may change.
 pub(crate) fn json(value: &impl Serialize) -> Response {
-    json_with(StatusCode::OK, value)
+    json_with_status(StatusCode::OK, value)
 }
 
 /// The same with another status than 200.
-pub(crate) fn json_with(status: StatusCode, value: &impl Serialize) -> Response {
+pub(crate) fn json_with_status(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
         Ok(bytes) => (status, build(JSON, NO_CACHE, bytes)).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
@@ -56,7 +56,7 @@ pub(crate) fn build(
 
 /// Content with a tag that changes with it, so that a client whose `headers` name the current version is not sent it
 /// again. `body` returns the bytes, and their encoding if they have one.
-pub(crate) fn tagged(
+pub(crate) fn with_etag(
     content_type: &'static str,
     cache_control: &'static str,
     tag: tlog::Hash,
@@ -83,7 +83,7 @@ pub(crate) fn tagged(
 pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
     list_entries(headers, header::ACCEPT_ENCODING).any(|entry| {
         let name = entry.split(';').next().unwrap_or_default();
-        name.trim().eq_ignore_ascii_case(encoding) && weight(entry) > 0
+        name.trim().eq_ignore_ascii_case(encoding) && accept_weight(entry) > 0
     })
 }
 
@@ -106,8 +106,8 @@ impl ReceiptFormat {
     pub(crate) fn from_accept(headers: &HeaderMap) -> Self {
         list_entries(headers, header::ACCEPT)
             .filter_map(|range| match media_type(range).as_str() {
-                JSON => Some((Self::Json, weight(range))),
-                "text/plain" => Some((Self::File, weight(range))),
+                JSON => Some((Self::Json, accept_weight(range))),
+                "text/plain" => Some((Self::File, accept_weight(range))),
                 _ => None,
             })
             .filter(|(_, weight)| *weight > 0)
@@ -117,7 +117,7 @@ impl ReceiptFormat {
 }
 
 /// The weight of a media range or an encoding, in thousandths (RFC 9110, section 12.4.2). The default is 1000.
-pub(crate) fn weight(range: &str) -> u16 {
+pub(crate) fn accept_weight(range: &str) -> u16 {
     const MAX_WEIGHT: u16 = 1000;
     let quality = range.split(';').skip(1).find_map(|parameter| {
         let (name, value) = parameter.split_once('=')?;

@@ -164,7 +164,7 @@ mod tests {
                 Pin::new(&mut response).poll_frame(context)
             }));
         }
-        connections.sweep(Instant::now() + after);
+        connections.close_idle(Instant::now() + after);
         entry.connection.is_closing()
     }
 

@@ -9,18 +9,18 @@ const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
 const NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Grpc),
-    request_body: policy::RequestBody::Whole(SMALL_BODY),
+    request_body: policy::RequestBody::UpToBytes(SMALL_BODY_BYTES),
     response_timeout: None,
     total_timeout: None,
     needs_election: true,
-    writes: true,
-    any_origin: false,
+    writes_to_log: true,
+    allows_any_origin: false,
     ..policy::OPERATIONS
 };
 
 const READ: CallPolicy = CallPolicy {
     class: Class::PublicRead,
-    writes: false,
+    writes_to_log: false,
     ..NOTE
 };
 
@@ -67,7 +67,7 @@ fn admit_call(
 ) -> Result<Permit, RejectReason> {
     admission.admit(
         policy,
-        admission.caller(policy.class, source(last_octet), claim),
+        admission.classify_caller(policy.class, source(last_octet), claim),
     )
 }
 
@@ -100,7 +100,7 @@ fn no_class_takes_the_places_of_another() {
         Class::Operations,
     ] {
         let policy = CallPolicy { class, ..READ };
-        let caller = admission.caller(class, source(1), Claim::Nothing);
+        let caller = admission.classify_caller(class, source(1), Claim::Nothing);
         let permits: Vec<_> =
             std::iter::from_fn(|| admission.admit(&policy, caller).ok()).collect();
         assert!(!permits.is_empty(), "{class:?}");
@@ -115,7 +115,7 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
     let other = KeyId::from_bytes([2; 4]);
     for _ in 0..3 {
         drop(admit_note(&admission, 1, Some(other)).unwrap());
-        let caller = admission.caller(NOTE.class, source(1), Claim::Key(other));
+        let caller = admission.classify_caller(NOTE.class, source(1), Claim::Key(other));
         admission.record_authenticity(&caller, false);
     }
     let _stranger = admit_note(&admission, 3, None).unwrap();
@@ -134,7 +134,7 @@ fn a_source_has_few_places_until_it_has_proved_itself() {
         permits.push(permit);
     }
     assert_eq!(permits.len(), UNPROVEN_PERMITS);
-    let caller = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
+    let caller = admission.classify_caller(NOTE.class, source(1), Claim::Key(CHAIR));
     admission.record_authenticity(&caller, true);
     while let Ok(permit) = admit_chair(&admission) {
         permits.push(permit);
@@ -167,7 +167,7 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
         ..NOTE
     };
     let desk_read = CallPolicy {
-        writes: false,
+        writes_to_log: false,
         ..desk_write
     };
     let admitted_calls = |last_octet| {
@@ -193,13 +193,13 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
 #[tokio::test]
 async fn strangers_wait_for_their_turn_and_nobody_else_does() {
     let admission = admission_with(Limits::default());
-    let stranger = admission.caller(NOTE.class, source(1), Claim::Nothing);
+    let stranger = admission.classify_caller(NOTE.class, source(1), Claim::Nothing);
     let first = admission.wait_to_verify(&stranger).await;
     let _second = admission.wait_to_verify(&stranger).await;
     let third = admission.wait_to_verify(&stranger);
     tokio::pin!(third);
     assert!(futures::poll!(&mut third).is_pending());
-    let chair = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
+    let chair = admission.classify_caller(NOTE.class, source(1), Claim::Key(CHAIR));
     assert!(admission.wait_to_verify(&chair).await.is_none());
     drop(first);
     assert!(third.await.is_some());

@@ -48,8 +48,8 @@ fn read_activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fau
         reported: progress.reported,
         stalled_seconds: progress.stalled_seconds(core, view)?,
         test_report_seconds: match canary_reports::read(core, view)? {
-            CanaryReports::Ages(ages) => ages.first().copied(),
-            CanaryReports::NoUnit => None,
+            CanaryReports::AgesInSeconds(ages) => ages.first().copied(),
+            CanaryReports::NoTestLine => None,
         },
         last_minute: Some(core.recent_answers.sum(core.uptime())),
         flush_microseconds: u64::try_from(core.replica.flush_time().as_micros())

@@ -137,7 +137,7 @@ async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     let confirmed = core.replica.linearize_read().await;
     confirmed.map_err(|error| {
         let leader = submission::leader_address(core);
-        status::unconfirmed(&error).with_leader(leader)
+        status::read_unconfirmed(&error).with_leader(leader)
     })?;
     let members = core.read(|_, view| ManifestMembers::read(view)).await?;
     Ok(members.ok_or(CallError::NoElection)?)
@@ -197,7 +197,7 @@ async fn drain(core: &Core) -> Result<(), OrderRefusal> {
 fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
     let is_add = matches!(signed_order.order.verb, OrderVerb::Add { .. });
     let join_order = is_add.then(|| countersign(core, &signed_order.note));
-    let unconfirmed_seconds = signed_order.unconfirmed_for.map(|since| since.as_secs());
+    let unconfirmed_seconds = signed_order.admin_list_age.map(|since| since.as_secs());
     if let Some(seconds) = unconfirmed_seconds {
         tracing::warn!(
             seconds,

@@ -57,7 +57,7 @@ impl Service {
         });
         let plan = checked.await?;
         let _guard = self.lock_start()?;
-        plan.members.admit(&self.core)?;
+        plan.members.admit_this_node(&self.core)?;
         let founding = plan.members.create_cluster(&self.core, plan.required_level);
         let level = founding.await?;
         let mut index = 0_u64;
@@ -112,7 +112,7 @@ impl Election for Service {
                 verify_founding(core, &order, &manifest, members.hash())?;
                 Ok::<_, OrderError>(members)
             });
-            checked.await?.admit(&self.core)?;
+            checked.await?.admit_this_node(&self.core)?;
             if let Some(refill) = refill {
                 let leaves = refill.leaf_hashes.iter().map(|it| status::parse_hash(it));
                 let leaves = leaves.collect::<Result<_, _>>()?;
@@ -143,7 +143,7 @@ impl Election for Service {
                 let message = "this cluster already has an election";
                 return Err(Status::already_exists(message).into());
             }
-            start.members.admit(core)?;
+            start.members.admit_this_node(core)?;
             let level = start.members.create_cluster(core, start.required_level);
             let level = level.await?;
             submission::check_log_is_open(core)?;
@@ -250,7 +250,7 @@ fn check_founding(
     let mut files = bundle.files.iter();
     let rules = files.find(|it| sha256(it) == manifest.rules_hash);
     let rules = rules.and_then(|file| ledger::read_rules(file).ok());
-    let required_level = RuleLevel::new(rules.map_or(0, |it| it.level()));
+    let required_level = RuleLevel::new(rules.map_or(0, |it| it.rule_level()));
     let files = bundle.files.into_iter();
     let files = files.filter(|file| manifest.named_files().contains(&sha256(file)));
     Ok(FoundingRequest {

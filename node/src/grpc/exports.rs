@@ -45,13 +45,14 @@ impl Exports for Service {
     async fn get_feed(&self, request: Request<GetFeedRequest>) -> Reply<FeedPage> {
         let request = request.into_inner();
         let contest = contest::choose(&self.core, &request.contest)?;
-        let page = export_cache::page(&self.core, contest, request.cursor, request.limit.into());
+        let page =
+            export_cache::feed_page(&self.core, contest, request.cursor, request.limit.into());
         Ok(Response::new(page.await?))
     }
 }
 
 fn export_head(export_set: &ExportSet, format: Download, file: &[u8], local: bool) -> ExportHead {
-    let log = export_set.publication.log;
+    let log = export_set.publication.log_head;
     let ContestNames { current, others } = export_set.contests.clone();
     ExportHead {
         file_name: format.file_name(&export_set.publication),

@@ -34,7 +34,7 @@ impl StatusService for Service {
         let tree = core.read_tables(ReadPriority::High, |core, tables| {
             let view = &View::new(tables);
             let size = view.tree_size()?;
-            let active = core.manifests.at(view, size)?;
+            let active = core.manifests.at_size(view, size)?;
             Ok(TreeStatus {
                 applied_index: tables.applied_index()?.unwrap_or_default(),
                 size: size.get(),
@@ -145,7 +145,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
         rule_level: tree.rule_level.get(),
         known_rule_level: RuleLevel::NEWEST.get(),
         way_back_seconds: match rule_level::next_level(core, tree.rule_level) {
-            NextLevel::After(_, remaining) => Some(remaining.as_secs()),
+            NextLevel::RaisedAfter(_, remaining) => Some(remaining.as_secs()),
             NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => None,
         },
         embargo: tree.embargo,

@@ -83,7 +83,7 @@ impl Peer for PeerService {
         core.peer_completions.record_forward(caller, core.uptime());
         let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
-        let parent = request.metadata().get(traces::HEADER);
+        let parent = request.metadata().get(traces::TRACE_HEADER);
         if let Some(parent) = parent.and_then(|parent| parent.to_str().ok()) {
             traces::set_parent(&span, parent);
         }
@@ -99,7 +99,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 forward_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error).into()),
+            Err(error) => return Err(status::read_unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.with_incarnation(ForwardResponse { result }))
@@ -165,7 +165,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 read_index_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error).into()),
+            Err(error) => return Err(status::read_unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.with_incarnation(ReadIndexResponse { result }))
@@ -185,7 +185,7 @@ impl Peer for PeerService {
             Err(replica::Error::NotLeader { hint }) => {
                 work_response::Result::NotLeader(hint.unwrap_or_default())
             }
-            Err(error) => return Err(status::unconfirmed(&error).into()),
+            Err(error) => return Err(status::read_unconfirmed(&error).into()),
         };
         let result = Some(result);
         Ok(self.guard.with_incarnation(WorkResponse { result }))
@@ -214,7 +214,7 @@ impl Peer for PeerService {
         let request = request.into_inner();
         if !request.is_founded {
             let members_hash = status::parse_hash(&request.members)?;
-            let agree = move |core: &Core| bootstrap::agree(core, members_hash);
+            let agree = move |core: &Core| bootstrap::agree_to_members(core, members_hash);
             let agreement = self.core.run_blocking(agree).await;
             agreement.map_err(|_interrupted| ReadError::Interrupted)??;
             tracing::info!(

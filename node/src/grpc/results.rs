@@ -30,7 +30,7 @@ use tower::service_fn;
 
 use super::Reply;
 use crate::figures::outlook::{self, OpenUnitFilter};
-use crate::figures::response_cache::{MIN_GAP, ResponseCache};
+use crate::figures::response_cache::{MIN_COMPUTE_GAP, ResponseCache};
 use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
 use crate::front::freshness::Freshness;
@@ -105,7 +105,7 @@ pub(super) async fn catch_up_unless_local(core: &Arc<Core>, local: bool) -> Resu
         return Ok(());
     }
     let confirmed = crate::consensus::read_barrier::wait(core).await;
-    confirmed.map_err(|error| status::unconfirmed(&error).into())
+    confirmed.map_err(|error| status::read_unconfirmed(&error).into())
 }
 
 impl NamedService for ResultsService {
@@ -218,12 +218,15 @@ async fn watch(
 ) {
     let core = &service.core;
     let mut applied = core.replica.applied_watch();
+    let (_, visibility, _) = key;
     let mut sent_size = None;
     loop {
         let size = applied.borrow_and_update().tree_size;
         if sent_size != Some(size) {
             let snapshot = service.snapshot(key, false).await.map_err(Status::from);
-            let allowed = access.check_again(core, key.1).map_err(Status::from);
+            let allowed = access
+                .recheck_access(core, visibility)
+                .map_err(Status::from);
             let snapshot = allowed.and(snapshot);
             let failed = snapshot.is_err();
             if sender.send(snapshot).await.is_err() || failed {
@@ -246,7 +249,7 @@ async fn watch(
 /// The pause between two snapshots for one of this many clients.
 fn snapshot_pause(streams: usize) -> Duration {
     let streams = u32::try_from(streams).unwrap_or(u32::MAX);
-    MIN_GAP.max(PAUSE_PER_STREAM.saturating_mul(streams))
+    MIN_COMPUTE_GAP.max(PAUSE_PER_STREAM.saturating_mul(streams))
 }
 
 /// The results with every unit have several megabytes, and thousands of clients may request them at the same time. So
@@ -297,8 +300,8 @@ mod tests {
 
     #[test]
     fn few_follow_closely_and_many_get_a_thousand_snapshots_a_second_together() {
-        assert_eq!(snapshot_pause(1), MIN_GAP);
-        assert_eq!(snapshot_pause(100), MIN_GAP);
+        assert_eq!(snapshot_pause(1), MIN_COMPUTE_GAP);
+        assert_eq!(snapshot_pause(100), MIN_COMPUTE_GAP);
         assert_eq!(snapshot_pause(1_500), Duration::from_millis(1_500));
     }
 }

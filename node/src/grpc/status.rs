@@ -24,7 +24,7 @@ pub(crate) fn check_contest_choice(contest: &str, all_contests: bool) -> Result<
 }
 
 /// A majority did not confirm that the state is current for a read.
-pub(crate) fn unconfirmed(error: &replica::Error) -> Problem {
+pub(crate) fn read_unconfirmed(error: &replica::Error) -> Problem {
     match error {
         replica::Error::Fatal { .. } => {
             Problem::internal("this node has stopped").with_code(Code::DataLoss)
@@ -33,7 +33,7 @@ pub(crate) fn unconfirmed(error: &replica::Error) -> Problem {
         | replica::Error::Unavailable { .. }
         | replica::Error::MembershipChanged { .. }
         | replica::Error::Invalid { .. } => {
-            Problem::unavailable(error.to_string()).with_pushback(SHORT_RETRY)
+            Problem::unavailable(error.to_string()).with_retry_delay(SHORT_RETRY)
         }
     }
 }

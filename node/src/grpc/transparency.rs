@@ -70,7 +70,7 @@ impl Transparency for Service {
     ) -> Reply<ProofResponse> {
         let GetInclusionProofRequest { index, size } = request.into_inner();
         let proof = self.core.read_low_priority(move |_, view| {
-            let proof = view.inclusion(LeafIndex::new(index), TreeSize::new(size));
+            let proof = view.inclusion_proof(LeafIndex::new(index), TreeSize::new(size));
             optional_proof(proof.map(|proof| proof.hashes))
         });
         proof_response(proof.await?)
@@ -82,7 +82,7 @@ impl Transparency for Service {
     ) -> Reply<ProofResponse> {
         let GetConsistencyProofRequest { from, to } = request.into_inner();
         let proof = self.core.read_low_priority(move |_, view| {
-            let proof = view.consistency(TreeSize::new(from), TreeSize::new(to));
+            let proof = view.consistency_proof(TreeSize::new(from), TreeSize::new(to));
             optional_proof(proof.map(|proof| proof.hashes))
         });
         proof_response(proof.await?)

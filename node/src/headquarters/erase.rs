@@ -109,11 +109,11 @@ async fn erase(
     let database = Arc::clone(state);
     run_rewrite(core, move |core| {
         core.replica.state().write_pending()?;
-        database.rewrite()
+        database.rewrite_files()
     })
     .await?;
     truncate_log(core).await?;
-    run_rewrite(core, |core| core.disk.log.rewrite()).await?;
+    run_rewrite(core, |core| core.disk.log.rewrite_files()).await?;
 
     let images = read(core, |hq| hq.images()).await;
     let images = images.map_err(|_fatal| EraseError::Interrupted)?;
@@ -132,8 +132,8 @@ async fn erase(
 /// Makes a snapshot of the rewritten state, and cuts off the log up to it.
 async fn truncate_log(core: &Arc<Core>) -> Result<(), EraseError> {
     let old_snapshots = snapshots(core).await?;
-    let last_applied = core.replica.status().applied.unwrap_or_default();
-    core.replica.snapshot().await?;
+    let last_applied = core.replica.status().applied_index.unwrap_or_default();
+    core.replica.request_snapshot().await?;
     if !wait_for_status(core, |status| status.snapshot_index >= Some(last_applied)).await {
         return Err(EraseError::NoSnapshot);
     }

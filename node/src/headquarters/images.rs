@@ -142,7 +142,7 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     for &peer in voters.iter().filter(|peer| **peer != core.whoami.ordinal) {
         let core = Arc::clone(core);
         let bytes = bytes.clone();
-        sends.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
+        sends.spawn(async move { core.peer_calls.store_image(peer, hash, bytes).await });
     }
     let mut copies = usize::from(voters.contains(&core.whoami.ordinal));
     while copies < majority {
@@ -196,7 +196,7 @@ pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, 
         return Ok(Some(bytes));
     }
     for (peer, _) in core.other_members() {
-        let Ok(Some(bytes)) = core.peers.fetch_image(peer, hash).await else {
+        let Ok(Some(bytes)) = core.peer_calls.fetch_image(peer, hash).await else {
             continue;
         };
         match store(core, hash, bytes.clone()).await {

@@ -57,7 +57,7 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         check_log_is_open(core)?;
         let local = || propose(core, command.clone());
-        let remote = |peer| core.peers.forward_desk_command(peer, command.clone());
+        let remote = |peer| core.peer_calls.forward_desk_command(peer, command.clone());
         run_on_leader(core, local, remote).await
     })
 }
@@ -129,7 +129,7 @@ fn mailbox_idle_since_recovery<T: Tables>(
     hq: &Headquarters<'_, T>,
 ) -> Result<Option<u64>, Fault> {
     let view = View::new(tables);
-    if view.manifests()?.len() < 2 || !hq.awaits_mailbox()? {
+    if view.manifests()?.len() < 2 || !hq.mailbox_never_signed_in()? {
         return Ok(None);
     }
     let first_manifest = view.manifest_at(TreeSize::new(1))?;

@@ -14,7 +14,7 @@ use serde::Serialize;
 use crate::Core;
 use crate::figures::CompressedBytes;
 use crate::front::problem::Problem;
-use crate::front::response::{JSON, NO_CACHE, accepts_encoding, tagged};
+use crate::front::response::{JSON, NO_CACHE, accepts_encoding, with_etag};
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
@@ -51,7 +51,7 @@ impl CompressedJson {
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn respond(&self, headers: &HeaderMap) -> Response {
         let body = || smallest_encoding(&self.bytes, headers);
-        tagged(JSON, NO_CACHE, self.tag, headers, body)
+        with_etag(JSON, NO_CACHE, self.tag, headers, body)
     }
 }
 

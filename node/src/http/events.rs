@@ -125,7 +125,7 @@ impl Subscriber {
             () = core.shutdown.cancelled() => return None,
         };
         if let Topic::Results(visibility, access, _) = &self.topic {
-            access.check_again(&core, *visibility).ok()?;
+            access.recheck_access(&core, *visibility).ok()?;
         }
         Some((Ok(event), self))
     }
@@ -169,9 +169,10 @@ impl EventCache {
             Topic::Results(visibility, _, contest) => (Some(visibility), contest),
             Topic::PageTotals(contest) => (None, contest),
         };
+        let (_, contest) = key;
         let compute = async {
             let read = core.read_low_priority(move |core, view| {
-                let view = &view.of_contest(key.1);
+                let view = &view.of_contest(contest);
                 let json = match topic {
                     Topic::Results(visibility, ..) => {
                         cacheable_json(&snapshot::read(core, view, Detail::Statewide, visibility)?)

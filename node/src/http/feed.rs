@@ -14,7 +14,7 @@ use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::contest::ContestOrFirst;
 use crate::figures::export_cache;
 use crate::front::problem::Problem;
-use crate::front::response::{JSON, NO_CACHE, Reply, tagged};
+use crate::front::response::{JSON, NO_CACHE, Reply, with_etag};
 
 /// The size of the log that a file was made from.
 const TREE_SIZE: HeaderName = HeaderName::from_static("tally-tree-size");
@@ -33,7 +33,7 @@ pub(super) async fn page(
     };
     let cursor = number("cursor")?;
     let limit = number("limit")?;
-    let page = export_cache::page(&core, contest, cursor, limit).await?;
+    let page = export_cache::feed_page(&core, contest, cursor, limit).await?;
     Ok(([(header::CONTENT_TYPE, JSON)], cache_headers, page.page).into_response())
 }
 
@@ -52,7 +52,7 @@ pub(super) async fn file(
     let name = format.file_name(&export_set.publication);
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\""));
     let disposition = disposition.unwrap_or_else(|_| HeaderValue::from_static("attachment"));
-    let size = HeaderValue::from(export_set.publication.log.size.get());
+    let size = HeaderValue::from(export_set.publication.log_head.size.get());
     // The same log always gives the same file, except for the time of its creation.
     let tag = tlog::sha256(&file.uncompressed);
     let file_headers = [
@@ -60,6 +60,6 @@ pub(super) async fn file(
         (TREE_SIZE, size),
     ];
     let body = || smallest_encoding(&file, &headers);
-    let file = tagged(format.media_type(), NO_CACHE, tag, &headers, body);
+    let file = with_etag(format.media_type(), NO_CACHE, tag, &headers, body);
     Ok((file_headers, cache_headers, file).into_response())
 }

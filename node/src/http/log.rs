@@ -76,8 +76,8 @@ impl TileKind {
 
     fn fits(self, size: TreeSize) -> bool {
         match self {
-            Self::Hashes(tile) => tile.fits(size),
-            Self::Entries(bundle) => bundle.fits(size),
+            Self::Hashes(tile) => tile.is_within_tree(size),
+            Self::Entries(bundle) => bundle.is_within_tree(size),
         }
     }
 
@@ -120,7 +120,7 @@ pub(super) async fn consistency(
         )
     })?;
     let to = checkpoint.checkpoint().size;
-    let lookup = core.read_low_priority(move |_, view| receipts::consistency(view, from, to));
+    let lookup = core.read_low_priority(move |_, view| receipts::consistency_proof(view, from, to));
     let proof = lookup
         .await?
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;

@@ -108,7 +108,7 @@ pub(super) fn pending_response(leaf: LeafRef) -> Response {
         index: leaf.index.get(),
         leaf_hash: leaf.hash.to_hex(),
     };
-    response::json_with(StatusCode::ACCEPTED, &pending)
+    response::json_with_status(StatusCode::ACCEPTED, &pending)
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -201,8 +201,15 @@ fn differing_contests<T: Tables>(
     findings.retain(|it| it.finding.code == FindingCode::AttestDiffers);
     let cells = findings.iter().flat_map(|it| &it.differences);
     let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
-    let differs = |contest: &&ContestRules| cells.clone().any(|it| contest.part_cell(it).is_some());
-    let contests = rules.parts().filter(differs).filter_map(|it| it.contest());
+    let differs = |contest: &&ContestRules| {
+        cells
+            .clone()
+            .any(|it| contest.cell_in_contest(it).is_some())
+    };
+    let contests = rules
+        .contests_in_order()
+        .filter(differs)
+        .filter_map(|it| it.contest_heading());
     Ok(contests.map(|it| it.id.to_string()).collect())
 }
 
@@ -240,7 +247,10 @@ pub(super) async fn current_report(
     let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
     let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
-    let figures_leaf = unit_view.source.as_ref().map(|source| source.figures_leaf);
+    let figures_leaf = unit_view
+        .head_source
+        .as_ref()
+        .map(|source| source.figures_leaf);
     let report = CurrentReport {
         unit,
         standing: unit_view.standing.as_str(),

@@ -136,7 +136,7 @@ pub(super) async fn timeline(
 ) -> Reply {
     let compute = async {
         let timeline = core.api.timeline.read(&core).await?;
-        let size = timeline.size.get();
+        let size = timeline.tree_size.get();
         let read = CompressedJson::read(&core, contest, move |_, view| timeline.to_json(view));
         read.await.map(|(_, json)| (size, json))
     };

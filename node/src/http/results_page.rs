@@ -56,7 +56,7 @@ impl PageCache {
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
             totals.time_zone = core.config.publisher.time_zone.clone().map(|zone| zone.0);
-            totals.paper = core.api.papers(&view.of_contest(None))?.counts();
+            totals.paper = core.api.paper_states(&view.of_contest(None))?.counts();
         }
         Ok(totals)
     }
@@ -88,19 +88,21 @@ async fn compute(
         }
         Document::Corrections(limit) => {
             let timeline = core.api.timeline.read(core).await?;
-            let size = timeline.size.get();
+            let size = timeline.tree_size.get();
             let read = CompressedJson::read(core, contest, move |_, view| {
                 timeline.corrections.newest(view, limit)
             });
-            Ok((size, read.await?.1))
+            let (_, json) = read.await?;
+            Ok((size, json))
         }
         Document::Disputes => {
             let timeline = core.api.timeline.read(core).await?;
-            let size = timeline.size.get();
+            let size = timeline.tree_size.get();
             let read = CompressedJson::read(core, contest, move |_, view| {
                 timeline.disputes.list(view, Visibility::Released)
             });
-            Ok((size, read.await?.1))
+            let (_, json) = read.await?;
+            Ok((size, json))
         }
     }
 }

@@ -27,7 +27,7 @@ pub(super) struct Route {
     pub(super) summary: &'static str,
     pub(super) query: Vec<Parameter>,
     /// The forms of the request's body, by media type.
-    pub(super) request: Vec<(&'static str, Schema)>,
+    pub(super) request_bodies: Vec<(&'static str, Schema)>,
     /// The forms of the response, by status and media type. Every other response is a sentence.
     pub(super) responses: Vec<(u16, &'static str, Schema)>,
     /// The ways to call it: names of security schemes, or `None` for a call without one.
@@ -90,7 +90,7 @@ impl Route {
             method,
             summary: "",
             query: Vec::new(),
-            request: Vec::new(),
+            request_bodies: Vec::new(),
             responses: Vec::new(),
             security: &[],
         }
@@ -133,7 +133,7 @@ impl Route {
     }
 
     /// Makes the parameter that was added last a required one.
-    pub(super) fn require_last(mut self) -> Self {
+    pub(super) fn require_last_param(mut self) -> Self {
         if let Some(last) = self.query.last_mut() {
             last.is_required = true;
         }
@@ -141,7 +141,7 @@ impl Route {
     }
 
     pub(super) fn accepts(mut self, media: &'static str, schema: Schema) -> Self {
-        self.request.push((media, schema));
+        self.request_bodies.push((media, schema));
         self
     }
 

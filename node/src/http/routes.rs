@@ -12,7 +12,7 @@ use super::{
 };
 use crate::figures::contest::ContestOrAll;
 use crate::front::policy::{
-    CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC,
+    CHAIR_FORM, CHAIR_READ, DESK, DESK_WRITE, EVENT_STREAM, PHOTOGRAPH, POSTED_NOTE, PUBLIC_LOG,
     PUBLIC_RESULTS, RECEIPT,
 };
 use crate::front::response::{self, BYTES, JSON, NO_CACHE};
@@ -49,20 +49,20 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
 /// The log, and the files that are needed to verify it.
 fn public_log() -> Vec<Route> {
     vec![
-        Route::get("/checkpoint", PUBLIC.no_figures(), log::checkpoint)
+        Route::get("/checkpoint", PUBLIC_LOG.no_figures(), log::checkpoint)
             .summary("The newest cosigned head of the log")
             .returns_text(),
-        Route::get("/tile/{*path}", PUBLIC, log::tile)
+        Route::get("/tile/{*path}", PUBLIC_LOG, log::tile)
             .summary("Hashes of the log, for leaves that are published and applied on this node")
             .returns_bytes(&[BYTES]),
-        Route::get("/tile/entries/{*path}", PUBLIC, log::entries)
+        Route::get("/tile/entries/{*path}", PUBLIC_LOG, log::entries)
             .summary("Leaves of the log, exactly as signed")
             .compressed()
             .returns_bytes(&[BYTES]),
-        Route::get("/v1/consistency", PUBLIC.no_figures(), log::consistency)
+        Route::get("/v1/consistency", PUBLIC_LOG.no_figures(), log::consistency)
             .summary("The proof that one published tree begins with another")
             .query("from", Number, "The number of leaves of the smaller tree")
-            .require_last()
+            .require_last_param()
             .query(
                 "to",
                 Number,
@@ -102,7 +102,7 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED_HELP)
             .returns_json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS.published_only(), events::results)
+        Route::get("/v1/results/events", EVENT_STREAM.published_only(), events::results)
             .summary(EVENTS_SUMMARY)
             .contest_query()
             .query("unreleased", Flag, UNRELEASED_HELP)
@@ -165,7 +165,7 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .returns_json("PageTotals"),
-        Route::get("/v1/page/events", EVENTS.published_only(), events::page)
+        Route::get("/v1/page/events", EVENT_STREAM.published_only(), events::page)
             .summary("For the results page: the totals as server-sent events")
             .query("contest", Text, PAGE_CONTEST_HELP)
             .returns(&[200], "text/event-stream", Text),
@@ -273,7 +273,7 @@ fn reports() -> Vec<Route> {
         Route::get("/v1/status", CHAIR_READ.no_figures(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
             .returns_json("Node"),
-        Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
+        Route::get("/v1/openapi.json", PUBLIC_LOG.no_figures(), async || {
             response::build(JSON, NO_CACHE, OPENAPI)
         })
         .summary("This document")
@@ -319,7 +319,7 @@ fn previews() -> Vec<Route> {
                 Enum(&["publish", "hold"]),
                 "The act of the publishers",
             )
-            .require_last()
+            .require_last_param()
             .query(
                 "county",
                 Text,

@@ -14,7 +14,7 @@ use bytes::Bytes;
 
 use crate::Core;
 use crate::front::networks;
-use crate::front::response::{IMMUTABLE, SHARED_CACHE, accepts_encoding, build, tagged};
+use crate::front::response::{IMMUTABLE, SHARED_CACHE, accepts_encoding, build, with_etag};
 
 /// The page that is shown if the pages were not built.
 const NOT_BUILT_PAGE: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
@@ -122,7 +122,7 @@ fn file_response(
         _ => PRIVATE_CACHE,
     };
     let content_type = media_type(path);
-    tagged(content_type, cache_control, hash, request_headers, || {
+    with_etag(content_type, cache_control, hash, request_headers, || {
         let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
             let compressed = accepts_encoding(request_headers, encoding)
                 .then(|| PageFiles::get(&format!("{path}{suffix}")));

@@ -73,7 +73,7 @@ fn refusal_response(refusal: &Refusal, head: Option<Head>) -> Response {
         advice: refusal.advice(),
         head: head.map(Into::into),
     };
-    response::json_with(status_of(refusal.class()), &refused)
+    response::json_with_status(status_of(refusal.class()), &refused)
 }
 
 fn status_of(class: RefusalClass) -> StatusCode {
@@ -91,7 +91,7 @@ impl From<RecordError> for Problem {
         let message = error.to_string();
         let problem = match error {
             RecordError::Unavailable { leader, .. } => Self::unavailable(message)
-                .with_pushback(SHORT_RETRY)
+                .with_retry_delay(SHORT_RETRY)
                 .with_leader(leader),
             RecordError::LogReplaced => return Self::new(StatusCode::GONE, message),
             RecordError::Stopped(_) => Self::internal(message).with_code(tonic::Code::DataLoss),

@@ -179,14 +179,14 @@ pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String
             return Ok(None);
         };
         let active = core.manifests.current(view)?;
-        let delegates_or_voters = unit.size();
+        let delegates_or_voters = unit.delegates_or_voters();
         let opening = view.opening_time()?;
-        let opens = opening.or_else(|| active.as_ref().map(|it| it.manifest.opens));
+        let opens = opening.or_else(|| active.as_ref().map(|it| it.manifest.opens_at));
         let opens = opens.unwrap_or_default().get();
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let awards_delegates = rules.award().is_some();
         let head = view.head(&id)?;
-        let is_settled = view.is_settled(unit)?;
+        let is_settled = view.next_report_needs_review(unit)?;
         let suspended_keys = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),

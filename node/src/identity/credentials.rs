@@ -68,7 +68,7 @@ impl Credentials {
         let (api_certificate, api_expires) = tls::load_api(&config.api, secret_policy)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
-        expiry.set(CertificateUse::Peers, credentials.expires);
+        expiry.set(CertificateUse::Peers, credentials.expires_at);
         let hashes = [hash_api_files(&config.api), hash_peer_files(&config.peers)];
         Ok(Self {
             name: credentials.name.clone(),
@@ -126,10 +126,10 @@ impl Credentials {
             let file = &self.peers.certificate;
             return Err(NodeError::credential("peer certificate", file, &reason));
         }
-        self.check_not_expired(credentials.expires, &self.peers.certificate)?;
+        self.check_not_expired(credentials.expires_at, &self.peers.certificate)?;
         self.peers_identity.replace(credentials.server);
         self.transport.renew(&credentials.client);
-        Ok(credentials.expires)
+        Ok(credentials.expires_at)
     }
 
     fn check_not_expired(&self, expires: u64, file: &std::path::Path) -> Result<(), NodeError> {

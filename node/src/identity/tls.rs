@@ -57,7 +57,7 @@ impl TlsIdentity {
 pub(crate) struct PeerCredentials {
     pub(crate) name: PeerName,
     /// When the certificate expires, in Unix seconds.
-    pub(crate) expires: u64,
+    pub(crate) expires_at: u64,
     /// For the peers' listener. Callers must have a certificate of the same authority.
     pub(crate) server: ActiveCertificate,
     /// For calls to the other nodes.
@@ -100,7 +100,7 @@ impl PeerCredentials {
         })?;
         Ok(Self {
             name,
-            expires: expiry(&chain, &config.certificate)?,
+            expires_at: expiry(&chain, &config.certificate)?,
             server: ActiveCertificate {
                 config: Arc::new(peer_server(config, chain, key.bytes())?),
                 hosts: Arc::default(),

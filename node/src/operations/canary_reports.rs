@@ -14,7 +14,7 @@ pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryR
     let roster = view.shared_roster()?;
     let mut units = roster.iter().flat_map(|roster| roster.units());
     let Some(unit) = units.find(|unit| unit.id.is_canary()) else {
-        return Ok(CanaryReports::NoUnit);
+        return Ok(CanaryReports::NoTestLine);
     };
     let mut ages = Vec::new();
     let now = core.now_seconds();
@@ -25,12 +25,12 @@ pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryR
         let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry) else {
             break;
         };
-        if let Some(cosigned_at) = core.disk.checkpoints.time_of(index) {
+        if let Some(cosigned_at) = core.disk.checkpoints.leaf_cosigned_at(index) {
             // After a snapshot this node has only later checkpoints, so the signer's time may be the better one.
             ages.push(now.saturating_sub(cosigned_at.min(report.header.time).get()));
         }
         let earlier = report.supersedes.map(|hash| view.leaf_by_hash(&hash));
         next = earlier.transpose()?.flatten();
     }
-    Ok(CanaryReports::Ages(ages))
+    Ok(CanaryReports::AgesInSeconds(ages))
 }

@@ -26,7 +26,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let status = core.replica.status();
     measure_consensus(core, &status);
     metrics.store_free.set(free_bytes(core));
-    metrics.disk_stall.set(core.disk_stall());
+    metrics.disk_stall.set(core.disk_stall_time());
     let applied = core.applied_size().get();
     let cosigned_size = core.disk.checkpoints.newest_size().get();
     metrics.tree_size.set(applied);
@@ -67,7 +67,7 @@ async fn measure_chairs(core: &Arc<Core>) {
         return;
     };
     let metrics = &core.metrics;
-    let opens = active.manifest.opens.get();
+    let opens = active.manifest.opens_at.get();
     metrics.election_opens.set(opens);
     let seconds_left = opens.saturating_sub(core.clock.seconds().get());
     let mut counties = Vec::new();
@@ -147,8 +147,8 @@ fn observe_receipts(core: &Core) -> Option<Duration> {
 pub(crate) fn update_admission_load(core: &Core) {
     observe_receipts(core);
     let backlog = core.replica.read_status(|status| {
-        let committed = status.committed.unwrap_or_default();
-        committed.saturating_sub(status.applied.unwrap_or_default())
+        let committed = status.committed_index.unwrap_or_default();
+        committed.saturating_sub(status.applied_index.unwrap_or_default())
     });
     core.admission.record_load(backlog, free_bytes(core));
 }
@@ -166,9 +166,9 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     metrics.raft_is_leader.set(u64::from(leads));
     metrics.raft_term.set(status.term);
     for (gauge, index) in [
-        (&metrics.raft_last_log_index, status.last_log),
-        (&metrics.raft_committed_index, status.committed),
-        (&metrics.raft_applied_index, status.applied),
+        (&metrics.raft_last_log_index, status.last_log_index),
+        (&metrics.raft_committed_index, status.committed_index),
+        (&metrics.raft_applied_index, status.applied_index),
         (&metrics.raft_snapshot_index, status.snapshot_index),
         (&metrics.raft_purged_index, status.purged_index),
     ] {
@@ -192,7 +192,9 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
     let matched_index = status.matched_indexes.get(&peer).copied().flatten();
     let peer_end = matched_index.map_or(0, |index| index.saturating_add(1));
-    let leader_end = status.last_log.map_or(0, |index| index.saturating_add(1));
+    let leader_end = status
+        .last_log_index
+        .map_or(0, |index| index.saturating_add(1));
     leader_end.saturating_sub(peer_end)
 }
 
@@ -242,9 +244,9 @@ mod tests {
             leader: Some(1),
             role: Role::Leader,
             term: 2,
-            last_log: Some(9),
-            committed: Some(9),
-            applied: Some(9),
+            last_log_index: Some(9),
+            committed_index: Some(9),
+            applied_index: Some(9),
             snapshot_index: None,
             purged_index: None,
             members: MembersStatus {
@@ -252,7 +254,7 @@ mod tests {
                 nodes: BTreeMap::new(),
             },
             membership_index: Some(1),
-            joint: false,
+            is_joint_membership: false,
             matched_indexes: BTreeMap::from([(2, Some(9)), (3, Some(4))]),
             quorum_ack_ms_ago: Some(3),
             answered_ms_ago: answered_ms_ago.into(),

@@ -34,7 +34,7 @@ pub(crate) struct Observations {
     /// When a leader last confirmed that this node's state is current.
     confirmed_at: Option<Duration>,
     /// Why the last refresh got no such confirmation.
-    pub(crate) confirmation_error: Option<String>,
+    pub(crate) read_barrier_error: Option<String>,
     refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that a freeze excludes their builds.
     peers_with_excluded_build: BTreeSet<u64>,
@@ -87,7 +87,7 @@ impl Observations {
 
     /// The highest rule level that this node and all `peers` support, and how long that has been the case. A node
     /// without a recent report counts as the first level, because it may run another release by now.
-    pub(crate) fn common_level(
+    pub(crate) fn common_rule_level(
         &mut self,
         peers: impl Iterator<Item = u64>,
         now: Duration,
@@ -98,7 +98,8 @@ impl Observations {
         };
         let level = peers.map(level_of).min().unwrap_or(RuleLevel::NEWEST);
         let level = level.min(RuleLevel::NEWEST);
-        if level != self.common_level.0 {
+        let (previous_level, _) = self.common_level;
+        if level != previous_level {
             self.common_level = (level, now);
         }
         let (level, since) = self.common_level;
@@ -164,7 +165,7 @@ impl Observations {
     }
 
     /// Records the position up to which a leader with a majority has committed the log.
-    pub(crate) fn record_leader(&mut self, committed: u64, now: Duration) {
+    pub(crate) fn record_leader_commit(&mut self, committed: u64, now: Duration) {
         self.last_leader_proof = Some(now);
         // An entry that was committed under one leader stays committed under all later ones.
         self.committed = self.committed.max(committed);
@@ -176,17 +177,17 @@ impl Observations {
             .is_some_and(|at| now.saturating_sub(at) <= PRESENCE_WINDOW)
     }
 
-    pub(crate) const fn committed(&self) -> u64 {
+    pub(crate) const fn committed_index(&self) -> u64 {
         self.committed
     }
 
     /// Records that a leader confirmed this node's state, which then had everything from before `requested_at`.
-    pub(crate) fn record_confirmation(&mut self, requested_at: Duration) {
+    pub(crate) fn record_state_current(&mut self, requested_at: Duration) {
         self.confirmed_at = self.confirmed_at.max(Some(requested_at));
     }
 
     /// The time since the last such confirmation; `None` if there was none since the start.
-    pub(crate) fn confirmation_age(&self, now: Duration) -> Option<Duration> {
+    pub(crate) fn state_age(&self, now: Duration) -> Option<Duration> {
         self.confirmed_at.map(|at| now.saturating_sub(at))
     }
 
@@ -235,7 +236,7 @@ mod tests {
         let newest = RuleLevel::NEWEST;
         observations.record_rule_level(2, newest, at(1));
         let common = |observations: &mut Observations, now| {
-            observations.common_level([2, 3].into_iter(), now)
+            observations.common_rule_level([2, 3].into_iter(), now)
         };
         assert_eq!(common(&mut observations, at(1)).0, RuleLevel::FIRST);
         observations.record_rule_level(3, newest, at(2));

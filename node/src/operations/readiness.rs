@@ -91,7 +91,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
         let result = read_barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
-    core.observations().confirmation_error = confirmation_error;
+    core.observations().read_barrier_error = confirmation_error;
     checks(core)
 }
 
@@ -115,7 +115,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let lost_directory = core.has_lost_directory.load(Ordering::Relaxed);
     let directory = check_initialized(initialized, lost_directory, &core.whoami.id);
     let lacks_vote = initialized && !status.members.voters.contains(&status.ordinal);
-    let member = Verdict::failed_if(lacks_vote, Cause::NoVote, "no vote");
+    let member = Verdict::failed_if(lacks_vote, Cause::NotVoting, "no vote");
     let links = links::check(&core.replica.links(), &status);
     let why = "this log was replaced by a recovery and continues under another origin";
     let log = Verdict::failed_if(core.disk.log_replaced.is_set(), Cause::LogReplaced, why);
@@ -198,7 +198,7 @@ fn check_initialized(initialized: bool, lost_directory: bool, id: &str) -> Verdi
 
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn check_store(core: &Core) -> Verdict {
-    let stall = core.disk_stall();
+    let stall = core.disk_stall_time();
     let flush = core.replica.flush_time();
     if core.observations().are_files_deleted {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
@@ -220,19 +220,22 @@ fn check_store(core: &Core) -> Verdict {
 }
 
 fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let applied = status.applied.unwrap_or_default();
+    let applied = status.applied_index.unwrap_or_default();
     let observations = core.observations();
-    let committed = status.committed.unwrap_or(0).max(observations.committed());
+    let committed = status
+        .committed_index
+        .unwrap_or(0)
+        .max(observations.committed_index());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
     let is_stuck =
-        observations.has_leader(core.uptime()) && observations.confirmation_error.is_some();
+        observations.has_leader(core.uptime()) && observations.read_barrier_error.is_some();
     check_lag(committed.saturating_sub(applied), is_stuck)
 }
 
 fn check_lag(entries: u64, is_stuck: bool) -> Verdict {
     let is_behind = entries > MAX_LAG || (is_stuck && entries > 0);
     let why = format!("{entries} entries behind the leader");
-    Verdict::failed_if(is_behind, Cause::Behind, &why)
+    Verdict::failed_if(is_behind, Cause::LogBehind, &why)
 }
 
 /// Whether this node signs the trees that cosigning rounds send it.
@@ -267,7 +270,7 @@ fn check_refusals(reason: Refusal, seconds: u64) -> Verdict {
             message("the entries reach its disk too late to sign them in time"),
         ),
         Refusal::Mismatch => Verdict::Failed(
-            Cause::OtherRoot,
+            Cause::LeaderRootDiffers,
             message("its root differs from the one that it should sign"),
         ),
         Refusal::Rewrite => Verdict::Failed(
@@ -327,7 +330,7 @@ fn compare_addresses(whoami: &NodeIdentity, member: &PeerNode, is_unreachable: b
             format!("{mismatches}; start it there, or replace it"),
         ),
         (true, true) => Verdict::Failed(
-            Cause::Unreachable,
+            Cause::UnreachableByPeers,
             format!(
                 "the other nodes answer this one and do not reach it at {}; check `peers.listen` and \
              the network between the nodes",
@@ -360,10 +363,13 @@ fn check_expiry(core: &Core) -> Verdict {
 
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let last_index = status.last_log.unwrap_or_default();
+    let last_index = status.last_log_index.unwrap_or_default();
     let now = core.uptime();
     let mut observations = core.observations();
-    let committed = status.committed.unwrap_or(0).max(observations.committed());
+    let committed = status
+        .committed_index
+        .unwrap_or(0)
+        .max(observations.committed_index());
     let since = observations.uncommitted.update(last_index, committed, now);
     let wait_time = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
     let uncommitted_count = last_index.saturating_sub(committed);
@@ -371,7 +377,7 @@ fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
     let why = format!(
         "{uncommitted_count} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
     );
-    Verdict::failed_if(wait_time >= STALL_LIMIT, Cause::Uncommitted, &why)
+    Verdict::failed_if(wait_time >= STALL_LIMIT, Cause::EntriesUncommitted, &why)
 }
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
@@ -431,9 +437,9 @@ fn check_leader_status(leader: LeaderStatus, present_count: usize, voters: usize
 }
 
 fn check_read(core: &Core) -> Verdict {
-    let error = core.observations().confirmation_error.clone();
+    let error = core.observations().read_barrier_error.clone();
     error.map_or(Verdict::Passed, |why| {
-        Verdict::Failed(Cause::Unconfirmed, why)
+        Verdict::Failed(Cause::ReadUnconfirmed, why)
     })
 }
 
@@ -523,11 +529,11 @@ mod tests {
         assert_eq!(check_lag(0, true), Verdict::Passed);
         assert_eq!(
             check_lag(1, true),
-            failed(Cause::Behind, "1 entries behind the leader")
+            failed(Cause::LogBehind, "1 entries behind the leader")
         );
         assert_eq!(
             check_lag(1_001, false),
-            failed(Cause::Behind, "1001 entries behind the leader")
+            failed(Cause::LogBehind, "1001 entries behind the leader")
         );
     }
 

@@ -97,7 +97,7 @@ pub(crate) fn recent_result(
 async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
     let deadline = Instant::now() + TEST_TIMEOUT;
     let connections = core.other_members().into_iter().map(async |(peer, node)| {
-        let result = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
+        let result = timeout_at(deadline, core.peer_calls.test_connection(peer, &node)).await;
         let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
         Some((peer, result.err()?))
     });

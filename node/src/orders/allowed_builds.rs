@@ -72,7 +72,7 @@ impl AllowedBuilds {
         self.was_ready.store(true, Ordering::Release);
     }
 
-    pub(crate) fn was_ready(&self) -> bool {
+    pub(crate) fn was_node_ready(&self) -> bool {
         self.was_ready.load(Ordering::Acquire)
     }
 
@@ -90,7 +90,7 @@ impl AllowedBuilds {
     }
 
     /// The newest freeze as it was signed; empty if there never was one.
-    pub(crate) fn bytes(&self) -> Vec<u8> {
+    pub(crate) fn signed_freeze_bytes(&self) -> Vec<u8> {
         let newest = self.newest.lock();
         let stored = newest.as_ref();
         stored.map_or_default(|it| it.note.bytes().to_vec())
@@ -148,7 +148,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let open = || AllowedBuilds::open(DurableFile::new(folder.path().join("freeze"))).unwrap();
         let stored = open();
-        assert!(stored.bytes().is_empty() && stored.names().is_empty());
+        assert!(stored.signed_freeze_bytes().is_empty() && stored.names().is_empty());
         stored.check_build("anything").unwrap();
 
         stored.save(signed(100, "1.0.0")).unwrap();

@@ -25,7 +25,7 @@ pub(crate) struct SignedOrder {
     pub(crate) note: SignedNote,
     /// How long no leader has confirmed the list of administrators to this node; `None` if a leader has just confirmed
     /// it.
-    pub(crate) unconfirmed_for: Option<Duration>,
+    pub(crate) admin_list_age: Option<Duration>,
 }
 
 /// The orders that this process has seen, so that each is carried out only once. They are removed when they expire.
@@ -54,7 +54,7 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     let (order, note) = parse_unexpired(core, bytes)?;
     let confirmed = read_barrier::wait(core).await;
     let uptime = core.uptime();
-    let age = core.observations().confirmation_age(uptime);
+    let age = core.observations().state_age(uptime);
     let unconfirmed_for = confirmed.is_err().then_some(age.unwrap_or(uptime));
     let copy = note.clone();
     let is_admin = core.read(move |_, view| signed_by_admin(view, &copy));
@@ -63,7 +63,10 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     }
     let text_hash = *note.text_hash().as_bytes();
     let now = core.clock.seconds();
-    if !core.seen_orders.insert_new(text_hash, order.until, now) {
+    if !core
+        .seen_orders
+        .insert_new(text_hash, order.expires_at, now)
+    {
         let message = "this order was given before";
         let advice = "check the cluster's status and give a new one";
         return Err(OrderRefusal::new("order_seen", message, advice).into());
@@ -71,7 +74,7 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     Ok(SignedOrder {
         order,
         note,
-        unconfirmed_for,
+        admin_list_age: unconfirmed_for,
     })
 }
 
@@ -178,7 +181,7 @@ pub(crate) fn verify_join(
 /// Reads an order of this election that has not expired.
 fn parse_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let (order, note) = parse_order(core, bytes)?;
-    check_expiry(order.until, core.clock.seconds())?;
+    check_expiry(order.expires_at, core.clock.seconds())?;
     Ok((order, note))
 }
 
@@ -226,7 +229,7 @@ pub(crate) fn signed_by_admin<T: Tables>(
     view: &View<'_, T>,
     note: &SignedNote,
 ) -> Result<bool, Fault> {
-    let keys = view.keys_of(Role::Admin)?;
+    let keys = view.keys_of_role(Role::Admin)?;
     let keys = keys.iter().filter_map(|key| VerifierKey::parse(key).ok());
     Ok(signed_by(note, &keys.collect::<Vec<_>>()))
 }

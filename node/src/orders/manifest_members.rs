@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use ledger::{Fault, Tables, View};
-use proto::members::{self, is_caught_up, majority_answers};
+use proto::members::{self, is_caught_up, is_majority_responding};
 use proto::v1::NodeStatus;
 use receipt::{Manifest, NodeLine};
 
@@ -98,7 +98,7 @@ impl ManifestMembers {
         for voter in voters.difference(&current_voters) {
             check_caught_up(*voter, status)?;
         }
-        if !majority_answers(status, voters) {
+        if !is_majority_responding(status, voters) {
             let message = "fewer than a majority of the new voters answer";
             let advice = "start them first";
             return Err(OrderRefusal::new("no_majority", message, advice));

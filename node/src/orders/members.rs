@@ -102,11 +102,11 @@ pub(crate) fn cluster_status(core: &Core, manifest: Option<&ManifestMembers>) ->
         role: role_name(&status).to_owned(),
         leader: status.leader.unwrap_or_default(),
         term: status.term,
-        last_log_index: status.last_log.unwrap_or_default(),
-        committed_index: status.committed.unwrap_or_default(),
+        last_log_index: status.last_log_index.unwrap_or_default(),
+        committed_index: status.committed_index.unwrap_or_default(),
         members: members(core, &status, manifest),
         membership_index: status.membership_index.unwrap_or_default(),
-        joint: status.joint,
+        joint: status.is_joint_membership,
         moves_voters: true,
         ..NodeStatus::default()
     }

@@ -87,10 +87,10 @@ fn save(core: &Core, signed: SignedBuildFreeze) {
         core.fail_on_disk_error(&error);
     }
     match allowed_builds.check_build(crate::build_name()) {
-        Err(reason) if allowed_builds.was_ready() => {
+        Err(reason) if allowed_builds.was_node_ready() => {
             tracing::warn!(%reason, "this node keeps running but cannot start again");
         }
-        Err(reason) => core.fatal.set(reason),
+        Err(reason) => core.fatal_error.set(reason),
         Ok(()) => {}
     }
 }

@@ -21,7 +21,7 @@ pub(crate) enum NextLevel {
     Unsupported,
     SeveralBuildsAllowed,
     /// The level will be raised after this time.
-    After(RuleLevel, Duration),
+    RaisedAfter(RuleLevel, Duration),
 }
 
 /// Whether the members support a higher level than `current`.
@@ -29,7 +29,7 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
     let peers = core.other_members();
     let (level, supported_for) = {
         let mut observations = core.observations();
-        observations.common_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
+        observations.common_rule_level(peers.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
         NextLevel::Unsupported
@@ -37,7 +37,7 @@ pub(crate) fn next_level(core: &Core, current: RuleLevel) -> NextLevel {
         NextLevel::SeveralBuildsAllowed
     } else {
         let way_back = Duration::from_secs(core.config.upgrade.way_back_seconds);
-        NextLevel::After(level, way_back.saturating_sub(supported_for))
+        NextLevel::RaisedAfter(level, way_back.saturating_sub(supported_for))
     }
 }
 
@@ -51,17 +51,17 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
     let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules())?;
-    let rule_file_level = RuleLevel::new(rules.map_or(0, |rules| rules.level()));
+    let rule_file_level = RuleLevel::new(rules.map_or(0, |rules| rules.rule_level()));
     let lowest = rule_file_level.max(RuleLevel::OLDEST_PEER);
     let peers = core.other_members().into_iter().map(|(peer, _)| peer);
     let level = match next_level(core, current) {
         _ if current < lowest => lowest,
-        NextLevel::After(level, Duration::ZERO)
+        NextLevel::RaisedAfter(level, Duration::ZERO)
             if core.observations().has_fresh_levels(peers, core.uptime()) =>
         {
             level
         }
-        NextLevel::After(..) | NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => {
+        NextLevel::RaisedAfter(..) | NextLevel::Unsupported | NextLevel::SeveralBuildsAllowed => {
             return Ok(());
         }
     };

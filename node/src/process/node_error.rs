@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::config::ConfigError;
-use crate::process::system_errors::{self, Cause, with_advice};
+use crate::process::system_errors::{self, SystemErrorKind, with_advice};
 
 /// The error that ended a node. Its text says what to do.
 #[derive(Debug, thiserror::Error)]
@@ -135,7 +135,7 @@ impl NodeError {
         match self {
             Self::Disk(_) => true,
             Self::Directory(store::Error::Disk { .. } | store::Error::Stopped { .. }) => {
-                cause != Some(Cause::Setup)
+                cause != Some(SystemErrorKind::Setup)
             }
             // The step that failed reports the system's error as its own.
             Self::Config(_)
@@ -143,7 +143,7 @@ impl NodeError {
             | Self::Directory(_)
             | Self::File { .. }
             | Self::UnreadableState(_)
-            | Self::Replica(_) => cause == Some(Cause::Disk),
+            | Self::Replica(_) => cause == Some(SystemErrorKind::Disk),
             Self::Bind { .. }
             | Self::Locked(_)
             | Self::Identity { .. }

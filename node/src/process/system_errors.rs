@@ -3,7 +3,7 @@
 
 /// What an error of the operating system means for the next start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Cause {
+pub(crate) enum SystemErrorKind {
     /// The disk or its file system has failed, and may work again.
     Disk,
     /// A path or its rights are wrong. Every start fails until a person corrects them.
@@ -19,28 +19,44 @@ const MOVE_FILE: &str = "a file is in the place of a folder; move it away";
 const CHECK_PATH: &str = "check the path";
 
 /// The system's text, its cause, and what to do.
-const KNOWN_ERRORS: [(&str, Cause, Option<&str>); 13] = [
-    ("Input/output error", Cause::Disk, Some(CHECK_DISK)),
-    ("No such device", Cause::Disk, Some(CHECK_DISK)),
-    ("Stale file handle", Cause::Disk, Some(CHECK_DISK)),
-    ("Read-only file system", Cause::Disk, Some(REMOUNT)),
-    ("No space left on device", Cause::Disk, Some(MAKE_ROOM)),
-    ("Disk quota exceeded", Cause::Disk, Some(MAKE_ROOM)),
-    ("Permission denied", Cause::Setup, Some(CHOWN)),
-    ("Is a directory", Cause::Setup, Some(MOVE_FOLDER)),
-    ("Not a directory", Cause::Setup, Some(MOVE_FILE)),
+const KNOWN_ERRORS: [(&str, SystemErrorKind, Option<&str>); 13] = [
+    (
+        "Input/output error",
+        SystemErrorKind::Disk,
+        Some(CHECK_DISK),
+    ),
+    ("No such device", SystemErrorKind::Disk, Some(CHECK_DISK)),
+    ("Stale file handle", SystemErrorKind::Disk, Some(CHECK_DISK)),
+    (
+        "Read-only file system",
+        SystemErrorKind::Disk,
+        Some(REMOUNT),
+    ),
+    (
+        "No space left on device",
+        SystemErrorKind::Disk,
+        Some(MAKE_ROOM),
+    ),
+    (
+        "Disk quota exceeded",
+        SystemErrorKind::Disk,
+        Some(MAKE_ROOM),
+    ),
+    ("Permission denied", SystemErrorKind::Setup, Some(CHOWN)),
+    ("Is a directory", SystemErrorKind::Setup, Some(MOVE_FOLDER)),
+    ("Not a directory", SystemErrorKind::Setup, Some(MOVE_FILE)),
     (
         "Too many levels of symbolic links",
-        Cause::Setup,
+        SystemErrorKind::Setup,
         Some(CHECK_PATH),
     ),
-    ("Operation not permitted", Cause::Setup, None),
-    ("No such file or directory", Cause::Setup, None),
+    ("Operation not permitted", SystemErrorKind::Setup, None),
+    ("No such file or directory", SystemErrorKind::Setup, None),
     // RocksDB's binding reports "File exists" without the number if it fails to examine its own folder.
-    ("File exists (os error", Cause::Setup, None),
+    ("File exists (os error", SystemErrorKind::Setup, None),
 ];
 
-pub(crate) fn cause(text: &str) -> Option<Cause> {
+pub(crate) fn cause(text: &str) -> Option<SystemErrorKind> {
     known_error(text).map(|(_, cause, _)| cause)
 }
 
@@ -52,7 +68,7 @@ pub(crate) fn with_advice(text: String) -> String {
     }
 }
 
-fn known_error(text: &str) -> Option<(&'static str, Cause, Option<&'static str>)> {
+fn known_error(text: &str) -> Option<(&'static str, SystemErrorKind, Option<&'static str>)> {
     let mut errors = KNOWN_ERRORS.into_iter();
     errors.find(|(pattern, ..)| text.contains(pattern))
 }

@@ -53,7 +53,7 @@ impl Tasks {
     }
 
     /// Stops every task and waits for it. A task that does not stop in time is aborted.
-    pub(crate) async fn finish(&self) {
+    pub(crate) async fn stop_all(&self) {
         self.stop.cancel();
         let handles = std::mem::take(&mut *self.handles.lock());
         for (task, mut handle) in handles {
@@ -111,7 +111,7 @@ mod tests {
             let _sender = sender;
             std::future::pending::<()>().await;
         });
-        tasks.finish().await;
+        tasks.stop_all().await;
         assert_eq!(receiver.try_recv(), Err(TryRecvError::Closed));
         assert!(fatal.take().is_none());
     }

@@ -15,7 +15,7 @@ const PERIOD: Duration = Duration::from_millis(500);
 
 pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
     let mut tick = every(PERIOD);
-    let mut status = core.replica.watch();
+    let mut status = core.replica.status_watch();
     let mut leader = None;
     let mut is_manifest_checked = false;
     loop {
@@ -41,7 +41,7 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
 
 /// Counts and logs changes of leader.
 pub(super) async fn watch_leaders(core: Arc<Core>) {
-    let mut status = core.replica.watch();
+    let mut status = core.replica.status_watch();
     let mut last_leader = status.borrow_and_update().leader;
     while status.changed().await.is_ok() {
         let (leader, term) = {
@@ -59,8 +59,8 @@ pub(super) async fn watch_leaders(core: Arc<Core>) {
         tracing::info!(leader, term, "leadership changed");
     }
     let what = "consensus ended unexpectedly".to_owned();
-    let why = core.stop_reason(&replica::Error::Fatal { what });
-    core.fatal.set(why);
+    let why = core.consensus_stop_reason(&replica::Error::Fatal { what });
+    core.fatal_error.set(why);
 }
 
 /// Checks whether the member list has this data directory for this node, if the node is in the list.
@@ -92,7 +92,7 @@ fn check_against_manifest(core: &Arc<Core>) -> bool {
         return false;
     }
     if let Err(error) = check_incarnation(core) {
-        core.fatal.set(error);
+        core.fatal_error.set(error);
         return true;
     }
     match whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &active.manifest) {
@@ -108,7 +108,7 @@ fn check_against_manifest(core: &Arc<Core>) -> bool {
                 "the election is known"
             );
         }
-        Err(error) => core.fatal.set(error),
+        Err(error) => core.fatal_error.set(error),
     }
     true
 }

@@ -76,7 +76,7 @@ pub(super) fn pending_entries(core: &Core) -> u64 {
 
 async fn propose_batch(core: Arc<Core>) {
     // Propose the batch even after a timeout or a change of leader. A former leader answers with `NotLeader`.
-    let mut status = core.replica.watch();
+    let mut status = core.replica.status_watch();
     status.mark_unchanged();
     if core.is_leader() {
         tokio::select! {

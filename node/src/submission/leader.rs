@@ -75,7 +75,7 @@ impl<'a> LeaderSearch<'a> {
     fn new(core: &'a Arc<Core>) -> Self {
         Self {
             core,
-            status: core.replica.watch(),
+            status: core.replica.status_watch(),
             last_found: None,
             failed: None,
             reason: "no leader is known".to_owned(),

@@ -89,7 +89,7 @@ pub(super) async fn screen_and_record(
     };
     let remote = |peer| async move {
         let span = trace_span!(target: TARGET, "forward", otel.kind = "client", peer);
-        let forward_future = core.peers.forward(peer, command, level, authentic);
+        let forward_future = core.peer_calls.forward(peer, command, level, authentic);
         let forward_answer = core
             .replica
             .await_answer(forward_future.instrument(span))
@@ -130,7 +130,7 @@ fn refuse_listed_person<T: Tables>(
     let Ok((leaf, _)) = Leaf::parse_entry(command.note_bytes()) else {
         return Ok(None);
     };
-    if !Headquarters::new(tables, 0).is_listed_person_in(&leaf)? {
+    if !Headquarters::new(tables, 0).reason_names_person(&leaf)? {
         return Ok(None);
     }
     let (outcome, _changes) = ledger::apply(tables, command)?;
@@ -146,7 +146,7 @@ pub(crate) fn record_test_entry(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcom
         let command = &replica::leader_test_entry();
         let level = RuleLevel::FIRST;
         let local = || batches::propose(core, command.clone(), level);
-        let remote = |peer| core.peers.forward(peer, command, level, true);
+        let remote = |peer| core.peer_calls.forward(peer, command, level, true);
         run_on_leader(core, local, remote).await
     })
 }
@@ -298,7 +298,7 @@ mod tests {
 
     fn ledger_with_manifest(fixture: &Fixture) -> Memory {
         let mut memory = Memory::new();
-        let command = Command::manifest(NOW, fixture.manifest.bytes(), fixture.files.clone());
+        let command = Command::manifest(NOW, fixture.manifest_note.bytes(), fixture.files.clone());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
         memory
@@ -312,7 +312,7 @@ mod tests {
     fn an_authentic_report_is_let_through_and_known_once_it_is_a_leaf() {
         let fixture = Fixture::small();
         let mut memory = ledger_with_manifest(&fixture);
-        let note = fixture.submission(&fixture.night.reports[0]);
+        let note = fixture.first_report_note(&fixture.night.reports[0]);
         assert_eq!(screen(&memory, note.bytes()), None);
         let command = Command::note(NOW, note.bytes());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
@@ -329,7 +329,7 @@ mod tests {
     fn no_flipped_bit_is_let_through() {
         let fixture = Fixture::small();
         let memory = ledger_with_manifest(&fixture);
-        let note = fixture.submission(&fixture.night.reports[0]);
+        let note = fixture.first_report_note(&fixture.night.reports[0]);
         for (at, bit) in (0..note.bytes().len()).zip((0..8).cycle()) {
             let mut bytes = note.bytes().to_vec();
             bytes[at] ^= 1 << bit;
@@ -347,7 +347,7 @@ mod tests {
     #[test]
     fn note_of_an_unknown_manifest_is_doubtful_and_not_junk() {
         let fixture = Fixture::small();
-        let note = fixture.submission(&fixture.night.reports[0]);
+        let note = fixture.first_report_note(&fixture.night.reports[0]);
         let screened_note = screen(&Memory::new(), note.bytes()).unwrap();
         assert!(!is_conclusive(&screened_note), "{screened_note:?}");
         let junk = screen(&Memory::new(), b"not a note").unwrap();

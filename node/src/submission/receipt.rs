@@ -73,7 +73,7 @@ pub(super) async fn wait_for(core: &Core, leaf: LeafIndex, max_wait: Duration) -
     let receipt = core.awaited_receipts.add(leaf);
     tokio::select! {
         received = timeout(max_wait, receipt) => received.ok()?.ok(),
-        () = core.fatal.wait() => None,
+        () = core.fatal_error.wait() => None,
     }
 }
 

@@ -187,7 +187,7 @@ metrics! { |names|
 impl Metrics {
     /// Everything in the Prometheus text format, version 0.0.4.
     pub fn encode(&self) -> Result<String, MetricsError> {
-        self.output_lines_dropped.add(output::take_dropped());
+        self.output_lines_dropped.add(output::take_dropped_count());
         Ok(TextEncoder::new().encode_to_string(&self.registry.gather())?)
     }
 

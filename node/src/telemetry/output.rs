@@ -65,7 +65,7 @@ impl Write for QueuedOutput {
     }
 }
 
-pub(crate) fn take_dropped() -> u64 {
+pub(crate) fn take_dropped_count() -> u64 {
     DROPPED.swap(0, Ordering::Relaxed)
 }
 
@@ -88,6 +88,9 @@ mod tests {
         drop(output);
         let written = reader.read_to_end(&mut Vec::new()).unwrap() / line.len();
         assert!((QUEUE_LINES..lines).contains(&written), "{written}");
-        assert_eq!(take_dropped(), u64::try_from(lines - written).unwrap());
+        assert_eq!(
+            take_dropped_count(),
+            u64::try_from(lines - written).unwrap()
+        );
     }
 }

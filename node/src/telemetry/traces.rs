@@ -24,7 +24,7 @@ use tracing_subscriber::{Layer, Registry};
 pub const TARGET: &str = "way";
 
 /// The header that names the trace between two nodes (W3C Trace Context).
-pub const HEADER: &str = "traceparent";
+pub const TRACE_HEADER: &str = "traceparent";
 
 /// The connection to a collector, which receives every call until [`Traces::end`].
 #[derive(Debug)]
@@ -77,13 +77,13 @@ pub fn current_parent() -> Option<String> {
     }
     let mut headers = HashMap::new();
     TraceContextPropagator::new().inject_context(&span.context(), &mut headers);
-    headers.remove(HEADER)
+    headers.remove(TRACE_HEADER)
 }
 
 /// Makes a span part of the trace that another node has named.
 pub fn set_parent(span: &Span, parent: &str) {
     if !span.is_disabled() {
-        let headers = HashMap::from([(HEADER.to_owned(), parent.to_owned())]);
+        let headers = HashMap::from([(TRACE_HEADER.to_owned(), parent.to_owned())]);
         let context = TraceContextPropagator::new().extract(&headers);
         // This fails without a collector, and then there is no trace to continue.
         let _result = span.set_parent(context);

@@ -8,7 +8,7 @@ use crate::v1;
 pub fn to_wire(bundle: &Bundle) -> v1::Bundle {
     let version = |entry: &BundledManifest| v1::ManifestVersion {
         note: entry.note.bytes().to_vec().into(),
-        leaf_index: entry.leaf.map(LeafIndex::get),
+        leaf_index: entry.leaf_index.map(LeafIndex::get),
         receipt: entry.receipt.clone().unwrap_or_default().into(),
     };
     let files = bundle.files.values();
@@ -28,7 +28,7 @@ pub fn from_wire(wire: v1::Bundle) -> Option<Bundle> {
         let leaf = version.leaf_index.filter(|_| receipt.is_some());
         Some(BundledManifest {
             note: SignedNote::parse(&version.note).ok()?,
-            leaf: leaf.map(LeafIndex::new),
+            leaf_index: leaf.map(LeafIndex::new),
             receipt,
         })
     };

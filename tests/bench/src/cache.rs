@@ -163,14 +163,14 @@ impl Publishers {
         let election = self.sender.inner.election();
         let now = SystemClock::start().unix();
         let leaf = act(Gate {
-            header: chair::header(election, &mut SeededRandom::new(u64::MAX - number), now),
+            header: chair::new_header(election, &mut SeededRandom::new(u64::MAX - number), now),
             scope: Scope::All,
             reason: StatedReason::parse("a measurement").context("a reason")?,
         });
         let keys = self.keyed_election.people.get(&Role::Publisher);
         let keys: Vec<_> = keys.context("there are no publishers")?.iter().collect();
         let delivery = self.sender.send(&chair::sign(&leaf, &keys)?).await?;
-        delivery.receipted().map(drop)
+        delivery.expect_receipt().map(drop)
     }
 }
 

@@ -106,8 +106,9 @@ fn curves(measurement: &Measurement) -> Vec<[Duration; 2]> {
         let from = measurement.length * from / INTERVALS;
         let until = measurement.length * until / INTERVALS;
         let samples = measurement.samples.iter();
-        let samples = samples.filter(|sample| sample.at >= from && sample.at < until);
-        quantiles(samples.map(|sample| sample.took), [0.5, 0.99])
+        let samples =
+            samples.filter(|sample| sample.answered_at >= from && sample.answered_at < until);
+        quantiles(samples.map(|sample| sample.latency), [0.5, 0.99])
     });
     intervals.collect()
 }

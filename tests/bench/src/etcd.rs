@@ -41,7 +41,7 @@ pub(super) struct Machine {
     pub(super) client: SocketAddr,
     pub(super) peer: SocketAddr,
     /// A command that executes the one after it, or nothing.
-    pub(super) prefix: Vec<String>,
+    pub(super) command_prefix: Vec<String>,
 }
 
 /// Starts a member on each machine with these additional flags, and waits for a leader. Also returns the connections
@@ -82,7 +82,7 @@ pub(super) async fn start(
     let machines = clients.iter().zip(peers).map(|(&client, &peer)| Machine {
         client,
         peer,
-        prefix: Vec::new(),
+        command_prefix: Vec::new(),
     });
     let (members, connections) = launch(folder, &machines.collect::<Vec<_>>(), &[]).await?;
     let keys = values.into_iter().zip(0_u32..).map(|(value, number)| Key {
@@ -142,7 +142,7 @@ impl Machine {
         let peer = format!("https://{}", self.peer);
         let mut command = Command::new("env");
         command
-            .args(&self.prefix)
+            .args(&self.command_prefix)
             .args([PROGRAM, "--name", &format!("m{index}")])
             .arg("--data-dir")
             .arg(folder.join(format!("m{index}")))

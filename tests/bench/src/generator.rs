@@ -101,9 +101,9 @@ impl fmt::Display for LoadSettings {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Sample {
     /// When the answer arrived, from the beginning of the run.
-    pub(super) at: Duration,
+    pub(super) answered_at: Duration,
     /// Latency, from the moment when the request was due.
-    pub(super) took: Duration,
+    pub(super) latency: Duration,
 }
 
 #[derive(Debug, Default)]
@@ -113,7 +113,7 @@ pub(super) struct ClientMeasurements {
     /// How often requests had to be sent again, by reason.
     pub(super) retries: BTreeMap<&'static str, u64>,
     /// When the prepared requests were used up, if they were.
-    pub(super) ended_early: Option<Duration>,
+    pub(super) ran_out_at: Option<Duration>,
 }
 
 impl ClientMeasurements {
@@ -144,7 +144,7 @@ pub(super) async fn run<R: Record>(
         .await
         .context("a request was not answered in 30 s")??;
     Ok(ClientMeasurements {
-        ended_early: schedule.ended_early.get(),
+        ran_out_at: schedule.ended_early.get(),
         ..ClientMeasurements::combine(clients)
     })
 }
@@ -205,7 +205,10 @@ impl<R: Record> Client<'_, R> {
                 }
                 let at = schedule.started.elapsed();
                 let elapsed = at.saturating_sub(due_at);
-                self.measurements.samples.push(Sample { at, took: elapsed });
+                self.measurements.samples.push(Sample {
+                    answered_at: at,
+                    latency: elapsed,
+                });
             }
         }
     }
@@ -218,7 +221,10 @@ impl<R: Record> Client<'_, R> {
             write(record, &mut self.connections, &mut self.measurements).await?;
             let at = started.elapsed();
             let elapsed = at.saturating_sub(due_at);
-            self.measurements.samples.push(Sample { at, took: elapsed });
+            self.measurements.samples.push(Sample {
+                answered_at: at,
+                latency: elapsed,
+            });
         }
         Ok(())
     }
@@ -391,7 +397,7 @@ mod tests {
         let late = measurements
             .samples
             .iter()
-            .filter(|sample| sample.took >= pause / 2);
+            .filter(|sample| sample.latency >= pause / 2);
         assert!(late.count() >= 95);
     }
 

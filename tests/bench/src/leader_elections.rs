@@ -55,7 +55,7 @@ pub(super) async fn run(
             .iter()
             .map(|setting| setting.replacen('=', " = ", 1));
         let lines: Vec<String> = lines.collect();
-        stage.configure(&format!("[raft]\n{}\n", lines.join("\n")))?;
+        stage.append_config(&format!("[raft]\n{}\n", lines.join("\n")))?;
     }
     let stage = stage.start().await?;
     say(&format!("killing {KILLS} leaders"));

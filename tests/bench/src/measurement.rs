@@ -40,11 +40,11 @@ pub(super) struct Measurement {
 
 impl Measurement {
     pub(super) fn new(clients: usize, measurements: ClientMeasurements, length: Duration) -> Self {
-        let length = measurements.ended_early.unwrap_or(length);
+        let length = measurements.ran_out_at.unwrap_or(length);
         let answers_in_time = measurements
             .samples
             .iter()
-            .filter(|sample| sample.at <= length)
+            .filter(|sample| sample.answered_at <= length)
             .count();
         Self {
             clients,
@@ -52,7 +52,7 @@ impl Measurement {
             answers_in_time,
             samples: measurements.samples,
             retries: measurements.retries,
-            ended_early: measurements.ended_early.is_some(),
+            ended_early: measurements.ran_out_at.is_some(),
             ..Self::default()
         }
     }
@@ -75,7 +75,7 @@ impl Measurement {
     /// Adds another round at the same load.
     pub(super) fn append(&mut self, round: Self) {
         let later = |sample: Sample| Sample {
-            at: sample.at + self.length,
+            answered_at: sample.answered_at + self.length,
             ..sample
         };
         self.samples.extend(round.samples.into_iter().map(later));
@@ -113,7 +113,7 @@ impl Measurement {
 
     /// The latency percentiles for these shares, from 0 to 1.
     pub(super) fn latencies<const N: usize>(&self, shares: [f64; N]) -> [Duration; N] {
-        quantiles(self.samples.iter().map(|sample| sample.took), shares)
+        quantiles(self.samples.iter().map(|sample| sample.latency), shares)
     }
 }
 
@@ -151,8 +151,8 @@ mod tests {
     /// One round of one second, with three answers in time and one late.
     fn round() -> Measurement {
         let sample = |(at, elapsed)| Sample {
-            at: ms(at),
-            took: ms(elapsed),
+            answered_at: ms(at),
+            latency: ms(elapsed),
         };
         let measurements = ClientMeasurements {
             samples: [(100, 1), (200, 2), (900, 3), (1100, 200)]
@@ -194,7 +194,7 @@ mod tests {
         assert_eq!((merged.answers(), merged.length), (8, ms(2000)));
         assert!((merged.per_second() - 3.0).abs() < 1e-9);
         assert_eq!(
-            merged.samples.last().map(|sample| sample.at),
+            merged.samples.last().map(|sample| sample.answered_at),
             Some(ms(2100))
         );
         assert_eq!(merged.cpu_per_request(), ms(30) / 4);

@@ -11,7 +11,7 @@ use tests::usage::Usage;
 use super::connections::PER_NODE;
 use super::generator::{FIRST_CLIENTS, Record, write_each_once};
 use super::measurement::Measurement;
-use super::scale::{TIMED_REQUESTS, median};
+use super::scale::{TIMED_REQUESTS, median_time};
 use super::tally::{self, ClusterSetup, TallyNodes};
 use super::target::Nodes;
 use super::{milliseconds, say};
@@ -86,7 +86,7 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
         after_kib,
         duration,
         latencies: Measurement::new(clients, measurements, duration).latencies([0.5, 0.99, 1.0]),
-        results: median(TIMED_REQUESTS, async |_| nodes.results().await).await?,
+        results: median_time(TIMED_REQUESTS, async |_| nodes.fetch_results().await).await?,
     })
 }
 

@@ -85,7 +85,13 @@ impl Page {
             .iter()
             .map(|it| format!("https://{it}"))
             .collect();
-        let units: Vec<_> = nodes.cluster().election.latest().roster().units().collect();
+        let units: Vec<_> = nodes
+            .cluster()
+            .election
+            .latest_version()
+            .roster()
+            .units()
+            .collect();
         let mut pages = Vec::new();
         let mut client = connect()?;
         for (number, unit) in (1..).zip(units.iter().cycle().take(count)) {

@@ -11,7 +11,7 @@ pub(super) struct ReaderTotals {
     pub(super) updates: AtomicU64,
     pub(super) bytes: AtomicU64,
     /// The longest time that a reader still showed older figures than another.
-    pub(super) behind_ms: AtomicU64,
+    pub(super) longest_lag_ms: AtomicU64,
     /// When a reader first received the results of each log size, in ascending order.
     first_arrivals: Mutex<Vec<(u64, Instant)>>,
 }
@@ -48,7 +48,7 @@ impl Reader {
             let newer = arrivals.partition_point(|(size, _)| *size <= previous_size);
             let since = arrivals.get(newer).map_or(now, |(_, time)| *time);
             let lag_ms = u64::try_from((now - since).as_millis()).unwrap_or(u64::MAX);
-            totals.behind_ms.fetch_max(lag_ms, Ordering::Relaxed);
+            totals.longest_lag_ms.fetch_max(lag_ms, Ordering::Relaxed);
         }
     }
 }

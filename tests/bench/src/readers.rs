@@ -119,7 +119,7 @@ pub(super) async fn run(
     for counter in [
         &totals.updates,
         &totals.bytes,
-        &totals.behind_ms,
+        &totals.longest_lag_ms,
         &requests.answered,
     ] {
         counter.store(0, Ordering::Relaxed);
@@ -136,7 +136,7 @@ pub(super) async fn run(
         requests: [count_of(&requests.answered), count_of(&requests.failed)],
         updates: count_of(&totals.updates),
         bytes: count_of(&totals.bytes),
-        behind: Duration::from_millis(count_of(&totals.behind_ms)),
+        behind: Duration::from_millis(count_of(&totals.longest_lag_ms)),
         processor: [without_readers.processor, with_readers.processor],
         elapsed: with_readers.elapsed,
         p99: [p99(&without_readers), p99(&with_readers)],

@@ -1,6 +1,6 @@
 //! The night as chairs meet it: first reports with safeguards, nodes in different buildings, and a leader that dies
 //! halfway. etcd then gets the same bytes at the same times, with the same delays and the same fault. All of it runs
-//! once for each [`Death`].
+//! once for each [`LeaderFailure`].
 
 mod chairs;
 mod etcd_courier;
@@ -27,7 +27,7 @@ use super::target::Nodes;
 use super::{BenchOptions, say};
 use etcd_courier::EtcdCourier;
 use figures::{ClusterFigures, Kill, Nights, PUT_FLOOR, RECEIPT_FLOOR};
-use machines::{Death, NODES, ROUND_TRIP_MS};
+use machines::{LeaderFailure, NODES, ROUND_TRIP_MS};
 
 /// So many precincts report in a minute.
 const PRECINCTS_A_MINUTE: u64 = 4_100;
@@ -47,8 +47,8 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
     };
     Ok(RealNight {
         length,
-        killed: nights("killed", Death::Killed).await?,
-        silent: nights("silent", Death::Silent).await?,
+        leader_killed: nights("killed", LeaderFailure::Killed).await?,
+        leader_silent: nights("silent", LeaderFailure::Silent).await?,
     })
 }
 
@@ -57,7 +57,7 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
 struct Setup<'a> {
     slow_disk: &'a [String; 2],
     length: Duration,
-    death: Death,
+    death: LeaderFailure,
 }
 
 async fn run_nights(folder: &Path, setup: Setup<'_>, with_etcd: bool) -> anyhow::Result<Nights> {
@@ -102,11 +102,11 @@ async fn run_tally(
     let (cluster, mut reports) = tally::prepare(setting, folder, &night_size)?;
     let notes = reports.iter_mut().map(tally::UnitReport::next_note);
     let notes = notes.collect::<anyhow::Result<Vec<_>>>()?;
-    cluster.configure(&setup::raft_timeouts(ROUND_TRIP_MS))?;
+    cluster.append_config(&setup::raft_timeouts(ROUND_TRIP_MS))?;
     for ordinal in cluster.ordinals() {
         cluster.start_with_prefix(ordinal, &slow_disk.each_ref().map(String::as_str))?;
     }
-    cluster.initialize().await?;
+    cluster.open_log().await?;
     cluster.wait_for_same_tree(1).await?;
     let (_, first_term) = cluster.leader_and_term().await.context("no node leads")?;
     let kill_future = async {
@@ -146,12 +146,12 @@ async fn run_etcd(
     let network = machines::network()?;
     let machines = (1..=NODES).map(|ordinal| {
         let [client, peer, _] = network.addresses(ordinal)?;
-        let mut prefix = network.prefix(ordinal)?;
+        let mut prefix = network.command_prefix(ordinal)?;
         prefix.extend_from_slice(slow_disk);
         Ok(Machine {
             client,
             peer,
-            prefix,
+            command_prefix: prefix,
         })
     });
     let machines = machines.collect::<anyhow::Result<Vec<_>>>()?;

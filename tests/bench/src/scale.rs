@@ -85,12 +85,12 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     let [p99] = measurement.latencies([0.99]);
     let nodes = target.nodes();
     let leaves = leaves(nodes).await?;
-    let receipt = median(TIMED_REQUESTS, async |number| {
+    let receipt = median_time(TIMED_REQUESTS, async |number| {
         let index = leaves * u64::from(number) / u64::from(TIMED_REQUESTS);
         nodes.receipt(index).await
     })
     .await?;
-    let results = median(TIMED_REQUESTS, async |_| nodes.results().await).await?;
+    let results = median_time(TIMED_REQUESTS, async |_| nodes.fetch_results().await).await?;
 
     let (leader, _) = nodes
         .cluster()
@@ -101,12 +101,12 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     let follower = followers.find(|ordinal| *ordinal != leader);
     let follower = follower.context("there is one node only")?;
     nodes.cluster().stop(follower).await?;
-    let data = nodes.cluster().folder(follower)?.join("data");
+    let data = nodes.cluster().node_folder(follower)?.join("data");
     let disk_bytes = bytes_within(&data)?;
     let (snapshot, snapshot_bytes) =
         tokio::task::spawn_blocking(move || measure_snapshot(&data)).await??;
     let start = restart(nodes, follower, leaves).await?;
-    let restarted = Usage::of(nodes.process(follower)?)?;
+    let restarted = Usage::of(nodes.process_id(follower)?)?;
     Ok(GrowthStep {
         leaves,
         per_second: measurement.per_second(),
@@ -133,7 +133,7 @@ async fn leaves(nodes: &TallyNodes) -> anyhow::Result<u64> {
 }
 
 /// The median time of `count` requests.
-pub(super) async fn median(
+pub(super) async fn median_time(
     count: u32,
     mut ask: impl AsyncFnMut(u32) -> anyhow::Result<()>,
 ) -> anyhow::Result<Duration> {
@@ -154,7 +154,7 @@ fn measure_snapshot(data: &Path) -> anyhow::Result<(Duration, u64)> {
     let started = Instant::now();
     let image = state.make_image()?;
     let elapsed = started.elapsed();
-    let bytes = image.files()?.iter().map(|file| file.bytes).sum();
+    let bytes = image.files()?.iter().map(|file| file.size_bytes).sum();
     Ok((elapsed, bytes))
 }
 
@@ -192,7 +192,7 @@ fn bytes_within(folder: &Path) -> anyhow::Result<u64> {
 
 impl TallyNodes {
     /// Fetches the current results, as a results page does.
-    pub(super) async fn results(&self) -> anyhow::Result<()> {
+    pub(super) async fn fetch_results(&self) -> anyhow::Result<()> {
         let request = proto::v1::GetResultsRequest::default();
         self.cluster().connections.ask_any(&request).await?;
         Ok(())

@@ -16,7 +16,7 @@ const NODES: usize = 3;
 pub(super) fn time_three_checks() -> anyhow::Result<Duration> {
     let fixture = Fixture::small();
     let report = fixture.night.reports.first().context("make a report")?;
-    let note = fixture.submission(report);
+    let note = fixture.first_report_note(report);
     let line = note.signatures().first().context("sign a report")?;
     let key = fixture.key(&Person::Unit(report.unit.clone(), Slot::A));
     let mut times = Vec::new();

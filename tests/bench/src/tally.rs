@@ -61,7 +61,7 @@ pub(super) async fn start(
     let (cluster, mut reports) = prepare(setting, folder, &NightSize::iowa_2020())?;
     if let Some(readers) = readers {
         // One source may use half of the places, and all readers are on this machine.
-        cluster.configure(&format!("\n[limits]\nwatchers = {}\n", readers * 2))?;
+        cluster.append_config(&format!("\n[limits]\nwatchers = {}\n", readers * 2))?;
     }
     let nodes = TallyNodes::begin(cluster).await?;
     let connections = nodes.connect().await?;
@@ -117,7 +117,7 @@ impl TallyNodes {
     /// The API address of every node.
     pub(super) fn addresses(&self) -> Vec<SocketAddr> {
         let nodes = self.0.keyed_election.plan.nodes.iter();
-        nodes.map(|node| node.api).collect()
+        nodes.map(|node| node.api_address).collect()
     }
 
     /// The authority that signed the nodes' certificates.
@@ -125,7 +125,7 @@ impl TallyNodes {
         Ok(std::fs::read_to_string(&self.0.paths.ca_file)?)
     }
 
-    pub(super) fn process(&self, ordinal: u64) -> anyhow::Result<u32> {
+    pub(super) fn process_id(&self, ordinal: u64) -> anyhow::Result<u32> {
         let id = |process: &ChildProcess| process.id().context("a node has ended");
         self.0.with_process(ordinal, id)
     }
@@ -138,7 +138,7 @@ impl Nodes for TallyNodes {
 
     fn processes(&self) -> anyhow::Result<Vec<u32>> {
         let ordinals = self.0.ordinals().into_iter();
-        ordinals.map(|ordinal| self.process(ordinal)).collect()
+        ordinals.map(|ordinal| self.process_id(ordinal)).collect()
     }
 
     async fn term(&self) -> anyhow::Result<u64> {
@@ -244,9 +244,9 @@ impl UnitReport {
             supersedes: self.last,
             ..chair::Report::first(self.unit.clone(), sheet.clone())
         };
-        let header = chair::header(&self.election, &mut self.id_random, self.time);
+        let header = chair::new_header(&self.election, &mut self.id_random, self.time);
         let keys = self.keyed_election.units.get(&self.unit);
-        let note = chair::sign_report(header, report, &keys.context("a unit without keys")?.a)?;
+        let note = chair::sign_report(header, report, &keys.context("a unit without keys")?.chair)?;
         let leaf = note.leaf_hash();
         self.last = Some(leaf);
         Ok(SignedReport {

@@ -79,14 +79,14 @@ pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result
                 let night_folder = tempfile::tempdir_in(folder)?;
                 let mut workplace = Workplace::new(night_folder.path(), limit)?;
                 for (name, value) in &plan.variables {
-                    workplace.set(name, value);
+                    workplace.set_variable(name, value);
                 }
                 furnish(&mut workplace, programs, precincts, contests)?;
                 let night = Night::new(&plan, programs, workplace);
                 runs.push(Run {
                     contests,
                     precincts,
-                    is_compared: *is_compared,
+                    is_baseline: *is_compared,
                     waits: night.play(&options.steps).await?,
                 });
             }
@@ -105,12 +105,12 @@ fn furnish(
     let list = write_lists(workplace.folder(), precincts, contests)?;
     write_photographs(workplace.folder())?;
     let path = std::env::var("PATH").context("read PATH")?;
-    workplace.set("PATH", &format!("{}:{path}", programs.folder.display()));
-    workplace.set("RECOUNT", &programs.recount.to_string_lossy());
-    workplace.set("PRECINCTS", &precincts.to_string());
-    workplace.set("LIST", list);
+    workplace.set_variable("PATH", &format!("{}:{path}", programs.folder.display()));
+    workplace.set_variable("RECOUNT", &programs.recount.to_string_lossy());
+    workplace.set_variable("PRECINCTS", &precincts.to_string());
+    workplace.set_variable("LIST", list);
     let contest = if contests == 1 { "" } else { "office1." };
-    workplace.set("CANDIDATE", &format!("{contest}02-park"));
+    workplace.set_variable("CANDIDATE", &format!("{contest}02-park"));
     Ok(())
 }
 

@@ -35,8 +35,8 @@ pub(super) struct Targets<'t> {
     pub(super) units: Vec<String>,
     /// Receipts with marked figures. The first is that of a current report.
     pub(super) receipts: Vec<Receipt>,
-    pub(super) image: String,
-    pub(super) size: u64,
+    pub(super) image_hash: String,
+    pub(super) tree_size: u64,
 }
 
 impl Targets<'_> {
@@ -132,7 +132,7 @@ impl Targets<'_> {
 
     fn values(&self, parameter: &str) -> Vec<String> {
         let keyed_election = &self.stage.cluster.keyed_election;
-        let size = self.size;
+        let size = self.tree_size;
         let fixed: &[&str] = match parameter {
             "unit" => return self.units.clone(),
             "handle" => {
@@ -151,7 +151,7 @@ impl Targets<'_> {
                 .id
                 .as_str()],
             "hash" => &[&keyed_election.parsed_manifest.rules_hash.to_hex()],
-            "image" | "key" => &[&self.image],
+            "image" | "key" => &[&self.image_hash],
             "format" => &FORMATS,
             "units" | "unreleased" | "named" | "new" => &["true"],
             "areas" => &["false"],
@@ -197,7 +197,7 @@ impl Targets<'_> {
         {
             string::encode(1, &text, messages.push_mut(Vec::new()));
         }
-        for index in 2..self.size {
+        for index in 2..self.tree_size {
             uint64::encode(1, &index, messages.push_mut(Vec::new()));
         }
         let report = &self.receipts[0];

@@ -55,11 +55,13 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     stage.cluster.wait_for_same_tree(2).await.unwrap();
     let targets = Targets {
         stage,
-        api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
+        api: stage.cluster.keyed_election.plan.nodes[0]
+            .api_address
+            .to_string(),
         units: vec![unit.to_string()],
         receipts: vec![receipt],
-        image: tlog::sha256(b"none").to_hex(),
-        size: 2,
+        image_hash: tlog::sha256(b"none").to_hex(),
+        tree_size: 2,
     };
     let calls = targets.calls_for_contests(&["house13", "levy"]);
 

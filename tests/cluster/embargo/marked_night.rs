@@ -65,7 +65,7 @@ pub(super) async fn report(
         .send(&note)
         .await
         .unwrap()
-        .receipted()
+        .expect_receipt()
         .unwrap()
         .receipt
 }
@@ -79,7 +79,7 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
         .unwrap()
         .id;
     let [plain_satellite, marked_satellite] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
-    let plain_sheet = stage.unit(0).unwrap().1;
+    let (_, plain_sheet) = stage.unit(0).unwrap();
     report(stage, &plain_satellite, plain_sheet.clone(), None).await;
     let duplicate = report(stage, hidden_unit, plain_sheet.clone(), None).await;
     let marked_sheet = unanimous_sheet(stage, PRECINCT_MARK);

@@ -145,7 +145,7 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
 
 async fn headquarters_works(stage: &Stage) {
     let cluster = &stage.cluster;
-    let unit = &stage.unit(0).unwrap().0;
+    let unit = &stage.unit_id(0).unwrap();
     let people = [("Ana", DeskRole::Operator), ("Ben", DeskRole::Operator)];
     let desks = Headquarters::open(cluster, &people).await.unwrap();
     desks.admit_signing_keys(cluster).await.unwrap();
@@ -180,7 +180,7 @@ async fn headquarters_works(stage: &Stage) {
 }
 
 fn commands_need_a_key(stage: &Stage) {
-    let trace = format!("trace {}", stage.unit(0).unwrap().0);
+    let trace = format!("trace {}", stage.unit_id(0).unwrap());
     for command in [
         "results --unreleased",
         "watch --unreleased --changes 1",

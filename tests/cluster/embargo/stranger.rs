@@ -77,7 +77,9 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     stranger.finds(&unpublished, &log_sources).await;
 
     let node = HttpClient::of(stage, 1);
-    let mut stream = node.follow("/v1/results/events?unreleased=true", &[]).await;
+    let mut stream = node
+        .open_event_stream("/v1/results/events?unreleased=true", &[])
+        .await;
     while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
     as_publishers(stage, "hold --all").await;
     let earlier = stranger.targets.receipts.last().cloned();
@@ -174,13 +176,15 @@ impl<'s> Stranger<'s> {
         );
         let targets = Targets {
             stage,
-            api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
+            api: stage.cluster.keyed_election.plan.nodes[0]
+                .api_address
+                .to_string(),
             units: [withheld_unit, &satellite, published_unit]
                 .map(ToString::to_string)
                 .into(),
             receipts,
-            image: tlog::sha256(b"a sheet").to_hex(),
-            size: 0,
+            image_hash: tlog::sha256(b"a sheet").to_hex(),
+            tree_size: 0,
         };
         Self {
             targets,
@@ -208,7 +212,7 @@ impl<'s> Stranger<'s> {
     ) -> BTreeSet<&'static str> {
         let stage = self.targets.stage;
         if self.recovered.is_none() {
-            self.targets.size = wait_for_whole_log(stage).await;
+            self.targets.tree_size = wait_for_whole_log(stage).await;
         }
         let caller = if checks_refusals {
             Caller::Outsider(None)
@@ -229,7 +233,7 @@ impl<'s> Stranger<'s> {
     /// All nodes are lost while everything is published. New ones continue a backup.
     async fn follow_recovery(&mut self) -> Vec<ChildProcess> {
         let stage = self.targets.stage;
-        self.targets.size = wait_for_whole_log(stage).await;
+        self.targets.tree_size = wait_for_whole_log(stage).await;
         run_expecting_exit(stage, "backup save --out backup.tar", 0);
         for ordinal in stage.cluster.ordinals() {
             stage.cluster.kill(ordinal).await.unwrap();

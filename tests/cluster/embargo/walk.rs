@@ -146,11 +146,13 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let image = tlog::sha256(&image).to_hex();
     let targets = Targets {
         stage,
-        api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
+        api: stage.cluster.keyed_election.plan.nodes[0]
+            .api_address
+            .to_string(),
         units,
         receipts,
-        image,
-        size,
+        image_hash: image,
+        tree_size: size,
     };
     let calls = targets.calls();
 
@@ -195,9 +197,9 @@ async fn stage_with_logs(collector: &Collector) -> Stage {
         "info,node=debug,replica=debug"
     };
     stage
-        .configure(&format!(
+        .append_config(&format!(
             "\n[log]\nlevel = \"{level}\"\ntrace = \"trace.jsonl\"\n{}",
-            collector.setting()
+            collector.config_line()
         ))
         .unwrap();
     stage.start().await.unwrap()
@@ -224,8 +226,8 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
     let path = format!("/v1/units/{unit}");
     for (authorization, status) in [
         (signed_request(stage, reader, 0), 200),
-        (signed_request(stage, &keys.a, 0), 200),
-        (signed_request(stage, &keys.s, 0), 403),
+        (signed_request(stage, &keys.chair, 0), 200),
+        (signed_request(stage, &keys.secretary, 0), 403),
         (signed_request(stage, &browser_key, 0), 403),
         (format!("Note {}", b64::encode(forged.bytes())), 403),
         (
@@ -255,7 +257,7 @@ async fn stream_ends_with_its_key(stage: &Stage) {
     let node = HttpClient::of(stage, 1);
     let signed = signed_request(stage, reader, 0);
     let mut stream = node
-        .follow(
+        .open_event_stream(
             "/v1/results/events?unreleased=true",
             &[("authorization", &signed)],
         )
@@ -284,7 +286,8 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marke
         let log = cluster
             .with_process(ordinal, tests::process::ChildProcess::printed)
             .unwrap();
-        let trace = std::fs::read(cluster.folder(ordinal).unwrap().join("trace.jsonl")).unwrap();
+        let trace =
+            std::fs::read(cluster.node_folder(ordinal).unwrap().join("trace.jsonl")).unwrap();
         assert!(log.contains("DEBUG") && !marks.are_in(log.as_bytes()) && !marks.are_in(&trace));
         // `Debug` writes a note as a list of its bytes.
         assert!(!log.contains(
@@ -335,7 +338,7 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
     spares.start(4).unwrap();
     wait_until_up(cluster, &connections, "n4").await.unwrap();
     admin_controls(stage, &connections, 0)
-        .add("n4")
+        .add_member("n4")
         .await
         .unwrap();
     let refused = async || match auditor::log::fetch::fetch_log(&connections, 3).await {
@@ -365,7 +368,7 @@ async fn released_and_current_nodes_keep_one_embargo() {
         .unwrap();
     cluster.start_node(2).unwrap();
     cluster.start_node(3).unwrap();
-    cluster.initialize().await.unwrap();
+    cluster.open_log().await.unwrap();
     let size = stage.send_report(0).await.unwrap().receipt.index().get() + 1;
     cluster.wait_for_same_tree(size).await.unwrap();
     for node in 0..3 {

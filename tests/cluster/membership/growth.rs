@@ -16,7 +16,7 @@ use super::{admin_controls, every_receipt_verifies, refusal_code, voters};
 async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     let stage = Stage::prepare(24, 1).unwrap();
     stage.cluster.start_node(1).unwrap();
-    stage.cluster.initialize().await.unwrap();
+    stage.cluster.open_log().await.unwrap();
     let folder = stage.folder().join("spares");
     let mut spares = Spares::prepare(&stage.cluster, &[2, 3, 4, 5], &folder).unwrap();
     let connections = spares.connect(&stage.cluster).unwrap();
@@ -50,15 +50,17 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
         .await
         .unwrap();
     let admin = admin_controls(&stage, &connections, 0);
-    admin.remove(&leader).await.unwrap();
+    admin.remove_member(&leader).await.unwrap();
     assert_eq!(voters(&connections).await, ordinals(&all));
     let election = std::sync::Arc::clone(&stage.cluster.election);
     let client = cluster_client::Client::new(connections.clone(), election);
-    let delivery = client.submit_signed(&stage.note(next_unit).unwrap()).await;
+    let delivery = client
+        .submit_signed(&stage.first_report_note(next_unit).unwrap())
+        .await;
     let receipted = matches!(delivery, cluster_client::retry::Delivery::Receipted(_));
     assert!(receipted, "{delivery:?}");
     // A removed node cannot join again, even with its old data directory.
-    let second_error = admin.add(&leader).await.unwrap_err();
+    let second_error = admin.add_member(&leader).await.unwrap_err();
     assert_eq!(refusal_code(&second_error), "has_left");
     every_receipt_verifies(&stage, &connections).await;
 }
@@ -67,7 +69,7 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
 async fn grow(stage: &Stage, connections: &Connections, next: &Successor, new_nodes: &[&str]) {
     let admin = admin_controls(stage, connections, 0);
     for id in new_nodes {
-        admin.add(id).await.unwrap();
+        admin.add_member(id).await.unwrap();
         admin
             .wait_caught_up(id, Duration::from_secs(20))
             .await

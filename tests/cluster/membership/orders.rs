@@ -31,8 +31,8 @@ async fn of_two_administrators_one_is_told_to_look_again() {
     };
     let known_index = leader.status.membership_index;
     let (first, second) = tokio::join!(
-        first_admin.order(leader, known_index, add(4)),
-        two.order(leader, known_index, add(5))
+        first_admin.send_order(leader, known_index, add(4)),
+        two.send_order(leader, known_index, add(5))
     );
     let (done, refused) = match (first, second) {
         (Ok(done), Err(refused)) | (Err(refused), Ok(done)) => (done, refused),
@@ -75,7 +75,7 @@ async fn an_order_needs_an_administrator_and_holds_once() {
                 id: tests::chairs::submission_id(7),
                 time: UnixSeconds::new(now),
             },
-            until: UnixSeconds::new(until),
+            expires_at: UnixSeconds::new(until),
             expected_value: leader.status.run,
             verb: OrderVerb::Resume(leader.status.ordinal),
         };
@@ -103,13 +103,13 @@ async fn an_order_against_the_manifest_or_too_late_is_refused() {
     let stage = Stage::open(4).await.unwrap();
     let connections = &stage.cluster.connections;
     let admin = admin_controls(&stage, connections, 0);
-    let refusal = admin.remove("n3").await.unwrap_err();
+    let refusal = admin.remove_member("n3").await.unwrap_err();
     assert_eq!(refusal_code(&refusal), "still_counts");
     let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap();
     let verb = OrderVerb::Drain(leader.status.ordinal);
     let stale = admin
-        .order(leader, leader.status.run + 1, verb)
+        .send_order(leader, leader.status.run + 1, verb)
         .await
         .unwrap_err();
     assert_eq!(refusal_code(&stale), "overtaken");

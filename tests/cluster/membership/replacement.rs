@@ -37,7 +37,7 @@ async fn a_dead_node_is_replaced_under_load() {
     report_future.await;
     let dead = follower(&stage).await;
     stage.cluster.kill(dead).await.unwrap();
-    std::fs::remove_dir_all(stage.cluster.folder(dead).unwrap().join("data")).unwrap();
+    std::fs::remove_dir_all(stage.cluster.node_folder(dead).unwrap().join("data")).unwrap();
     spares.start(4).unwrap();
     wait_until_up(&stage.cluster, &connections, "n4")
         .await
@@ -87,7 +87,7 @@ async fn the_next_leader_finishes_a_replacement() {
         .await
         .unwrap();
     let admin = admin_controls(&stage, &connections, 0);
-    admin.add("n4").await.unwrap();
+    admin.add_member("n4").await.unwrap();
     admin
         .wait_caught_up("n4", Duration::from_secs(20))
         .await

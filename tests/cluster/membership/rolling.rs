@@ -87,7 +87,7 @@ async fn a_rolling_restart_fails_no_report() {
         let pid = stage.cluster.with_process(ordinal, id).unwrap().unwrap();
         std::fs::write(folder.join(format!("n{ordinal}.first")), pid.to_string()).unwrap();
     }
-    let nodes_folder = stage.cluster.folder(1).unwrap();
+    let nodes_folder = stage.cluster.node_folder(1).unwrap();
     let nodes_folder = nodes_folder.parent().unwrap().display();
     let binary = programs::path("tally-node").unwrap();
     // A process that has exited stays a zombie of this test, so the command checks its state.
@@ -109,7 +109,7 @@ async fn a_rolling_restart_fails_no_report() {
     let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
     let ((restarts, total_time, longest), measurements) = under_load(&stage, 4, async |progress| {
-        let started = (Instant::now(), stage.client.clock.monotonic());
+        let (started, from) = (Instant::now(), stage.client.clock.monotonic());
         let mut restarts = Vec::new();
         let restart_future = admin.restart(&plan, |step| {
             if let restart::RestartStep::Healthy { node, elapsed, .. } = step {
@@ -117,8 +117,8 @@ async fn a_rolling_restart_fails_no_report() {
             }
         });
         restart_future.await.unwrap();
-        let longest = progress.longest_gap(started.1, stage.client.clock.monotonic());
-        (restarts, started.0.elapsed(), longest)
+        let longest = progress.longest_gap(from, stage.client.clock.monotonic());
+        (restarts, started.elapsed(), longest)
     })
     .await;
     assert_eq!(restarts.len(), 3, "{restarts:?}");

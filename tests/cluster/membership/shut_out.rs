@@ -26,14 +26,14 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
         catch_up_wait.await.is_err(),
         "a spare that was not added follows nobody"
     );
-    admin.add("n4").await.unwrap();
+    admin.add_member("n4").await.unwrap();
     admin
         .wait_caught_up("n4", Duration::from_secs(20))
         .await
         .unwrap();
 
     stage.cluster.kill(wiped).await.unwrap();
-    std::fs::remove_dir_all(stage.cluster.folder(wiped).unwrap().join("data")).unwrap();
+    std::fs::remove_dir_all(stage.cluster.node_folder(wiped).unwrap().join("data")).unwrap();
     stage.cluster.start_node(wiped).unwrap();
     spares.kill(4).await.unwrap();
     std::fs::remove_dir_all(spares.folder(4).unwrap().join("data")).unwrap();
@@ -43,7 +43,7 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
         wait_until_up(&stage.cluster, &connections, &id)
             .await
             .unwrap();
-        let refused = admin.add(&id).await.unwrap_err();
+        let refused = admin.add_member(&id).await.unwrap_err();
         assert_eq!(refusal_code(&refused), "impossible", "{refused}");
         let message = refused.to_string();
         assert!(
@@ -70,7 +70,7 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     stage.cluster.wait_for_same_tree(5).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let follower = leader % 3 + 1;
-    let data = stage.cluster.folder(follower).unwrap().join("data");
+    let data = stage.cluster.node_folder(follower).unwrap().join("data");
     stage.cluster.stop(follower).await.unwrap();
     let copied = stage.folder().join("copy");
     copy_folder(&data, &copied);
@@ -109,7 +109,7 @@ async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
     stage.send_report(0).await.unwrap();
     stage.cluster.wait_for_same_tree(2).await.unwrap();
     let follower = follower(&stage).await;
-    let data = stage.cluster.folder(follower).unwrap().join("data");
+    let data = stage.cluster.node_folder(follower).unwrap().join("data");
     let copied = stage.folder().join("copy");
     stage.cluster.stop(follower).await.unwrap();
     copy_folder(&data, &copied);

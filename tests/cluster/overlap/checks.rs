@@ -14,7 +14,7 @@ use super::traffic::History;
 const HOUR_MICROS: u64 = 3_600_000_000;
 
 /// Fetches the log of every member. All must be the same, repeat no leaf, and be valid for an auditor.
-pub(super) async fn same_log(
+pub(super) async fn fetch_common_log(
     connections: &Connections,
     members: &[u64],
     fingerprint: Fingerprint,
@@ -46,7 +46,7 @@ pub(super) fn linearizable(history: &History, log: &Log) -> anyhow::Result<()> {
     }
     ensure!(history.reads > 0, "no read succeeded");
     match history::check(&history.ops, &final_log) {
-        Verdict::Ok(_) => Ok(()),
+        Verdict::Linearizable(_) => Ok(()),
         Verdict::Violated(why) | Verdict::Unknown(why) => bail!("the history: {why}"),
     }
 }
@@ -55,9 +55,9 @@ pub(super) fn linearizable(history: &History, log: &Log) -> anyhow::Result<()> {
 pub(super) fn traces(mut lines: Vec<Line>, voters: usize) -> anyhow::Result<()> {
     // A wrong clock is wrong by whole hours, and a cluster lives for some minutes. So the time within the hour orders
     // the lines of all nodes.
-    let start = lines.first().context("no trace")?.at - HOUR_MICROS / 10;
+    let start = lines.first().context("no trace")?.at_micros - HOUR_MICROS / 10;
     for line in &mut lines {
-        line.at = (line.at + HOUR_MICROS - start % HOUR_MICROS) % HOUR_MICROS;
+        line.at_micros = (line.at_micros + HOUR_MICROS - start % HOUR_MICROS) % HOUR_MICROS;
     }
     let counts = trace::check(lines, voters)?;
     ensure!(counts.events.contains_key("cosigned"), "{counts:?}");

@@ -83,7 +83,7 @@ impl Draw {
                 second: Some((pause, second)),
                 ..single
             };
-            if first.allows(second) && (pair.leaves_majority() || !needs_majority) {
+            if first.allows(second) && (pair.keeps_majority() || !needs_majority) {
                 return pair;
             }
         }
@@ -96,7 +96,7 @@ impl Draw {
 
     /// Whether a majority of the nodes work, and each of them can exchange large messages with all the others of that
     /// majority.
-    pub(super) fn leaves_majority(&self) -> bool {
+    pub(super) fn keeps_majority(&self) -> bool {
         let nodes = usize::try_from(self.nodes).unwrap();
         (0..1_u32 << nodes).any(|bits| {
             let group: Vec<usize> = (0..nodes).filter(|at| (bits >> at) & 1 == 1).collect();
@@ -152,7 +152,9 @@ impl Fault {
                 Kind::WrongClock(*random.pick(&[-24, -1, 1, 24]).unwrap()),
             ),
         ];
-        let chosen = random.weighted(&kinds.map(|(weight, _)| weight)).unwrap();
+        let chosen = random
+            .weighted_index(&kinds.map(|(weight, _)| weight))
+            .unwrap();
         let (_, kind) = kinds[chosen];
         Self { place, kind }
     }
@@ -178,7 +180,8 @@ impl Fault {
         match self.kind {
             Kind::Restart | Kind::SlowDisk(_) | Kind::SlowDisks(_) => false,
             Kind::Drop(PacketLoss { ports, peer, .. }) => {
-                has_node && (ports.has_api() || peer.is_none_or(|peer| group.contains(&peer)))
+                has_node
+                    && (ports.affects_clients() || peer.is_none_or(|peer| group.contains(&peer)))
             }
             Kind::Kill
             | Kind::Stop
@@ -204,7 +207,7 @@ fn leaves_majority_needs_working_nodes_with_working_links() {
             second: Some((Duration::ZERO, fault(second))),
             ..Draw::new(0, 0, nodes)
         };
-        draw.leaves_majority()
+        draw.keeps_majority()
     };
     let link_to = |peer| {
         Kind::Drop(PacketLoss {

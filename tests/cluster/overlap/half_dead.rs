@@ -96,7 +96,7 @@ async fn faulty_leader(scenario: &'static str, packets: PacketLoss) {
 async fn accusation_of_a_leader_is_logged_and_counted() {
     let run = Lab::run(3, 0, "", async |lab| {
         let ordinals = lab.wait_until_healthy().await?;
-        lab.machines[&ordinals[0]].hang(HANGING_READS, "checkpoints.log")?;
+        lab.machines[&ordinals[0]].hang_file_calls(HANGING_READS, "checkpoints.log")?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         for node in &ordinals[1..] {
             let output = lab.machines[node].output()?;
@@ -137,7 +137,10 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     let authority = cluster.paths.ca_file.display().to_string();
     let words = ["--json", "status", "--nodes", &nodes, "--ca", &authority];
     let status = tally().args(words).run_async().await;
-    let mut problems = status.list("problems").iter().filter_map(Value::as_str);
+    let mut problems = status
+        .json_list("problems")
+        .iter()
+        .filter_map(Value::as_str);
     let is_named = problems.any(|problem| problem.contains(&format!("n{faulty}")));
     ensure!(status.code == UNHEALTHY && is_named, "{status:?}");
     Ok(())

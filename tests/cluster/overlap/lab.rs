@@ -116,10 +116,14 @@ impl Lab {
         compile_libraries(folder);
         let mut machines = BTreeMap::new();
         for ordinal in (1..=nodes).chain(ordinals) {
-            let node_folder = stage.cluster.folder(ordinal);
+            let node_folder = stage.cluster.node_folder(ordinal);
             let node_folder = node_folder.or_else(|_| spares.folder(ordinal))?;
-            let machine =
-                Machine::prepare(folder, node_folder, network.prefix(ordinal)?, settings)?;
+            let machine = Machine::prepare(
+                folder,
+                node_folder,
+                network.command_prefix(ordinal)?,
+                settings,
+            )?;
             machines.insert(ordinal, machine);
         }
         let connections = spares.connect(&stage.cluster)?;
@@ -151,7 +155,7 @@ impl Lab {
         let ((), history) = tokio::try_join!(work, self.traffic.run(&self.stage))?;
         let members = self.wait_until_healthy().await?;
         let fingerprint = self.stage.cluster.keyed_election.fingerprint;
-        let log = checks::same_log(&self.connections, &members, fingerprint).await?;
+        let log = checks::fetch_common_log(&self.connections, &members, fingerprint).await?;
         let mut lines = Vec::new();
         try_join_all(self.machines.values().map(Machine::kill)).await?;
         for machine in self.machines.values() {
@@ -181,7 +185,7 @@ impl Lab {
         cluster
             .wait("the nodes to answer", WAIT_LIMIT, answer)
             .await?;
-        cluster.initialize().await?;
+        cluster.open_log().await?;
         if !spares.lines().is_empty() {
             let first = &cluster.keyed_election.parsed_manifest;
             let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
@@ -322,9 +326,9 @@ impl Lab {
     }
 
     /// Every packet from `node` to another member comes this much later.
-    pub(super) fn delay(&self, node: u64, delay: Duration) {
+    pub(super) fn delay_packets_from(&self, node: u64, delay: Duration) {
         for other in self.members() {
-            self.network.set(node, other, Link::slow(delay));
+            self.network.set_link(node, other, Link::slow(delay));
         }
     }
 

@@ -230,7 +230,7 @@ impl Machine {
     }
 
     /// Lets these calls wait, on every file whose path contains `path`.
-    pub(super) fn hang(&self, calls: i64, path: &str) -> anyhow::Result<()> {
+    pub(super) fn hang_file_calls(&self, calls: i64, path: &str) -> anyhow::Result<()> {
         self.fault_settings
             .write_all_at(path.as_bytes(), HANGING_PATH)?;
         self.set(HANGING_CALLS, calls)

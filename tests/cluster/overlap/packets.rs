@@ -73,7 +73,7 @@ impl PacketLoss {
         ];
         Self {
             direction: *random.pick(&directions).unwrap(),
-            ports: ports[random.weighted(&[3, 3, 3, 1, 1]).unwrap()],
+            ports: ports[random.weighted_index(&[3, 3, 3, 1, 1]).unwrap()],
             peer: random.chance_per_mille(350).then_some(peer),
             longer_than: *random.pick(&[0, 0, 0, 200, 700, 1_300]).unwrap(),
         }
@@ -110,7 +110,7 @@ impl Direction {
 
 impl Ports {
     /// Whether clients lose packets.
-    pub(super) fn has_api(self) -> bool {
+    pub(super) fn affects_clients(self) -> bool {
         matches!(self, Self::OwnApi | Self::OwnPeerAndApi)
     }
 

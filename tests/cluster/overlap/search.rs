@@ -239,7 +239,7 @@ pub(super) async fn begin_node_fault(
                 .wait("the thread to stop", WAIT_LIMIT, is_stopped)
                 .await
         }
-        NodeFault::HangingFileCalls((_, calls), path) => machine.hang(*calls, path),
+        NodeFault::HangingFileCalls((_, calls), path) => machine.hang_file_calls(*calls, path),
         NodeFault::ResetConnections(opener, rank, step) => {
             let connections = inspector.connections(*opener).await?;
             lab.block_new_connections(node);
@@ -309,7 +309,10 @@ async fn restart_with_wrong_tree(lab: &Lab, node: u64) -> anyhow::Result<()> {
 /// The nodes that `tally status` calls safe to restart.
 async fn restartable(lab: &Lab) -> anyhow::Result<Vec<u64>> {
     let status = lab.tally()?.arg("status").run_async().await;
-    let ids = status.list("restartable").iter().filter_map(Value::as_str);
+    let ids = status
+        .json_list("restartable")
+        .iter()
+        .filter_map(Value::as_str);
     ids.map(|id| Ok(id.trim_start_matches('n').parse()?))
         .collect()
 }

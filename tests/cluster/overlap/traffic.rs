@@ -165,7 +165,9 @@ impl Traffic {
             match self.client.submit_signed(note).await {
                 Delivery::Receipted(delivered) => return Ok(delivered.receipt),
                 Delivery::Refused { refusal, .. } => bail!("a report was refused: {refusal:?}"),
-                Delivery::NotYet(pending) => println!("  no receipt yet: {:?}", pending.failures),
+                Delivery::NoReceiptYet(pending) => {
+                    println!("  no receipt yet: {:?}", pending.failures);
+                }
             }
         }
     }
@@ -179,7 +181,7 @@ impl Traffic {
             id
         };
         self.receipted.borrow_mut().insert(receipt.index().get());
-        let written = WriteOutcome::At(receipt.index().get());
+        let written = WriteOutcome::Leaf(receipt.index().get());
         self.record(
             chair,
             sent_at,
@@ -221,8 +223,8 @@ impl Traffic {
         let micros = |at: Instant| u64::try_from((at - self.started).as_micros()).unwrap();
         self.history.borrow_mut().ops.push(Op {
             client: u64::try_from(client).unwrap(),
-            invoked: micros(invoked_at),
-            returned: Some(micros(Instant::now())),
+            invoked_at: micros(invoked_at),
+            returned_at: Some(micros(Instant::now())),
             kind: what,
         });
     }

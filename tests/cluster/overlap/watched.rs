@@ -223,7 +223,7 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
             .await?;
     }
     cluster.begin(&case.fault).await?;
-    let started = cluster.watchers.first_machine()?.now();
+    let started = cluster.watchers.first_machine()?.elapsed();
     let (headline, alerts) = case.expected;
     let mut delay = Duration::ZERO;
     if alerts.is_empty() {
@@ -311,7 +311,7 @@ impl<'l> WatchedCluster<'l> {
             Fault::SlowLeader => self.slow_down_twice(leader).await?,
             Fault::EmptyNode => {
                 lab.machines[&leader].kill().await?;
-                fs::remove_dir_all(cluster.folder(leader)?.join("data"))?;
+                fs::remove_dir_all(cluster.node_folder(leader)?.join("data"))?;
                 lab.machines[&leader].start();
             }
             Fault::LostLog => self.lose_a_report().await?,
@@ -323,16 +323,16 @@ impl<'l> WatchedCluster<'l> {
     async fn slow_down_twice(&self, node: u64) -> anyhow::Result<()> {
         let lab = self.lab;
         let delay = Duration::from_millis(400);
-        lab.delay(node, delay);
+        lab.delay_packets_from(node, delay);
         let successor = async || lab.stage.cluster.leader().await.filter(|it| *it != node);
         lab.stage
             .cluster
             .wait("the hand-over", Duration::from_mins(1), successor)
             .await?;
-        lab.delay(node, Duration::ZERO);
+        lab.delay_packets_from(node, Duration::ZERO);
         lab.wait_until_healthy().await?;
         search::begin_node_fault(lab, &NodeFault::Order(OrderVerb::Transfer(0)), node).await?;
-        lab.delay(node, delay);
+        lab.delay_packets_from(node, delay);
         Ok(())
     }
 
@@ -354,7 +354,7 @@ impl<'l> WatchedCluster<'l> {
         self.tally()?.arg("status").run_async().await;
         for (node, machine) in machines() {
             machine.kill().await?;
-            snapshots::put_back(&self.lab.stage.cluster.folder(*node)?)?;
+            snapshots::put_back(&self.lab.stage.cluster.node_folder(*node)?)?;
         }
         machines().for_each(|(_, it)| it.start());
         Ok(())
@@ -460,7 +460,7 @@ async fn start_page_site(
     index: usize,
     changes_scripts: &Arc<AtomicBool>,
 ) -> anyhow::Result<String> {
-    let node = lab.stage.cluster.keyed_election.plan.nodes[index].api;
+    let node = lab.stage.cluster.keyed_election.plan.nodes[index].api_address;
     let changes_scripts = Arc::clone(changes_scripts);
     let client = https_client()?;
     let forward = async move |path: Uri| {

@@ -52,7 +52,8 @@ pub(super) fn start(laptop: &Laptop<'_>) -> SocketAddr {
     let routes = Routes::new(ExportsServer::new(node))
         .into_axum_router()
         .fallback(StatusCode::SERVICE_UNAVAILABLE);
-    let file = |name| std::fs::read(laptop.stage.cluster.folder(1).unwrap().join(name)).unwrap();
+    let file =
+        |name| std::fs::read(laptop.stage.cluster.node_folder(1).unwrap().join(name)).unwrap();
     let tls = ServerTlsConfig::new().identity(Identity::from_pem(file("api.crt"), file("api.key")));
     let incoming = TcpIncoming::bind(([127, 0, 0, 1], 0).into()).unwrap();
     let address = incoming.local_addr().unwrap();

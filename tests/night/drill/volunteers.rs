@@ -188,7 +188,7 @@ impl<'a> Volunteers<'a> {
                 header: self.header(),
                 unit: unit.clone(),
                 channel: Channel::Photo,
-                figures: figures.attested(),
+                figures: figures.to_attested(),
             };
             self.second_entries.insert(
                 unit,
@@ -242,7 +242,7 @@ impl<'a> Volunteers<'a> {
 
     fn header(&self) -> Header {
         let stage = self.laptop.stage;
-        chair::header(
+        chair::new_header(
             &stage.cluster.election,
             &mut SystemRandom,
             stage.client.clock.unix(),
@@ -259,7 +259,7 @@ impl<'a> Volunteers<'a> {
         let sent = stage
             .send_act(&leaf, &keys.iter().collect::<Vec<_>>())
             .await;
-        sent.unwrap().receipted().unwrap().receipt.leaf_hash()
+        sent.unwrap().expect_receipt().unwrap().receipt.leaf_hash()
     }
 }
 

@@ -48,7 +48,7 @@ pub(super) struct Exchange {
     pub(super) node: usize,
     pub(super) call: Call,
     /// How many different changes the command had sent, including this call.
-    pub(super) changes: usize,
+    pub(super) change_count: usize,
     pub(super) answer: Response<WholeBody>,
 }
 
@@ -60,7 +60,7 @@ pub(super) fn find_answer(
     changes: usize,
 ) -> Option<Response> {
     let fits = |exchange: &&Exchange| {
-        let is_due = exchange.changes <= changes;
+        let is_due = exchange.change_count <= changes;
         if exchange.call == *call {
             // Changes that are sent at the same time may arrive in another order.
             return is_due || call.is_change;
@@ -70,7 +70,7 @@ pub(super) fn find_answer(
     };
     let candidates = record.iter().filter(fits);
     // Of several equal ones, this is the last.
-    let best = candidates.max_by_key(|it| (it.call == *call, it.changes, it.node == node))?;
+    let best = candidates.max_by_key(|it| (it.call == *call, it.change_count, it.node == node))?;
     Some(best.answer.clone().map(Body::new))
 }
 

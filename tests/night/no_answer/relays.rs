@@ -18,7 +18,7 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Identity, Server, 
 use super::record::{Call, Exchange, WholeBody, find_answer};
 
 /// What a node says when it fails.
-pub(super) const FAULT: &str = "a planted fault";
+pub(super) const FAULT_MESSAGE: &str = "a planted fault";
 
 pub(super) struct Relays {
     /// For `TALLY_NODES`.
@@ -28,13 +28,13 @@ pub(super) struct Relays {
 
 /// Where the answers come from.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) enum Source {
+pub(super) enum AnswerSource {
     #[default]
     Nodes,
     /// The nodes, whose answers replace the record.
-    Recording,
+    RecordedNodes,
     /// No request reaches a node. One that the record lacks fails.
-    Record,
+    Replay,
 }
 
 #[derive(Default)]
@@ -55,7 +55,7 @@ pub(super) struct Traffic {
     failed_nodes: BTreeSet<usize>,
     /// The number of the request that fails, from 1.
     failing_number: usize,
-    source: Source,
+    source: AnswerSource,
 }
 
 impl Traffic {
@@ -80,7 +80,7 @@ impl Relays {
     pub(super) fn start(cluster: &Cluster, nodes: &Connections) -> Self {
         let state = Arc::new(Mutex::new(State::default()));
         let ca = Certificate::from_pem(std::fs::read(&cluster.paths.ca_file).unwrap());
-        let read = |name| std::fs::read(cluster.folder(1).unwrap().join(name)).unwrap();
+        let read = |name| std::fs::read(cluster.node_folder(1).unwrap().join(name)).unwrap();
         let mut addresses = Vec::new();
         for (node, address) in nodes.addresses().enumerate() {
             let endpoint = Channel::from_shared(format!("https://{address}")).unwrap();
@@ -102,9 +102,9 @@ impl Relays {
     }
 
     /// Begins to count anew. With 0, no request fails.
-    pub(super) fn begin_run(&self, source: Source, failing_number: usize) {
+    pub(super) fn begin_run(&self, source: AnswerSource, failing_number: usize) {
         let mut state = self.state.lock().unwrap();
-        if source == Source::Recording {
+        if source == AnswerSource::RecordedNodes {
             state.record.clear();
         }
         state.traffic = Traffic {
@@ -131,10 +131,10 @@ async fn relay(
     let (source, changes) = {
         let mut state = state.lock().unwrap();
         if !state.traffic.admit(node, &call) {
-            return failure(&call, Status::internal(FAULT));
+            return failure(&call, Status::internal(FAULT_MESSAGE));
         }
         let changes = state.traffic.changes.len();
-        if state.traffic.source == Source::Record {
+        if state.traffic.source == AnswerSource::Replay {
             let answer = find_answer(&state.record, node, &call, changes);
             return answer.unwrap_or_else(|| failure(&call, Status::internal("not in the record")));
         }
@@ -143,7 +143,7 @@ async fn relay(
     let request = Request::from_parts(head, tonic::body::Body::new(Body::from(body)));
     let answer = forward(channel, request).await;
     let answer = answer.unwrap_or_else(|| failure(&call, Status::unavailable("the node is down")));
-    if source == Source::Nodes {
+    if source == AnswerSource::Nodes {
         return answer;
     }
     let (head, body) = answer.into_parts();
@@ -152,7 +152,7 @@ async fn relay(
     state.lock().unwrap().record.push(Exchange {
         node,
         call,
-        changes,
+        change_count: changes,
         answer: answer.clone(),
     });
     answer.map(Body::new)

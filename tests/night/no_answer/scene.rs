@@ -10,12 +10,12 @@ use tests::programs;
 use tests::stage::Stage;
 
 use super::outcome::Outcome;
-use super::relays::{FAULT, Relays, Source, Traffic};
+use super::relays::{AnswerSource, FAULT_MESSAGE, Relays, Traffic};
 use super::steps::Step;
 use crate::laptop::{key_files, write_sheet};
 
 /// With one of these in a line that sound nodes do not cause, a command has told of the fault.
-const ADMISSIONS: [&str; 3] = ["not checked", "not respond", FAULT];
+const ADMISSIONS: [&str; 3] = ["not checked", "not respond", FAULT_MESSAGE];
 
 /// The output of these has durations, or positions in a log that their own runs move.
 const CHANGING_COUNTS: [&str; 5] = [
@@ -62,7 +62,7 @@ pub(super) struct Scene<'s> {
 struct Case {
     name: &'static str,
     arguments: &'static str,
-    source: Source,
+    source: AnswerSource,
     /// Runs the program to its end.
     runner: fn(Program) -> Outcome,
 }
@@ -88,23 +88,23 @@ impl<'s> Scene<'s> {
         std::fs::create_dir(scene.path("")).unwrap();
         let tally = programs::path("tally").unwrap();
         let programs = tally.parent().unwrap().display();
-        scene.set("PATH", format!("{programs}:/usr/bin:/bin"));
-        scene.set("TMPDIR", stage.folder().display());
-        scene.set("TALLY_BUNDLE", cluster.paths.bundle.display());
-        scene.set("TALLY_CA", cluster.paths.ca_file.display());
-        scene.set("TALLY_FINGERPRINT", cluster.keyed_election.fingerprint);
-        scene.set("ELECTION", cluster.paths.folder.display());
+        scene.set_variable("PATH", format!("{programs}:/usr/bin:/bin"));
+        scene.set_variable("TMPDIR", stage.folder().display());
+        scene.set_variable("TALLY_BUNDLE", cluster.paths.bundle.display());
+        scene.set_variable("TALLY_CA", cluster.paths.ca_file.display());
+        scene.set_variable("TALLY_FINGERPRINT", cluster.keyed_election.fingerprint);
+        scene.set_variable("ELECTION", cluster.paths.folder.display());
         let (sheet, chair_key) = write_sheet(stage, 0, stage.folder());
-        scene.set("UNIT", stage.unit(0).unwrap().0);
-        scene.set("SHEET", sheet.display());
-        scene.set("CHAIR", format!("--key {}", chair_key.display()));
-        scene.set("COUNTY", &stage.night.roster.sections().next().unwrap().id);
+        scene.set_variable("UNIT", stage.unit_id(0).unwrap());
+        scene.set_variable("SHEET", sheet.display());
+        scene.set_variable("CHAIR", format!("--key {}", chair_key.display()));
+        scene.set_variable("COUNTY", &stage.night.roster.sections().next().unwrap().id);
         let candidate = &stage.night.rules.groups()[0].id;
-        scene.set("CANDIDATE", candidate);
-        scene.set("CELL", format!("{candidate} final 999"));
+        scene.set_variable("CANDIDATE", candidate);
+        scene.set_variable("CELL", format!("{candidate} final 999"));
         for (name, role, count) in SIGNERS {
             let keys = key_files(stage, role)[..count].join(" --key ");
-            scene.set(name, format!("--key {keys}"));
+            scene.set_variable(name, format!("--key {keys}"));
         }
         scene
     }
@@ -114,7 +114,7 @@ impl<'s> Scene<'s> {
         self.relays = Relays::start(&self.stage.cluster, nodes);
     }
 
-    pub(super) fn set(&mut self, name: &'static str, value: impl Display) {
+    pub(super) fn set_variable(&mut self, name: &'static str, value: impl Display) {
         self.variables.insert(name, format!("{value}"));
     }
 
@@ -153,19 +153,21 @@ impl<'s> Scene<'s> {
             runner: Outcome::of,
         };
         let case = match step {
-            Step::Repeats(name, arguments) => case(name, arguments, Source::Nodes),
-            Step::Serves(name, arguments) => Case {
+            Step::Repeatable(name, arguments) => case(name, arguments, AnswerSource::Nodes),
+            Step::LongRunning(name, arguments) => Case {
                 runner: Outcome::of_first_result,
-                ..case(name, arguments, Source::Nodes)
+                ..case(name, arguments, AnswerSource::Nodes)
             },
-            Step::Changes(name, arguments) => {
-                self.run_sound(case(name, arguments, Source::Recording))
+            Step::ChangesCluster(name, arguments) => {
+                self.run_sound(case(name, arguments, AnswerSource::RecordedNodes))
                     .await?;
-                case(name, arguments, Source::Record)
+                case(name, arguments, AnswerSource::Replay)
             }
-            Step::Reuses(name, arguments) => case(name, arguments, Source::Record),
+            Step::ReusesAnswers(name, arguments) => case(name, arguments, AnswerSource::Replay),
             Step::AsksNothing(name, arguments) => {
-                let baseline = self.run_sound(case(name, arguments, Source::Nodes)).await?;
+                let baseline = self
+                    .run_sound(case(name, arguments, AnswerSource::Nodes))
+                    .await?;
                 let paths = baseline.traffic.paths.iter();
                 return Ok(paths.map(|it| format!("{name} asks for {it}")).collect());
             }
@@ -186,7 +188,7 @@ impl<'s> Scene<'s> {
             let Some(call) = &run.traffic.failed_call else {
                 continue;
             };
-            if case.source == Source::Nodes && run.fault(case, &baseline).is_some() {
+            if case.source == AnswerSource::Nodes && run.fault(case, &baseline).is_some() {
                 // Time alone may have changed what sound nodes say.
                 baseline = self.run_sound(case).await?;
             }
@@ -207,8 +209,8 @@ impl<'s> Scene<'s> {
             return Ok(run);
         }
         let nodes = match case.source {
-            Source::Nodes | Source::Recording => "sound nodes",
-            Source::Record => "the recorded answers",
+            AnswerSource::Nodes | AnswerSource::RecordedNodes => "sound nodes",
+            AnswerSource::Replay => "the recorded answers",
         };
         Err(format!(
             "{} ends with {code} with {nodes}\n{printed}",
@@ -237,7 +239,7 @@ impl<'s> Scene<'s> {
 
     async fn prepare(&self, line: &str) -> Result<(), String> {
         let shell = self.shell(line, &self.path(""), self.stage.folder());
-        self.relays.begin_run(Source::Nodes, 0);
+        self.relays.begin_run(AnswerSource::Nodes, 0);
         let task = tokio::task::spawn_blocking(move || Outcome::of(shell));
         let Outcome { code, printed } = task.await.unwrap();
         if code == 0 {
@@ -300,7 +302,7 @@ impl Run {
             return Some(format!("it ends with 0, and prints other lines\n{lines}"));
         }
         let lacks_change = self.traffic.changes.len() < baseline.traffic.changes.len();
-        (case.source == Source::Record && lacks_change)
+        (case.source == AnswerSource::Replay && lacks_change)
             .then(|| format!("it ends with 0, but a change has reached no node\n{printed}"))
     }
 }

@@ -1,19 +1,19 @@
 //! The commands of each night, as lines of a shell. `scene.rs` and the tests set their variables.
 
-use self::Step::{AsksNothing, Changes, Prepares, Repeats, Reuses, Serves};
+use self::Step::{AsksNothing, ChangesCluster, LongRunning, Prepares, Repeatable, ReusesAnswers};
 
 /// A command and its arguments, by the way in which all its runs come to meet the same nodes.
 #[derive(Clone, Copy)]
 pub(super) enum Step {
     /// It changes nothing that its next run shows. Acts are dry runs.
-    Repeats(&'static str, &'static str),
+    Repeatable(&'static str, &'static str),
     /// The same for a command that runs until it is stopped. It is stopped after its first line of JSON.
-    Serves(&'static str, &'static str),
+    LongRunning(&'static str, &'static str),
     /// It changes the cluster. Only its first run reaches the nodes, and the others get the answers of that run. A
     /// receipt fits only one note, so the command must not sign a new one.
-    Changes(&'static str, &'static str),
+    ChangesCluster(&'static str, &'static str),
     /// It gets the answers that the nodes gave to the step before.
-    Reuses(&'static str, &'static str),
+    ReusesAnswers(&'static str, &'static str),
     /// It has the flag `--nodes`, but sends no request.
     AsksNothing(&'static str, &'static str),
     /// A whole line that runs once, with sound nodes. Each later run gets a copy of the files that it writes.
@@ -23,10 +23,10 @@ pub(super) enum Step {
 impl Step {
     pub(super) const fn command(self) -> Option<&'static str> {
         match self {
-            Repeats(name, _)
-            | Serves(name, _)
-            | Changes(name, _)
-            | Reuses(name, _)
+            Repeatable(name, _)
+            | LongRunning(name, _)
+            | ChangesCluster(name, _)
+            | ReusesAnswers(name, _)
             | AsksNothing(name, _) => Some(name),
             Prepares(_) => None,
         }
@@ -58,104 +58,104 @@ pub(super) const CERTIFICATION: &[Step] = &[
 
 /// These and the acts need only a certified night, so the quick test can draw any of them.
 pub(super) const READERS: &[Step] = &[
-    Repeats("backup save", "--out backup.tar"),
-    Repeats("canvass", ""),
-    Repeats("cluster cosigning", ""),
-    Repeats("cluster status", ""),
-    Repeats("compare", "counts.csv --template"),
-    Repeats("debug bundle", "--out debug.tar"),
-    Repeats("doctor", ""),
-    Repeats("election bundle", "bundle"),
-    Repeats("election sheets", "--out sheets.pdf"),
-    Repeats("election show", ""),
-    Repeats("export", "--format csv --out results.csv"),
-    Repeats("feed", ""),
-    Repeats("log archive", "archive"),
-    Repeats("log monitor", "watched --once"),
-    Repeats("log verify", ""),
-    Repeats("outlook", ""),
+    Repeatable("backup save", "--out backup.tar"),
+    Repeatable("canvass", ""),
+    Repeatable("cluster cosigning", ""),
+    Repeatable("cluster status", ""),
+    Repeatable("compare", "counts.csv --template"),
+    Repeatable("debug bundle", "--out debug.tar"),
+    Repeatable("doctor", ""),
+    Repeatable("election bundle", "bundle"),
+    Repeatable("election sheets", "--out sheets.pdf"),
+    Repeatable("election show", ""),
+    Repeatable("export", "--format csv --out results.csv"),
+    Repeatable("feed", ""),
+    Repeatable("log archive", "archive"),
+    Repeatable("log monitor", "watched --once"),
+    Repeatable("log verify", ""),
+    Repeatable("outlook", ""),
     AsksNothing("pages export", "pages"),
-    Repeats("receipt current", "first.receipt"),
-    Repeats("receipt fetch", "1 --out fetched.receipt"),
-    Repeats("results", ""),
-    Repeats("sheet", "$UNIT"),
-    Repeats("statement", "--out statement.pdf"),
-    Repeats("status", ""),
-    Repeats("trace", "$UNIT"),
-    Repeats("watch", "--changes 1"),
+    Repeatable("receipt current", "first.receipt"),
+    Repeatable("receipt fetch", "1 --out fetched.receipt"),
+    Repeatable("results", ""),
+    Repeatable("sheet", "$UNIT"),
+    Repeatable("statement", "--out statement.pdf"),
+    Repeatable("status", ""),
+    Repeatable("trace", "$UNIT"),
+    Repeatable("watch", "--changes 1"),
 ];
 
 pub(super) const ACTS: &[Step] = &[
-    Repeats("attest", "$SHEET --channel paper $OPERATOR --dry-run"),
-    Repeats("certify", "$PUBLISHERS --dry-run"),
-    Repeats("close", "--reason done $PUBLISHERS --dry-run"),
-    Repeats("correct", "$SHEET $CHAIR --dry-run"),
-    Repeats(
+    Repeatable("attest", "$SHEET --channel paper $OPERATOR --dry-run"),
+    Repeatable("certify", "$PUBLISHERS --dry-run"),
+    Repeatable("close", "--reason done $PUBLISHERS --dry-run"),
+    Repeatable("correct", "$SHEET $CHAIR --dry-run"),
+    Repeatable(
         "dispute",
         "$UNIT --cell \"$CELL\" --reason paper $OBSERVER --dry-run",
     ),
-    Repeats("hold", "--all --reason fault $PUBLISHERS --dry-run"),
-    Repeats("publish", "--all --reason checked $PUBLISHERS --dry-run"),
-    Repeats(
+    Repeatable("hold", "--all --reason fault $PUBLISHERS --dry-run"),
+    Repeatable("publish", "--all --reason checked $PUBLISHERS --dry-run"),
+    Repeatable(
         "recanvass",
         "$SHEET --adopt --reason paper $REVIEWERS --dry-run",
     ),
-    Repeats("recount", "$SHEET --reason paper $REVIEWERS --dry-run"),
-    Repeats("recover refill", "--receipts first.receipt --out again"),
-    Repeats(
+    Repeatable("recount", "$SHEET --reason paper $REVIEWERS --dry-run"),
+    Repeatable("recover refill", "--receipts first.receipt --out again"),
+    Repeatable(
         "review",
         "$UNIT --hold --of first.receipt --reason check $REVIEWERS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "revoke",
         "--verifier chair.pub --reason lost $REGISTRARS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "roster close",
         "$UNIT --reason flooded $REGISTRARS --dry-run",
     ),
-    Repeats("submit", "$SHEET $CHAIR --dry-run"),
-    Repeats("void", "$UNIT --reason mistaken $REGISTRARS --dry-run"),
+    Repeatable("submit", "$SHEET $CHAIR --dry-run"),
+    Repeatable("void", "$UNIT --reason mistaken $REGISTRARS --dry-run"),
 ];
 
 /// One precinct has reported, so the dispute becomes leaf 2.
 pub(super) const OPEN_NIGHT: &[Step] = &[
     Prepares("tally dispute $UNIT --cell \"$CELL\" --reason paper $OBSERVER --yes"),
-    Repeats("answer", "2 --upheld no --reason paper $REVIEWER --dry-run"),
-    Repeats(
+    Repeatable("answer", "2 --upheld no --reason paper $REVIEWER --dry-run"),
+    Repeatable(
         "election amend",
         "--title Poll --reason misspelt $AUTHORITIES --dry-run",
     ),
     Prepares(
         "tally key new --election rehearsal-2028 --person maria --out maria.key --plain > maria.pub",
     ),
-    Repeats(
+    Repeatable(
         "enrol",
         "--role publisher --verifier maria.pub --reason ill $REGISTRARS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "key replace",
         "--unit $UNIT --out new.key --plain --reason lost $REGISTRARS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "roster add",
         "new --name New --county $COUNTY --delegates 1 --reason split $REGISTRARS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "roster merge",
         "$TWO_PRECINCTS --delegates 9 --reason together $REGISTRARS --dry-run",
     ),
-    Repeats(
+    Repeatable(
         "roster withdraw",
         "$CANDIDATE --reason announced $REGISTRARS --dry-run",
     ),
     Prepares("tally publish --all --reason open $PUBLISHER --sign-only all.note --yes"),
-    Repeats(
+    Repeatable(
         "sign",
         "all.note --key $ELECTION/keys/publisher/publisher-2.key --dry-run",
     ),
     Prepares(WAITING_NOTES),
-    Changes("outbox send", "--outbox waiting --yes"),
+    ChangesCluster("outbox send", "--outbox waiting --yes"),
     AsksNothing("election new", "--development night --units 2"),
     Prepares("mkdir -p root/etc/tally"),
     AsksNothing("node service", "backup --root root"),
@@ -168,43 +168,43 @@ const WAITING_NOTES: &str = r"
     tally enrol --role publisher --verifier maria.pub --reason ill $REGISTRARS --outbox waiting --yes || [ $? = 3 ]";
 
 pub(super) const HEADQUARTERS: &[Step] = &[
-    Repeats("headquarters admit", "$REGISTRARS --dry-run"),
+    Repeatable("headquarters admit", "$REGISTRARS --dry-run"),
     Prepares("printf 'Id,Chair,Phone\\n%s,Ana Ruiz,515-555-0100\\n' $UNIT > chairs.csv"),
-    Changes(
+    ChangesCluster(
         "headquarters chairs",
         "chairs.csv --column id=Id --column chair=Chair --column phone=Phone $REGISTRAR --yes",
     ),
     Prepares("echo secret > password && chmod 600 password mailbox.card"),
-    Changes(
+    ChangesCluster(
         "headquarters mailbox",
         "--once $MAILBOX --password-file password --card-file mailbox.card",
     ),
     Prepares("mkdir images && mv lost.jpg images/$(sha256sum lost.jpg | cut -c 1-64)"),
-    Changes(
+    ChangesCluster(
         "headquarters restore",
         "--lists cards.lists --lost none --images images --card-file mailbox.card",
     ),
     Prepares("printf 'name,role\\nBo Best,reviewer\\n' > staff.csv"),
-    Changes("headquarters cards", "staff.csv --out staff.pdf $REGISTRAR"),
+    ChangesCluster("headquarters cards", "staff.csv --out staff.pdf $REGISTRAR"),
     Prepares("tally submit $SHEET $CHAIR --photo photo.png --yes"),
-    Changes(
+    ChangesCluster(
         "scan",
         "$UNIT --of photo.png --copy covered.png $PUBLISHERS --yes",
     ),
     // Desks may show a state that is half a second old.
     Prepares("tally close --reason done $PUBLISHERS --yes && sleep 1"),
-    Changes("headquarters forget", "--wait 60 $REGISTRARS --yes"),
+    ChangesCluster("headquarters forget", "--wait 60 $REGISTRARS --yes"),
 ];
 
 pub(super) const SERVICES: &[Step] = &[
-    Repeats("canary", "--key $ELECTION/chairs/canary.key --reports 1"),
-    Serves("backup keep", "--to backups --json"),
-    Repeats("top", "--looks 1"),
+    Repeatable("canary", "--key $ELECTION/chairs/canary.key --reports 1"),
+    LongRunning("backup keep", "--to backups --json"),
+    Repeatable("top", "--looks 1"),
 ];
 
 pub(super) const DRILL: &[Step] = &[
     Prepares("tally publish --all --reason open $PUBLISHERS --yes"),
-    Repeats(
+    Repeatable(
         "drill plan",
         "--chairs $ELECTION/chairs --seed 1 --faults 0 --calls 0 --photographs 0",
     ),
@@ -212,66 +212,66 @@ pub(super) const DRILL: &[Step] = &[
         "tally drill plan --chairs $ELECTION/chairs --seed 1 --faults 0 --calls 0 --photographs 0 --no-outage",
     ),
     Prepares("tally drill run drill --at-once"),
-    Repeats("drill score", "drill"),
+    Repeatable("drill score", "drill"),
     // A drill whose journal has only its start sends its saved notes again. Its lines of progress depend on the time.
     Prepares("sed -i '2,$d' drill/journal.jsonl"),
-    Repeats("drill run", "drill --at-once --quiet"),
+    Repeatable("drill run", "drill --at-once --quiet"),
 ];
 
-pub(super) const START: &[Step] = &[Changes("cluster init", "$ADMIN")];
+pub(super) const START: &[Step] = &[ChangesCluster("cluster init", "$ADMIN")];
 
 /// The test restarts the node when the file appears.
-pub(super) const RESTART: &[Step] = &[Changes(
+pub(super) const RESTART: &[Step] = &[ChangesCluster(
     "cluster restart",
     "--only $FOLLOWER --with 'touch ../drained' --patience 60 $ADMIN",
 )];
 
 pub(super) const ORDERS: &[Step] = &[
-    Changes("cluster freeze", "$ADMIN"),
-    Changes("cluster upgrade", "--to other-build $ADMIN"),
-    Changes("cluster unfreeze", "$ADMIN"),
-    Changes("cluster drain", "$FOLLOWER $ADMIN"),
-    Changes("cluster resume", "$FOLLOWER $ADMIN"),
+    ChangesCluster("cluster freeze", "$ADMIN"),
+    ChangesCluster("cluster upgrade", "--to other-build $ADMIN"),
+    ChangesCluster("cluster unfreeze", "$ADMIN"),
+    ChangesCluster("cluster drain", "$FOLLOWER $ADMIN"),
+    ChangesCluster("cluster resume", "$FOLLOWER $ADMIN"),
     // Only a node with a damaged state obeys this order, and it then answers as it does to `resume`.
-    Reuses("cluster resume-cosigning", "$FOLLOWER $ADMIN"),
-    Changes("cluster transfer", "$FOLLOWER $ADMIN"),
+    ReusesAnswers("cluster resume-cosigning", "$FOLLOWER $ADMIN"),
+    ChangesCluster("cluster transfer", "$FOLLOWER $ADMIN"),
 ];
 
 /// The second version names the spare n4, and the third gives it the follower's place.
 pub(super) const MEMBERS: &[Step] = &[
-    Changes("cluster succeed", "second"),
-    Changes("cluster add", "n4 $ADMIN"),
-    Repeats(
+    ChangesCluster("cluster succeed", "second"),
+    ChangesCluster("cluster add", "n4 $ADMIN"),
+    Repeatable(
         "activate",
         "successors/third/manifest.note --reason lost $ADMINS --dry-run",
     ),
     // Otherwise each run of `replace` would sign a new activation.
     Prepares("tally activate successors/third/manifest.note --reason lost $ADMINS --yes"),
-    Changes(
+    ChangesCluster(
         "cluster replace",
         "$FOLLOWER --by n4 --successors successors --reason lost $ADMINS",
     ),
     // The leader follows the manifest by itself within a second, so these find their work done.
-    Changes("cluster promote", "n4 $ADMIN"),
-    Changes("cluster remove", "$FOLLOWER $ADMIN"),
+    ChangesCluster("cluster promote", "n4 $ADMIN"),
+    ChangesCluster("cluster remove", "$FOLLOWER $ADMIN"),
 ];
 
-pub(super) const OLD_NODES: &[Step] = &[Changes("recover retire", "--bundle $BUNDLE")];
+pub(super) const OLD_NODES: &[Step] = &[ChangesCluster("recover retire", "--bundle $BUNDLE")];
 
 pub(super) const NEW_NODES: &[Step] = &[
-    Changes(
+    ChangesCluster(
         "recover start",
         "--from $COPY --bundle $BUNDLE --receipts ../early.receipt --out again $ADMIN",
     ),
-    Changes(
+    ChangesCluster(
         "recover refill",
         "--bundle $BUNDLE --receipts ../late.receipt --out again",
     ),
 ];
 
-pub(super) const IMPORT: &[Step] = &[Changes("import", "$RELEASES --election $ELECTION")];
+pub(super) const IMPORT: &[Step] = &[ChangesCluster("import", "$RELEASES --election $ELECTION")];
 
 pub(super) const FINAL_RECEIPT: &[Step] = &[
     Prepares("cp ../first.receipt ."),
-    Repeats("receipt upgrade", "first.receipt"),
+    Repeatable("receipt upgrade", "first.receipt"),
 ];

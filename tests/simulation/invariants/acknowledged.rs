@@ -25,7 +25,7 @@ impl Invariant for Acknowledged {
             for op in &run.observed.ops {
                 let OperationKind::Write {
                     id,
-                    outcome: WriteOutcome::At(leaf),
+                    outcome: WriteOutcome::Leaf(leaf),
                 } = &op.kind
                 else {
                     continue;

@@ -26,7 +26,7 @@ impl Invariant for Identical {
     }
 
     fn watch(&mut self, cluster: &Cluster) -> Result<(), String> {
-        for node in cluster.up() {
+        for node in cluster.running_members() {
             let Some(replica) = cluster.host(node).replica() else {
                 continue;
             };

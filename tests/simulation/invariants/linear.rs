@@ -46,7 +46,7 @@ impl Invariant for Linear {
         };
         self.evaluations += run.observed.ops.len() as u64;
         match check(&run.observed.ops, &log) {
-            Verdict::Ok(_) => Ok(()),
+            Verdict::Linearizable(_) => Ok(()),
             Verdict::Violated(why) => Err(why),
             Verdict::Unknown(why) => Err(format!("unknown: {why}")),
         }

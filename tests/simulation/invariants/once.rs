@@ -21,7 +21,7 @@ impl Invariant for Once {
         for op in &run.observed.ops {
             if let OperationKind::Write {
                 id,
-                outcome: WriteOutcome::At(leaf),
+                outcome: WriteOutcome::Leaf(leaf),
             } = op.kind
             {
                 self.evaluations += 1;
@@ -30,7 +30,7 @@ impl Invariant for Once {
                 }
             }
         }
-        if let Some((number, why)) = run.observed.refused.first() {
+        if let Some((number, why)) = run.observed.refused_notes.first() {
             return Err(format!("note {number}, which is valid, was refused: {why}"));
         }
         let leaves = run.leaves();

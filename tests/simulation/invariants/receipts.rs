@@ -20,13 +20,13 @@ impl Invariant for Receipts {
         let states = run.states();
         let mut checked = std::collections::BTreeSet::new();
         for promise in &run.promises.all {
-            if !checked.insert((promise.note_number, promise.size)) {
+            if !checked.insert((promise.note_number, promise.tree_size)) {
                 continue;
             }
             self.evaluations += 1;
             let note = &run.stage.notes[promise.note_number];
             let receipt = verify_receipt_for(run.stage.election(), note, &promise.bytes)?;
-            if receipt.index().get() != promise.leaf {
+            if receipt.index().get() != promise.leaf_index {
                 return Err(format!("note {} has two places", promise.note_number));
             }
             if !run.has_converged {
@@ -34,18 +34,21 @@ impl Invariant for Receipts {
             }
             for state in &states {
                 let view = ledger::View::new(&**state);
-                let root = view.root_at(TreeSize::new(promise.size)).unwrap();
+                let root = view.root_at(TreeSize::new(promise.tree_size)).unwrap();
                 if root != Some(promise.root) {
-                    return Err(format!("the log has {root:?} at size {}", promise.size));
+                    return Err(format!(
+                        "the log has {root:?} at size {}",
+                        promise.tree_size
+                    ));
                 }
             }
         }
-        if run.has_converged && run.observed.receipted.len() != run.stage.notes.len() {
+        if run.has_converged && run.observed.receipted_notes.len() != run.stage.notes.len() {
             return Err(format!(
                 "{} of {} notes have a receipt; refused: {:?}",
-                run.observed.receipted.len(),
+                run.observed.receipted_notes.len(),
                 run.stage.notes.len(),
-                run.observed.refused.first()
+                run.observed.refused_notes.first()
             ));
         }
         Ok(())

@@ -25,7 +25,7 @@ impl Invariant for Roots {
         });
         let promised_roots = run.promises.all.iter();
         let promised_roots =
-            promised_roots.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
+            promised_roots.map(|promise| (promise.tree_size, promise.root.as_bytes().to_vec()));
         let read = run.observed.ops.iter().filter_map(|op| match &op.kind {
             OperationKind::Read { size, root } => Some((*size, root.clone())),
             OperationKind::Write { .. } => None,

@@ -19,10 +19,10 @@ impl Invariant for TraceRules {
             // The event is converted to text and parsed again, like a line from a real node.
             Line::parse(&event.line(*at, *node, *incarnation)).unwrap()
         });
-        let mut checker = trace::Checker::new(run.stage.nodes as usize);
+        let mut checker = trace::Checker::new(run.stage.node_count as usize);
         let mut tears = run.cluster.tears.iter().peekable();
         for (number, line) in lines.enumerate() {
-            while let Some(tear) = tears.next_if(|tear| tear.lines_before == number) {
+            while let Some(tear) = tears.next_if(|tear| tear.trace_lines_before == number) {
                 checker.record_tear(tear.node, tear.last_kept_entry, tear.vote);
             }
             checker

@@ -43,7 +43,7 @@ pub(super) struct CheckResults {
 pub(super) struct PartResults {
     pub rules: ElectionRules,
     /// The results computed from the leaves.
-    pub results: caucus::Results,
+    pub recomputed: caucus::Results,
     /// The results of one node, with every unit.
     pub shown: v1::ResultsSnapshot,
     /// Whether every node shows the results computed from the leaves.
@@ -63,7 +63,7 @@ impl PartResults {
         let (rules, results) = computed.context("the log has no manifest")?;
         Ok(Self {
             rules,
-            results,
+            recomputed: results,
             shown: shown.context("there are no nodes")?,
             is_same_on_all_nodes,
         })
@@ -137,7 +137,7 @@ pub(super) async fn after_the_night(
     let recomputed = log.recompute(&cluster.keyed_election.bundle)?;
     let whole_view = View::new(&recomputed.tables);
     let mut parts = Vec::new();
-    for view in whole_view.contests()? {
+    for view in whole_view.contest_views()? {
         parts.push(PartResults::fetch(cluster, &view).await?);
     }
     let exports = exports::check(cluster, &recomputed.tables).await?;

@@ -60,8 +60,8 @@ impl CountComparison {
     pub(super) fn of(night: &Night, check_results: &CheckResults) -> anyhow::Result<Self> {
         let mut comparison = Self {
             units: night.reports.len(),
-            corrections: night.corrections.iter().map(Vec::len).sum(),
-            remarks: night.remarks.clone(),
+            corrections: night.correction_batches.iter().map(Vec::len).sum(),
+            remarks: night.unsupported_events.clone(),
             ..Self::default()
         };
         let mut last: BTreeMap<&UnitId, &Worksheet> = BTreeMap::new();
@@ -73,7 +73,7 @@ impl CountComparison {
         for part in &check_results.parts {
             let sheets = last
                 .iter()
-                .filter_map(|(id, sheet)| Some((*id, sheet.part(&part.rules)?)));
+                .filter_map(|(id, sheet)| Some((*id, sheet.of_contest(&part.rules)?)));
             let sheets: BTreeMap<&UnitId, Worksheet> = sheets.collect();
             unequal.extend(unequal_units(part, &sheets)?);
             comparison.add_votes(&night.rules, part, &sheets)?;
@@ -95,7 +95,7 @@ impl CountComparison {
                 .statewide
                 .iter()
                 .find(|row| row.group == id.as_str());
-            let name = all_rules.row_name(&part.rules.whole_group(id));
+            let name = all_rules.row_name(&part.rules.group_in_report(id));
             let pair = Pair {
                 here: row.map_or(0, |row| row.result),
                 published: sheets

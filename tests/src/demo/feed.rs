@@ -112,7 +112,7 @@ fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> 
         comparison.units_votes_equal += usize::from(votes_equal);
         comparison.units_sde_equal += usize::from(sde_equal);
     }
-    for row in &part.results.statewide {
+    for row in &part.recomputed.statewide {
         let Some(group) = &row.group else { continue };
         let published = |figure: fn(&PublishedUnit, &GroupId) -> u64| {
             night

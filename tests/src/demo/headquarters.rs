@@ -53,7 +53,7 @@ pub(super) async fn populate(
     let mut headquarters = Headquarters::open(cluster, &PEOPLE).await?;
     headquarters.admit_signing_keys(cluster).await?;
     headquarters
-        .add_unproven(cluster, "Olga Operator", Role::Operator)
+        .add_unproven_person(cluster, "Olga Operator", Role::Operator)
         .await?;
     let chair_list = (1_000..).zip(cluster.keyed_election.units.keys());
     let chair_list = chair_list.map(|(number, unit): (u32, _)| {
@@ -89,7 +89,7 @@ pub(super) async fn populate(
     let folder = &cluster.paths.folder;
     let registrar = |number: u8| {
         let file = folder.join(format!("keys/registrar/registrar-{number}.key"));
-        format!("--key {}", shell::path(file))
+        format!("--key {}", shell::quote_path(file))
     };
     Ok(SignInLinks {
         operators: vec![card(0)?, card(1)?],
@@ -99,7 +99,7 @@ pub(super) async fn populate(
         unproven: card(PEOPLE.len())?,
         admit: format!(
             "{} headquarters admit --yes {} {}",
-            shell::path(programs::path("tally")?),
+            shell::quote_path(programs::path("tally")?),
             registrar(1),
             registrar(2)
         ),

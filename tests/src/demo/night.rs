@@ -41,7 +41,7 @@ pub(super) struct NightTimeline {
     /// When the leader was killed.
     pub killed_at: Duration,
     /// Time from the first report to the last receipt.
-    pub took: Duration,
+    pub duration: Duration,
 }
 
 impl NightTimeline {
@@ -84,11 +84,11 @@ pub(super) async fn play(
     let chairs = Chairs {
         client: chair_client.inner,
         headquarters: Headquarters::desks_at(&cluster.connections, cluster)?,
-        retry_timeout: PATIENT_RETRIES.budget,
+        retry_timeout: PATIENT_RETRIES.time_limit,
         outbox: chair_client.outbox,
         keys: &keyed_election.units,
         album: Album::default(),
-        seed: options.seed,
+        id_seed: options.seed,
         clock,
     };
     publish(cluster, folder).await?;
@@ -110,7 +110,7 @@ pub(super) async fn play(
         receipted,
         old_and_new_leader: fault.leaders,
         killed_at: fault.killed_at,
-        took: elapsed,
+        duration: elapsed,
     })
 }
 
@@ -203,7 +203,7 @@ async fn kill_and_restart(
     let second = cluster
         .wait(
             "a leader after the kill",
-            PATIENT_RETRIES.budget,
+            PATIENT_RETRIES.time_limit,
             async || cluster.leader().await,
         )
         .await?;

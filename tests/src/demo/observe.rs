@@ -40,7 +40,8 @@ pub(super) async fn start_watchers(
     pages: &[SocketAddr],
     options: &DemoOptions,
 ) -> anyhow::Result<Watchers> {
-    options.say("\nStarting two watchers, each with a canary, a health page and alerts.");
+    options
+        .print_progress("\nStarting two watchers, each with a canary, a health page and alerts.");
     let page_sites = pages.first_chunk().context("two nodes must show pages")?;
     let page_sites = page_sites.map(|page| format!("http://{page}"));
     Watchers::start(cluster, &folder.join("watching"), page_sites).await
@@ -58,10 +59,10 @@ pub(super) async fn lose_machines(
     let first_victim = nodes.pop().context("there are no nodes")?;
     nodes.truncate(count.div_ceil(2) - 1);
 
-    options.say(&format!(
+    options.print_progress(&format!(
         "\nThe machine of n{first_victim} dies, with its watcher."
     ));
-    let killed_at = watchers.first_machine()?.now();
+    let killed_at = watchers.first_machine()?.elapsed();
     watchers.kill(first_victim)?;
     cluster.kill(first_victim).await?;
     let node_down = print_next_alert(watchers, "TallyNodeDown", killed_at, options).await?;
@@ -73,18 +74,18 @@ pub(super) async fn lose_machines(
     print_next_alert(watchers, "TallyWatcherMissing", killed_at, options).await?;
     show_page(watchers, options).await?;
 
-    options.say("\nThe majority is lost.");
+    options.print_progress("\nThe majority is lost.");
     for node in &nodes {
         watchers.kill(*node)?;
         cluster.kill(*node).await?;
     }
-    let killed_at = watchers.first_machine()?.now();
+    let killed_at = watchers.first_machine()?.elapsed();
     let no_leader = print_next_alert(watchers, "TallyNoLeader", killed_at, options).await?;
     ensure!(no_leader.receiver == "pager", "{no_leader:?}");
     show_page(watchers, options).await?;
 
-    options.say("\nThe machines start again.");
-    let started = watchers.first_machine()?.now();
+    options.print_progress("\nThe machines start again.");
+    let started = watchers.first_machine()?.elapsed();
     for node in nodes.into_iter().chain([first_victim]) {
         cluster.start_node(node)?;
         watchers.resume(node)?;
@@ -95,7 +96,7 @@ pub(super) async fn lose_machines(
             .first_machine()?
             .wait_for_alert("the end of an alert", WAIT_LIMIT, is_over)
             .await?;
-        options.say(&format!(
+        options.print_progress(&format!(
             "  phone: Good news: an alert is over. It was: {}",
             alert_end.summary
         ));
@@ -104,7 +105,7 @@ pub(super) async fn lose_machines(
     Ok(AlertTimes {
         node_down_ms: millis(node_down),
         majority_lost_ms: millis(no_leader.at.saturating_sub(killed_at)),
-        all_clear_ms: millis(watchers.first_machine()?.now().saturating_sub(started)),
+        all_clear_ms: millis(watchers.first_machine()?.elapsed().saturating_sub(started)),
     })
 }
 
@@ -119,7 +120,7 @@ async fn print_next_alert(
         .first_machine()?
         .wait_for_alert(alert, WAIT_LIMIT, is_expected)
         .await?;
-    options.say(&format!(
+    options.print_progress(&format!(
         "  phone: {} {}\n         First step: {}\n         What to do: {}",
         notification.summary,
         notification.description,
@@ -135,7 +136,7 @@ async fn show_page(watchers: &Watchers, options: &DemoOptions) -> anyhow::Result
     let problem = first_problem(page).await?;
     // Every page ends with the hidden text for a lost connection.
     let problem = Some(problem.replace("&quot;", "\"")).filter(|it| !it.starts_with("This page"));
-    options.say(&format!(
+    options.print_progress(&format!(
         "  health page: {headline}. {}",
         problem.unwrap_or_default()
     ));

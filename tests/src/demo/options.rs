@@ -68,7 +68,7 @@ pub struct DemoOptions {
 
 impl DemoOptions {
     /// Prints progress for people, on standard error. Results go to standard output.
-    pub(super) fn say(&self, sentence: &str) {
+    pub(super) fn print_progress(&self, sentence: &str) {
         if !self.json {
             anstream::eprintln!("{sentence}");
         }

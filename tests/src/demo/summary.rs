@@ -88,7 +88,7 @@ fn headline(part: &PartResults) -> String {
 
 impl ContestTotals {
     fn of(part: &PartResults) -> Option<Self> {
-        let contest = part.rules.contest()?;
+        let contest = part.rules.contest_heading()?;
         Some(Self {
             headline: headline(part),
             contest: contest.id.to_string(),
@@ -158,7 +158,7 @@ impl Summary {
             nodes: options.nodes,
             units: night.reports.len(),
             reports: night.report_batches().map(<[_]>::len).sum(),
-            receipts: check_results.receipts.files,
+            receipts: check_results.receipts.file_count,
             receipts_verified: check_results.receipts.verified.len(),
             lost: check_results.lost,
             duplicates: check_results.duplicates,
@@ -166,7 +166,7 @@ impl Summary {
             totals_equal_recomputed: check_results.totals_equal_recomputed,
             exports_checked: check_results.matching_formats.clone(),
             failover_gap_ms: millis(timeline.failover_gap()),
-            reports_per_s: rate(timeline.receipted.len(), timeline.took),
+            reports_per_s: rate(timeline.receipted.len(), timeline.duration),
             latency_ms: Latency::of(timeline),
             leader_killed: timeline.old_and_new_leader.0,
             leader_after: timeline.old_and_new_leader.1,
@@ -185,7 +185,7 @@ impl Summary {
                 .filter_map(ContestTotals::of)
                 .collect(),
             delegates: (check_results.parts.first().filter(|it| {
-                it.rules.contest().is_none()
+                it.rules.contest_heading().is_none()
                     && it.rules.first_contest().delegate_rule_of_count().is_some()
             }))
             .map(headline),
@@ -220,7 +220,7 @@ impl Summary {
 /// The rows of the groups, the largest first.
 fn results(part: &PartResults) -> Vec<GroupRow> {
     let rules = &part.rules;
-    let rows = part.results.statewide.iter().filter_map(|row| {
+    let rows = part.recomputed.statewide.iter().filter_map(|row| {
         let group = rules.group(row.group.as_ref()?)?;
         let result = row.sum_of(rules, rules.form().result_sum());
         let (sort_key, figures) = if rules.award().is_some() {

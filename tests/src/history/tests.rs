@@ -26,11 +26,11 @@ fn log(ids: &[u64]) -> FinalLog {
 fn write(invoked: u64, returned: u64, id: u64, leaf: u64) -> Op {
     Op {
         client: id,
-        invoked,
-        returned: Some(returned),
+        invoked_at: invoked,
+        returned_at: Some(returned),
         kind: OperationKind::Write {
             id,
-            outcome: WriteOutcome::At(leaf),
+            outcome: WriteOutcome::Leaf(leaf),
         },
     }
 }
@@ -45,8 +45,8 @@ fn write_kind(id: u64, written: WriteOutcome) -> OperationKind {
 fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
     Op {
         client: 90,
-        invoked,
-        returned: Some(returned),
+        invoked_at: invoked,
+        returned_at: Some(returned),
         kind: OperationKind::Read {
             size: count(ids.len()),
             root: root(ids),
@@ -72,7 +72,7 @@ fn violated(ops: &[Op], log: &FinalLog) -> bool {
 #[test]
 fn a_history_in_order_is_right() {
     let (ops, log) = valid_history();
-    assert_eq!(check(&ops, &log), Verdict::Ok(5));
+    assert_eq!(check(&ops, &log), Verdict::Linearizable(5));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn histories_made_wrong_are_rejected() {
     assert!(violated(&ops, &swapped), "two swapped");
     let dropped = log(&[7, 9]);
     assert!(
-        check(&ops, &dropped) != Verdict::Ok(5) && violated(&ops[2..3], &log(&[7, 9])),
+        check(&ops, &dropped) != Verdict::Linearizable(5) && violated(&ops[2..3], &log(&[7, 9])),
         "one dropped"
     );
     let mut stale = ops.clone();
@@ -124,7 +124,7 @@ fn a_note_that_was_refused_once_may_be_recorded_later() {
             kind: write_kind(9, WriteOutcome::Refused),
             ..write(invoked, returned, 9, 0)
         });
-        assert_eq!(check(&ops, &log), Verdict::Ok(6), "{invoked}");
+        assert_eq!(check(&ops, &log), Verdict::Linearizable(6), "{invoked}");
         assert!(search_accepts(&ops, &log), "{invoked}");
     }
     let mut late = ops;
@@ -150,7 +150,7 @@ fn a_history_that_shows_nothing_is_not_called_right() {
     let empty_history = [
         read(1, 2, &[]),
         Op {
-            returned: None,
+            returned_at: None,
             kind: write_kind(7, WriteOutcome::Unknown),
             ..write(0, 0, 7, 0)
         },
@@ -158,7 +158,7 @@ fn a_history_that_shows_nothing_is_not_called_right() {
     assert!(matches!(check(&[], &log(&[])), Verdict::Unknown(_)));
     assert!(matches!(check(&empty_history, &right), Verdict::Unknown(_)));
     let mut regressing_ops = ops;
-    regressing_ops[0].invoked = 11;
+    regressing_ops[0].invoked_at = 11;
     assert!(
         matches!(check(&regressing_ops, &right), Verdict::Unknown(_)),
         "a clock that went back"
@@ -194,7 +194,7 @@ impl Specification for LogSpec {
                         after.push(*id);
                     }
                     let leaf_index = count(position.unwrap_or(state.len()));
-                    *written == WriteOutcome::Unknown || *written == WriteOutcome::At(leaf_index)
+                    *written == WriteOutcome::Unknown || *written == WriteOutcome::Leaf(leaf_index)
                 }
             }
         };
@@ -211,9 +211,9 @@ fn search_accepts(ops: &[Op], log: &FinalLog) -> bool {
     let last = read(END, END + 1, &leaves);
     let mut actions = Vec::new();
     for (process, op) in ops.iter().chain([&last]).enumerate() {
-        let returned = op.returned.unwrap_or(END + 2);
+        let returned = op.returned_at.unwrap_or(END + 2);
         // At the same instant, invocations come before responses.
-        actions.push((op.invoked, 0, process, Action::Call(op.kind.clone())));
+        actions.push((op.invoked_at, 0, process, Action::Call(op.kind.clone())));
         actions.push((returned, 1, process, Action::Response(op.kind.clone())));
     }
     actions.sort_by_key(|(at, kind, process, _)| (*at, *kind, *process));
@@ -251,14 +251,14 @@ fn random_history(random: &mut Random) -> (Vec<Op>, FinalLog) {
                 if other == 7 {
                     (None, write_kind(id, WriteOutcome::Unknown))
                 } else {
-                    (Some(end), write_kind(id, WriteOutcome::At(leaf_index)))
+                    (Some(end), write_kind(id, WriteOutcome::Leaf(leaf_index)))
                 }
             }
         };
         ops.push(Op {
             client,
-            invoked,
-            returned,
+            invoked_at: invoked,
+            returned_at: returned,
             kind: what,
         });
     }
@@ -276,10 +276,10 @@ fn tamper(random: &mut Random, ops: &mut [Op], final_log: &mut FinalLog) {
     let chosen = one_of(random, ops.len());
     let chosen = &mut ops[chosen];
     match random.below(7) {
-        0 => chosen.invoked = random.below(30).min(chosen.returned.unwrap_or(u64::MAX)),
+        0 => chosen.invoked_at = random.below(30).min(chosen.returned_at.unwrap_or(u64::MAX)),
         1 => {
-            let later = chosen.invoked + random.below(30);
-            chosen.returned = chosen.returned.map(|_| later);
+            let later = chosen.invoked_at + random.below(30);
+            chosen.returned_at = chosen.returned_at.map(|_| later);
         }
         2 => {
             let size = one_of(random, leaves + 1);
@@ -293,9 +293,9 @@ fn tamper(random: &mut Random, ops: &mut [Op], final_log: &mut FinalLog) {
                 outcome: written, ..
             } = &mut chosen.kind
             {
-                chosen.returned = chosen.returned.or(Some(chosen.invoked + 5));
+                chosen.returned_at = chosen.returned_at.or(Some(chosen.invoked_at + 5));
                 *written = if kind == 3 {
-                    WriteOutcome::At(leaf_index)
+                    WriteOutcome::Leaf(leaf_index)
                 } else {
                     WriteOutcome::Refused
                 };
@@ -330,11 +330,11 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
         }
         let verdict = check(&ops, &final_log);
         match &verdict {
-            Verdict::Ok(_) => right += 1,
+            Verdict::Linearizable(_) => right += 1,
             Verdict::Violated(_) => violation_count += 1,
             Verdict::Unknown(_) => continue,
         }
-        let is_linearizable = matches!(verdict, Verdict::Ok(_));
+        let is_linearizable = matches!(verdict, Verdict::Linearizable(_));
         assert!(
             is_linearizable || !untouched,
             "{verdict:?}\n{ops:#?}\n{final_log:?}"

@@ -18,7 +18,7 @@ pub struct Link {
     pub loss_per_mille: u32,
     pub duplicates_per_mille: u32,
     /// Bytes per second, if limited.
-    pub rate: Option<u64>,
+    pub bytes_per_second: Option<u64>,
 }
 
 impl Link {
@@ -29,7 +29,7 @@ impl Link {
         jitter: Duration::ZERO,
         loss_per_mille: 0,
         duplicates_per_mille: 0,
-        rate: None,
+        bytes_per_second: None,
     };
     /// Loses all packets.
     pub const CUT: Self = Self {
@@ -57,13 +57,13 @@ impl Link {
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub struct PacketCounts {
     /// Delivered.
-    pub carried: u64,
+    pub delivered: u64,
     /// Dropped on purpose.
     pub dropped: u64,
     /// Delivered after a delay.
     pub delayed: u64,
     /// Delivered twice.
-    pub doubled: u64,
+    pub duplicated: u64,
 }
 
 /// What the network does with a packet.
@@ -125,7 +125,7 @@ impl Links {
         state.filters.clear();
     }
 
-    pub(super) fn count(&self) -> PacketCounts {
+    pub(super) fn packet_counts(&self) -> PacketCounts {
         self.state().count
     }
 
@@ -142,14 +142,14 @@ impl Links {
         let jitter = u64::try_from(link.jitter.as_micros()).unwrap_or(u64::MAX);
         let after = link.delay + Duration::from_micros(state.below(jitter.saturating_add(1)));
         let twice = state.below(1_000) < u64::from(link.duplicates_per_mille);
-        state.count.carried += 1;
+        state.count.delivered += 1;
         state.count.delayed += u64::from(!after.is_zero());
-        state.count.doubled += u64::from(twice);
+        state.count.duplicated += u64::from(twice);
         Delivery::Arrives {
             after,
             twice,
             in_order: link.jitter.is_zero(),
-            rate: link.rate,
+            rate: link.bytes_per_second,
         }
     }
 
@@ -191,8 +191,8 @@ mod tests {
         assert_eq!(links.delivery(packet(2, 1)), ARRIVES);
         links.heal();
         assert_eq!(links.delivery(packet(1, 2)), ARRIVES);
-        let count = links.count();
-        assert_eq!((count.carried, count.dropped), (2, 1));
+        let count = links.packet_counts();
+        assert_eq!((count.delivered, count.dropped), (2, 1));
     }
 
     #[test]
@@ -207,8 +207,8 @@ mod tests {
         for _ in 0..10_000 {
             links.delivery(packet(1, 2));
         }
-        let count = links.count();
+        let count = links.packet_counts();
         assert!((1_800..2_200).contains(&count.dropped), "{count:?}");
-        assert!((700..900).contains(&count.doubled), "{count:?}");
+        assert!((700..900).contains(&count.duplicated), "{count:?}");
     }
 }

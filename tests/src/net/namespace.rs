@@ -36,7 +36,7 @@ impl Namespace {
 
     /// The words to put before a command so that it runs in this namespace. `ip` executes the
     /// command, so its process id is the command's.
-    pub(super) fn prefix(&self) -> Vec<String> {
+    pub(super) fn command_prefix(&self) -> Vec<String> {
         ["ip", "netns", "exec", &self.name]
             .map(str::to_owned)
             .into()

@@ -8,7 +8,7 @@ use serde_json::Value;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     /// Time in microseconds, by the clock that all nodes share.
-    pub at: u64,
+    pub at_micros: u64,
     /// The node's ordinal.
     pub node: u64,
     /// Which run of the node this is, from 1.
@@ -43,7 +43,7 @@ impl Line {
             Some((name.clone(), number))
         });
         Ok(Self {
-            at: number("at")?,
+            at_micros: number("at")?,
             node: number("node")?,
             incarnation: number("incarnation")?,
             event: event.to_owned(),

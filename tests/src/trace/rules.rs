@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::line::Line;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{rule}: {found} (node {}, incarnation {}, at {} µs, `{}`)", .line.node, .line.incarnation, .line.at, .line.event)]
+#[error("{rule}: {found} (node {}, incarnation {}, at {} µs, `{}`)", .line.node, .line.incarnation, .line.at_micros, .line.event)]
 pub struct Violation {
     pub rule: &'static str,
     /// What the trace has instead.

@@ -47,7 +47,7 @@ impl ActArgs for Activate {
             manifest.nodes.len()
         ));
         Ok(Leaf::Activate(receipt::leaf::Activate {
-            header: session.header(),
+            header: session.new_header(),
             manifest: note.text_hash(),
             reason: self.why.reason,
         }))

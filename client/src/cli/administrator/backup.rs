@@ -103,7 +103,7 @@ impl BackupSummary {
             origin: inventory.origin.to_string(),
             manifest: inventory.manifest_version,
             taken: inventory.taken_at.get(),
-            leaves: inventory.size.get(),
+            leaves: inventory.leaf_count.get(),
             root: inventory.root.to_hex(),
             level: inventory.level.as_str(),
             files: inventory.files.len(),
@@ -116,7 +116,7 @@ impl InspectBackup {
     fn run(self, output: Output) -> CliResult {
         let inventory = backup::inspect(&self.file)?;
         let summary = BackupSummary::new(&self.file, &inventory);
-        output.result("tally.backup-inspected/v1", &summary, || {
+        output.print_result("tally.backup-inspected/v1", &summary, || {
             format!("{summary}\nevery file has the hash that was saved")
         })
     }
@@ -138,7 +138,7 @@ impl VerifyBackup {
             log: Verdict::new(&backup.log, &backup.election, &self.trust),
             backup: BackupSummary::new(&self.file, &backup.inventory),
         };
-        output.result("tally.backup-verified/v1", &json, || {
+        output.print_result("tally.backup-verified/v1", &json, || {
             format!("{}\n{}", json.backup, json.log.text())
         })?;
         Ok(self.trust.exit_after_check())
@@ -152,7 +152,7 @@ fn verify(
 ) -> CliResult<VerifiedBackup> {
     // The verification reports an inventory that cannot be read.
     let inventory = read_inventory(file).ok();
-    let leaves = inventory.and_then(|it| it.size.get().try_into().ok());
+    let leaves = inventory.and_then(|it| it.leaf_count.get().try_into().ok());
     let _progress = leaves.map(|leaves| Progress::start(output, "verifying", leaves, "leaves"));
     backup::verify(file, fingerprint)
 }

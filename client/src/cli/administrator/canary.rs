@@ -78,7 +78,7 @@ pub(crate) struct Canary {
 
 impl Canary {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let key = self.passphrases.signer(output, &self.key)?;
+        let key = self.passphrases.open_signer(output, &self.key)?;
         let mut cached_reporter = None;
         let report = async || {
             // The election is opened by the first report that reaches a node.
@@ -87,7 +87,7 @@ impl Canary {
                 None => cached_reporter.insert(self.connect(&key).await?),
             };
             let sent = send_report(reporter).await?;
-            output.result("tally.canary/v1", &sent, || {
+            output.print_result("tally.canary/v1", &sent, || {
                 format!(
                     "{}: leaf {}, its receipt after {} ms",
                     sent.unit, sent.leaf_index, sent.milliseconds
@@ -168,7 +168,7 @@ impl Canary {
     }
 
     fn fingerprint(&self) -> CliResult<Fingerprint> {
-        trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
+        trust::expected_fingerprint(&self.remote.bundle_flags)?.ok_or_else(|| {
             CliError::usage("no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })

@@ -93,10 +93,12 @@ impl CertCommand {
 impl InitCa {
     fn run(self, output: Output) -> CliResult {
         let ca = CertificateAuthority::new(&self.election, SystemClock::start().unix())?;
-        let passphrase =
-            self.encryption
-                .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
-        let pairs = [("ca", ca.pair())];
+        let passphrase = self.encryption.passphrase_for_new_key(
+            output,
+            &self.passphrases,
+            secrets::CHOOSE_PASSPHRASE,
+        )?;
+        let pairs = [("ca", ca.certificate_and_key())];
         output.print_files(&write_pairs(&self.folder, &pairs, passphrase.as_ref())?)
     }
 }
@@ -118,7 +120,9 @@ impl IssueCertificates {
         let files = Vec::from_iter(self.passphrases.files.last().cloned());
         let hint = "type the passphrase of this node's other keys, which the new ones get too";
         let last_file = Passphrases { files };
-        let passphrase = self.encryption.passphrase(output, &last_file, hint)?;
+        let passphrase = self
+            .encryption
+            .passphrase_for_new_key(output, &last_file, hint)?;
         let pairs = [("api", &api_pair), ("peer", &peer_pair)];
         let written = write_pairs(&self.folder, &pairs, passphrase.as_ref())?;
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
@@ -142,7 +146,7 @@ impl ShowCertificate {
         let certificates = self.files.iter().map(describe);
         let certificates = certificates.collect::<CliResult<Vec<_>>>()?;
         let json = CertificatesJson { certificates };
-        output.result("tally.certificates/v1", &json, || {
+        output.print_result("tally.certificates/v1", &json, || {
             let texts: Vec<String> = json.certificates.iter().map(describe_certificate).collect();
             texts.join("\n\n")
         })

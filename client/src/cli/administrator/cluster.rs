@@ -108,7 +108,7 @@ pub(crate) struct AdminKeyFlag {
 
 impl AdminKeyFlag {
     pub(crate) fn open(&self, output: Output) -> CliResult<SignerKey> {
-        self.passphrases.signer(output, &self.key)
+        self.passphrases.open_signer(output, &self.key)
     }
 }
 
@@ -119,11 +119,15 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(it) => it.order.run(output, Order::Remove(it.guard)).await,
+            ClusterCommand::Remove(it) => {
+                it.order.run(output, Order::Remove(it.majority_guard)).await
+            }
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
             ClusterCommand::Transfer(node) => node.run(output, Order::Transfer).await,
-            ClusterCommand::Drain(it) => it.order.run(output, Order::Drain(it.guard)).await,
+            ClusterCommand::Drain(it) => {
+                it.order.run(output, Order::Drain(it.majority_guard)).await
+            }
             ClusterCommand::Resume(node) => node.run(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
             ClusterCommand::ResumeCosigning(node) => node.run(output, Order::ResumeCosigning).await,
@@ -144,9 +148,9 @@ struct StartedJson<'a> {
 
 impl InitCluster {
     async fn run(self, output: Output) -> CliResult {
-        self.remote.trust.warn_if_short_fingerprint(output);
-        let verified_election = trust::open_bundle(&self.remote.trust)?;
-        if self.remote.trust.fingerprint.is_none() {
+        self.remote.bundle_flags.warn_if_short_fingerprint(output);
+        let verified_election = trust::open_bundle(&self.remote.bundle_flags)?;
+        if self.remote.bundle_flags.fingerprint.is_none() {
             let what = "a fingerprint is needed to start a cluster";
             return Err(CliError::usage(what)
                 .why("without it nothing proves that this is the right bundle")
@@ -161,7 +165,11 @@ impl InitCluster {
             key: &key,
         };
         let clock = SystemClock::start();
-        let units = verified_election.election.latest().roster().unit_count();
+        let units = verified_election
+            .election
+            .latest_version()
+            .roster()
+            .unit_count();
         let progress = Progress::start(output, "the nodes are loading", units, "precincts");
         start.initialize(&clock).await?;
         drop(progress);
@@ -173,7 +181,7 @@ impl InitCluster {
             fingerprint: &fingerprint,
             nodes: &nodes,
         };
-        output.result("tally.cluster-started/v1", &json, || {
+        output.print_result("tally.cluster-started/v1", &json, || {
             let nodes = nodes.len();
             format!("{election} runs on {nodes} nodes; fingerprint {fingerprint}")
         })

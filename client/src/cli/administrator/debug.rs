@@ -109,7 +109,7 @@ impl DebugBundle {
             file: self.out.display().to_string(),
             holds: texts.into_iter().map(|(name, _)| name).collect(),
         };
-        output.result("tally.debug/v1", &json, || {
+        output.print_result("tally.debug/v1", &json, || {
             let file = &json.file;
             let names = json.holds.join(", ");
             format!("`{file}` contains {names}.\nCheck it before you pass it on.")

@@ -54,7 +54,7 @@ impl Doctor {
             return readiness::show(output, &checklist, &view);
         }
         let (view, checkup) = self.run_checks(output).await?;
-        output.result("tally.doctor/v1", &checkup, || text(&checkup, &view))?;
+        output.print_result("tally.doctor/v1", &checkup, || text(&checkup, &view))?;
         Ok(health_exit(checkup.healthy, &view))
     }
 
@@ -95,7 +95,7 @@ pub(crate) async fn checkup(
 fn report_names(reports: &[EarlyReport], wording: &Wording) -> String {
     const MAX_NAMED: usize = 10;
     let descriptions = reports.iter().take(MAX_NAMED).map(|report| {
-        let time = wording.time(UnixSeconds::new(report.time));
+        let time = wording.time_text(UnixSeconds::new(report.time));
         let preposition = wording.screen_or_json("on", "at");
         format!("{} ({}) {preposition} {time}", report.name, report.unit)
     });

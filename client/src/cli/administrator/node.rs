@@ -155,14 +155,14 @@ impl Keygen {
             log_key: self.out.join("log.key").display().to_string(),
         };
         output.say("keep the secret keys here; give this line to the authority, for the manifest:");
-        output.result("tally.node-keys/v1", &keys, || keys.line.clone())
+        output.print_result("tally.node-keys/v1", &keys, || keys.line.clone())
     }
 
     fn log_key(&self, output: Output) -> CliResult<SignerKey> {
         let Some(file) = &self.log_key else {
             return Ok(make_log_key(&self.origin, &mut SystemRandom));
         };
-        let key = self.passphrases.signer(output, file)?;
+        let key = self.passphrases.open_signer(output, file)?;
         let name = key.verifier().name();
         let origin = &self.origin;
         if name == origin.key_name() {

@@ -70,7 +70,7 @@ impl ExportPages {
             files: file_count,
             nodes: &nodes,
         };
-        output.result("tally.pages-exported/v1", &result, || {
+        output.print_result("tally.pages-exported/v1", &result, || {
             format!(
                 "{file_count} files in {folder}\n  next  {folder}/README.txt explains how to serve them"
             )

@@ -7,7 +7,7 @@ mod refill;
 
 use std::path::{Path, PathBuf};
 
-use admin::auditor::log::folder::BUNDLE;
+use admin::auditor::log::folder::BUNDLE_FOLDER;
 use admin::cluster;
 use admin::recovery::{self, LogCopy, ParsedNote, Recovered, SurvivingData};
 use clap::{Args, Subcommand};
@@ -103,8 +103,8 @@ impl StartRecovery {
         let has_only_outbox = receipts.is_empty() && logs.is_empty();
         receipts.extend(outbox.is_dir().then(|| outbox.clone()));
         let surviving_data = SurvivingData { receipts, logs };
-        let copy = open_copy(&self.remote.trust, self.from.as_deref())?;
-        let manifest = copy.signed_version()?;
+        let copy = open_copy(&self.remote.bundle_flags, self.from.as_deref())?;
+        let manifest = copy.continuing_version()?;
         let key = self.admin_key.open(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
         let connections = connections.with_patience(LONG_PATIENCE);
@@ -112,8 +112,9 @@ impl StartRecovery {
             setup::run_recovery_nodes(folder, manifest, &connections, output).await?;
         }
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
-        let name =
-            |note: &ParsedNote| refill::note_name(note, copy.election.latest().roster(), output);
+        let name = |note: &ParsedNote| {
+            refill::note_name(note, copy.election.latest_version().roster(), output)
+        };
         let mut recovered = recovery::start(
             &copy,
             &connections,
@@ -127,7 +128,7 @@ impl StartRecovery {
         if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
         }
-        output.result("tally.recovered/v1", &recovered, || text(&recovered))?;
+        output.print_result("tally.recovered/v1", &recovered, || text(&recovered))?;
         if has_only_outbox {
             // Every recovery leaves some acts that their signers must sign again.
             recovered.refill.sign_again.clear();
@@ -171,7 +172,7 @@ struct RetiredJson {
 
 impl RetireNodes {
     async fn run(self, output: Output) -> CliResult {
-        let verified_election = trust::open_bundle(&self.remote.trust)?;
+        let verified_election = trust::open_bundle(&self.remote.bundle_flags)?;
         recovery::recovering_version(&verified_election.election)?;
         let connections = self.remote.network.connect()?;
         let mut json = RetiredJson::default();
@@ -183,7 +184,7 @@ impl RetireNodes {
                 Err(error) => json.not_reached.push(format!("{address}: {error}")),
             }
         }
-        output.result("tally.retired/v1", &json, || {
+        output.print_result("tally.retired/v1", &json, || {
             let lines = json.retired.iter();
             let lines = lines.map(|node| format!("{node} no longer signs or accepts anything"));
             let failed = json.not_reached.iter();
@@ -196,7 +197,9 @@ impl RetireNodes {
 
 /// Opens a copy of the log. Without `--bundle`, the copy's own bundle counts.
 pub(crate) fn open_copy(flags: &BundleFlags, folder: Option<&Path>) -> CliResult<LogCopy> {
-    let own_bundle = folder.map(|it| it.join(BUNDLE)).filter(|it| it.is_dir());
+    let own_bundle = folder
+        .map(|it| it.join(BUNDLE_FOLDER))
+        .filter(|it| it.is_dir());
     let verified_election = trust::open_bundle(&BundleFlags {
         bundle: flags.bundle.clone().or(own_bundle),
         fingerprint: flags.fingerprint,

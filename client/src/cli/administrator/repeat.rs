@@ -21,13 +21,13 @@ pub(super) async fn repeat(
         loop {
             let result = work().await;
             let measure = result.as_ref().ok().copied();
-            stats.add(measure, clock.unix());
+            stats.record(measure, clock.unix());
             let exit = match result {
                 Ok(_) => Exit::Done,
                 // Errors in the command line do not go away by themselves.
                 Err(failure) if failure.exit == Exit::Usage => return Err(failure),
                 Err(failure) => {
-                    output.failure(&failure);
+                    output.print_failure(&failure);
                     failure.exit
                 }
             };

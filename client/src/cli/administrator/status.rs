@@ -58,7 +58,7 @@ impl ShowStatus {
         let readers = verdict::parse_env("TALLY_READERS");
         let (view, verdict) = verdict::fetch(&self.network, Vec::new(), readers).await?;
         let report = StatusReport::new(&view, &verdict, &verdict);
-        output.result("tally.status/v1", &report, || report.text(&view))?;
+        output.print_result("tally.status/v1", &report, || report.text(&view))?;
         Ok(health_exit(report.healthy, &view))
     }
 }
@@ -77,7 +77,7 @@ impl<H> StatusReport<H> {
             outage: Outage::detect(view),
             not_checked: health::unchecked_nodes(view),
             problems,
-            restartable: checkup::restartable(view),
+            restartable: checkup::restartable_nodes(view),
             nodes: nodes.collect(),
         }
     }

@@ -67,7 +67,7 @@ impl Top {
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }
-            output.result("tally.status/v1", &status, || {
+            output.print_result("tally.status/v1", &status, || {
                 with_local_paths(&health.to_string())
             })?;
         }

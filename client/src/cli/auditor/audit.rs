@@ -131,7 +131,7 @@ impl Audit {
             .or_fail(Exit::Usage, what)?
             .ok_or_else(|| CliError::usage("there is no release to audit"))?;
         let text = || audit_text(&audit, &rules, self.units);
-        output.result("tally.audit/v1", &self.to_json(&audit, &rules), text)
+        output.print_result("tally.audit/v1", &self.to_json(&audit, &rules), text)
     }
 
     fn read(&self, rules: &SheetRules) -> Result<(RosterFiles, Series), TableError> {
@@ -151,7 +151,11 @@ impl Audit {
             }
         }
         let release = Snapshot::read(&self.release, &roster_files, rules)?;
-        for skipped in roster_files.skipped_lines.iter().chain(&release.skipped) {
+        for skipped in roster_files
+            .skipped_lines
+            .iter()
+            .chain(&release.skipped_lines)
+        {
             warn(&skipped.to_string());
         }
         snapshots.push(release);
@@ -161,7 +165,9 @@ impl Audit {
     fn to_json<'a>(&self, audit: &'a AuditResult, rules: &ElectionRules) -> AuditJson<'a> {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
-        let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
+        let counts = codes
+            .clone()
+            .map(|code| (code.as_str(), audit.places_with_finding(code)));
         let satellites = codes.map(|code| (code.as_str(), audit.satellites_outside_analysis(code)));
         let undetectable = audit.unanswerable_checks.iter();
         let undetectable = undetectable.map(|(code, why)| (code.as_str(), *why));
@@ -188,8 +194,11 @@ impl Audit {
             not_seen: undetectable.collect(),
             release: &audit.name,
             reproduction: BTreeMap::from([
-                ("all", reproduced(audit.reproduced_awards.all)),
-                ("clean", reproduced(audit.reproduced_awards.consistent)),
+                ("all", reproduced(audit.reproduced_awards.all_precincts)),
+                (
+                    "clean",
+                    reproduced(audit.reproduced_awards.consistent_precincts),
+                ),
             ]),
             satellites_beside: satellites.filter(|(_, count)| *count > 0).collect(),
             sde_exact: BTreeMap::from([
@@ -197,9 +206,9 @@ impl Audit {
                 ("satellites", exact(audit.exact_sdes.satellites)),
             ]),
             totals: totals(rules, audit),
-            units: audit.units.matching,
+            units: audit.shown_units.matching,
             units_by_finding: self.units.then(|| subjects.collect()),
-            units_of: audit.units.total,
+            units_of: audit.shown_units.total,
         }
     }
 }
@@ -266,7 +275,9 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
         .map(|group| (group.id.to_string(), national.seats_of(&group.id).get()))
         .filter(|(_, seats)| *seats > 0)
         .collect();
-    delegates.sort_by(|one, other| other.1.cmp(&one.1).then_with(|| one.0.cmp(&other.0)));
+    delegates.sort_by(|(id, seats), (other_id, other_seats)| {
+        other_seats.cmp(seats).then_with(|| id.cmp(other_id))
+    });
     delegates
 }
 
@@ -279,10 +290,10 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
     };
     let errors = MatchRate {
         matching: u64::try_from(audit.error_units().len()).unwrap_or(u64::MAX),
-        total: audit.units.matching,
+        total: audit.shown_units.matching,
     };
     let mut heading = vec![
-        format!("{}: {} units", audit.name, audit.units),
+        format!("{}: {} units", audit.name, audit.shown_units),
         format!("  with an error           {}", share(errors)),
     ];
     match audit.equivalents {
@@ -292,8 +303,8 @@ fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> Str
             heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
-                    share(audit.reproduced_awards.consistent),
-                    share(audit.reproduced_awards.all)
+                    share(audit.reproduced_awards.consistent_precincts),
+                    share(audit.reproduced_awards.all_precincts)
                 ),
                 format!(
                     "  equivalents exact       {} precincts, {} satellites",

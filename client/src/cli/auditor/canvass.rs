@@ -77,7 +77,7 @@ impl ShowCanvass {
             output.say(&summary_text(&canvass));
             return print(&canvass.to_csv().or_fail(Exit::Failed, "cannot write CSV")?);
         }
-        output.result("tally.canvass/v1", &canvass, || canvass_text(&canvass))
+        output.print_result("tally.canvass/v1", &canvass, || canvass_text(&canvass))
     }
 }
 

@@ -50,12 +50,12 @@ pub(super) async fn ask<R: Request>(
     answer.map_err(|error| no_answer(action, &error))
 }
 
-/// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
+/// Like [`trust::no_answer_failure`], but a wrong contest is an error in the command line.
 pub(crate) fn no_answer(action: &str, error: &Error) -> CliError {
     match error.unknown_name() {
         Some(why) => CliError::usage(format!("cannot {action}"))
             .why(why)
             .advise("give another id or name with --contest, or leave the option out"),
-        None => trust::no_answer(action, error),
+        None => trust::no_answer_failure(action, error),
     }
 }

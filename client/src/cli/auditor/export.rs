@@ -154,7 +154,7 @@ impl ExportResults {
         for file in &downloads {
             self.check(file)?;
         }
-        if matches!(agreement, Some(Agreement::Differs(..))) {
+        if matches!(agreement, Some(Agreement::NodesDiffer(..))) {
             let what = "the nodes make different files, so none was written";
             let advice = "`tally log verify` shows the true figures; --local takes one node's file";
             let failure = CliError::new(Exit::Unhealthy, what);
@@ -185,7 +185,7 @@ impl ExportResults {
         file_io::write_new(path, &bytes)?;
         let exported = ExportedFile::new(path, &head, is_confirmed);
         let text = || format!("{}\n{provenance}", exported.to_text());
-        output.result("tally.exported/v1", &exported, text)
+        output.print_result("tally.exported/v1", &exported, text)
     }
 
     fn check(&self, (head, bytes): &ExportFile) -> CliResult<()> {
@@ -231,7 +231,7 @@ fn save_all(
     let lines = exported.iter().map(ExportedFile::to_text).joined("\n");
     let text = || format!("{lines}\n{provenance}");
     let list = FileList { files: &exported };
-    output.result("tally.exported-all/v1", &list, text)
+    output.print_result("tally.exported-all/v1", &list, text)
 }
 
 impl<'a> ExportedFile<'a> {
@@ -266,7 +266,7 @@ async fn download(
 ) -> CliResult<(Vec<ExportFile>, Option<Agreement>, String)> {
     let no_answer = |error| contest::no_answer("fetch the export", &error);
     let (files, agreement, source) = if request.local {
-        let answer = connections.ask_any_that(request, Ok).await;
+        let answer = connections.ask_until_accepted(request, Ok).await;
         let (node, files) = answer.map_err(no_answer)?;
         (files, None, format!("says {node}"))
     } else {
@@ -295,7 +295,7 @@ impl CheckExport {
             holds: is_valid,
             problems: &problems,
         };
-        output.result("tally.export-checked/v1", &checked, || {
+        output.print_result("tally.export-checked/v1", &checked, || {
             if is_valid {
                 return format!("{file}: no problems found");
             }

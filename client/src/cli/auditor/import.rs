@@ -127,7 +127,7 @@ impl ReplayReleases {
         let series =
             Series::read(&self.folder, &roster_files, &rules).or_fail(Exit::Usage, unreadable)?;
         let steps = series.steps.iter();
-        let skipped_rows = steps.filter_map(|step| step.snapshot.skipped.as_ref());
+        let skipped_rows = steps.filter_map(|step| step.snapshot.skipped_lines.as_ref());
         for skipped in roster_files.skipped_lines.iter().chain(skipped_rows) {
             warn(&skipped.to_string());
         }
@@ -145,7 +145,7 @@ impl ReplayReleases {
             let act_count = report.generated.acts.len();
             report.cluster = Some(block_on(self.send(output, folder, &replayer, act_count))?);
         }
-        output.result("tally.import/v1", &report, || report.to_text(&rules))?;
+        output.print_result("tally.import/v1", &report, || report.to_text(&rules))?;
         let is_equal = report.releases.iter().all(|it| it.equal_to_published)
             && report.generated.equal_to_recomputed
             && report.cluster.is_none_or(|it| it.equal_to_memory);
@@ -182,11 +182,11 @@ impl ReplayReleases {
         for step in &series.steps {
             let differences = replay::replay_release(replayer, rules, &roster_files.roster, step)?;
             let release = step.snapshot.name.clone();
-            let added = step.added.len();
+            let added = step.added_units.len();
             output.say(&format!("{release}: {added} precincts"));
             releases.push(PublishedRelease {
                 added,
-                changed: step.changed.len(),
+                changed: step.changed_units.len(),
                 equal_to_published: differences.is_empty(),
                 differences,
                 release,
@@ -199,7 +199,7 @@ impl ReplayReleases {
         let acts = acts.map(|note| GeneratedAct {
             outcome: note.outcome.name(),
             unit: note.unit.as_ref().map(ToString::to_string),
-            what: note.what,
+            what: note.description,
         });
         Ok(ReplayReport {
             cluster: None,
@@ -226,7 +226,11 @@ impl ReplayReleases {
         let verified_election = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = &Client::new(connections.clone(), verified_election.election);
-        let send_one = |AppliedNote { note, what, .. }: &'r AppliedNote| async move {
+        let send_one = |AppliedNote {
+                            note,
+                            description: what,
+                            ..
+                        }: &'r AppliedNote| async move {
             let name = send::save(outbox, note)?;
             let result = send::deliver(outbox, client, &name, note, self.retry).await?;
             if result.state == "receipted" {

@@ -7,7 +7,7 @@ use proto::v1;
 use super::contest::{self, ContestFlag};
 use super::results;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::output::counted;
+use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::{CliResult, Joined, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show whether open questions can still change the outcome of each contest.
@@ -53,7 +53,7 @@ impl Outlook {
         } else {
             self.wording(connections, outlook.unreleased).await?
         };
-        output.result("tally.outlook/v1", &outlook, || {
+        output.print_result("tally.outlook/v1", &outlook, || {
             if outlook.outcomes.len() > 1 {
                 return contests_text(&outlook.outcomes);
             }
@@ -73,7 +73,7 @@ impl Outlook {
         };
         let results = results::fetch(connections, request).await?;
         let rows = results.statewide.iter();
-        Ok(Wording::default().with_rows(rows.map(|row| (&row.group, &row.name))))
+        Ok(Wording::default().with_row_names(rows.map(|row| (&row.group, &row.name))))
     }
 }
 
@@ -135,7 +135,7 @@ fn area_text(
     );
     let mut lines = vec![first_line(area, outcome, is_decided)];
     if area.units_unbounded > 0 {
-        let units = counted(area.units_unbounded, "open precinct");
+        let units = count_with_noun(area.units_unbounded, "open precinct");
         lines.push(format!(
             "  The election does not say how many people may vote in {units}, so a change there can be of any size."
         ));
@@ -249,7 +249,8 @@ mod tests {
             open_coins: "0".to_owned(),
             ..v1::RivalOutlook::default()
         };
-        let wording = Wording::default().with_rows([(&challenger.group, &"Peñaloza".to_owned())]);
+        let wording =
+            Wording::default().with_row_names([(&challenger.group, &"Peñaloza".to_owned())]);
         assert_eq!(
             challenger_text(&challenger, true, &wording),
             "  Peñaloza is 20 behind. Open precincts can change that by at most 50 (under review 50)."

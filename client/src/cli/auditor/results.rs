@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{GroupId, ResultRow, SheetRules, counted};
+use caucus::{GroupId, ResultRow, SheetRules, count_with_noun};
 use clap::Args;
 use cluster_client::agreement::Agreement;
 use cluster_client::connection::Connections;
@@ -94,13 +94,13 @@ impl Results {
             }
         };
         let wording = snapshot.wording(output, &self.network).await;
-        output.result("tally.results/v1", &snapshot, || {
+        output.print_result("tally.results/v1", &snapshot, || {
             let wire = &snapshot.wire;
             let text = snapshot.to_text(self.areas, &wording);
             self.contest
                 .with_hint(text, &wire.contest, &wire.other_contests)
         })?;
-        let differs = matches!(snapshot.agreement, Some(Agreement::Differs(..)));
+        let differs = matches!(snapshot.agreement, Some(Agreement::NodesDiffer(..)));
         Ok(Exit::Unhealthy.or_done_if(!differs))
     }
 }
@@ -113,7 +113,7 @@ pub(crate) async fn fetch(
 }
 
 /// The precincts in each state.
-pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
+pub(crate) fn precinct_progress(results: &v1::ResultsSnapshot) -> v1::Progress {
     let progress = results.summary.as_ref().and_then(|it| it.progress);
     progress.unwrap_or_default()
 }
@@ -136,10 +136,10 @@ pub(super) fn agreement_text(agreement: &Agreement, source: &str) -> String {
         Agreement::Majority { agreeing, voters } => {
             format!("the same on at least {agreeing} of {voters} nodes")
         }
-        Agreement::Differs(one, other) => {
+        Agreement::NodesDiffer(one, other) => {
             format!("says {source}; NOT CONFIRMED: {one} and {other} DIFFER, so tell the operator")
         }
-        Agreement::NotChecked(why) => {
+        Agreement::TooFewAnswers(why) => {
             format!("says {source}; not checked against most nodes: {why}")
         }
     }
@@ -170,7 +170,7 @@ fn ranked_table(
 }
 
 fn impossible_units_text(units: u64) -> Option<String> {
-    let precincts = counted(units, "precinct");
+    let precincts = count_with_noun(units, "precinct");
     (units > 0).then(|| format!("these sums include {precincts} whose figures cannot be right"))
 }
 
@@ -182,7 +182,7 @@ impl Snapshot {
     /// The wording for these results. It asks the nodes for the time zone only if a time will be shown.
     pub(crate) async fn wording(&self, output: Output, network: &NetworkFlags) -> Wording {
         let names = self.wire.statewide.iter().map(|it| (&it.group, &it.name));
-        let wording = Wording::default().with_rows(names);
+        let wording = Wording::default().with_row_names(names);
         if !output.json && (self.wire.embargoed || self.wire.certification.is_some()) {
             wording.with_zone_of(network).await
         } else {
@@ -192,7 +192,7 @@ impl Snapshot {
 
     pub(crate) fn to_text(&self, areas: bool, wording: &Wording) -> String {
         let wire = &self.wire;
-        let progress = progress(wire);
+        let progress = precinct_progress(wire);
         // Zeros would look like a count.
         let is_all_withheld = progress.not_published > 0
             && progress.not_published == wire.units_total.saturating_sub(progress.not_reported);
@@ -266,7 +266,7 @@ impl Snapshot {
             confirmed,
             under_review,
             not_published,
-        } = progress(&self.wire);
+        } = precinct_progress(&self.wire);
         let disputes_text = match self.wire.units_disputed {
             0 => String::new(),
             units => format!("; {units} disputed"),
@@ -286,7 +286,7 @@ impl Snapshot {
         let official = self.wire.summary.as_ref();
         let official = official.and_then(|it| OfficialStatus::parse(&it.official));
         let certification = self.wire.certification.map(|certification| {
-            let time = wording.time(UnixSeconds::new(certification.time));
+            let time = wording.time_text(UnixSeconds::new(certification.time));
             if official.is_none() && certification.corrected {
                 return format!("certification of {time}, corrected since");
             }
@@ -311,7 +311,7 @@ impl Snapshot {
     fn units_table(&self) -> String {
         let header = ["precinct", "name", "state", "report", "people", "remarks"];
         let row = |unit: &v1::UnitResult| {
-            let rivals = (unit.rivals > 0).then(|| counted(unit.rivals, "other report"));
+            let rivals = (unit.rivals > 0).then(|| count_with_noun(unit.rivals, "other report"));
             let withheld = (!unit.released).then(|| "not published".to_owned());
             let marks = unit.marks.iter().chain(&unit.findings).cloned();
             [
@@ -331,7 +331,7 @@ impl Snapshot {
 fn release_time(text: &str, wording: &Wording) -> String {
     let time = text.parse::<WrittenTime>().ok();
     let time = time.and_then(|it| it.resolve(&TimeZone::UTC).ok());
-    time.map_or_else(|| text.to_owned(), |time| wording.time(time))
+    time.map_or_else(|| text.to_owned(), |time| wording.time_text(time))
 }
 
 /// The number of people at a unit; if only votes are counted, the number of votes.
@@ -464,7 +464,7 @@ pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> RowJson {
     }
     let columns = match group {
         Some(_) => rules.form().group_columns(),
-        None => rules.form().room(),
+        None => rules.form().room_columns(),
     };
     let ids = columns.iter().map(|column| column.id.to_string());
     RowJson::Count {

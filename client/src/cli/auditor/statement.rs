@@ -13,7 +13,7 @@ use results::canvass::CanvassContest;
 use serde::Serialize;
 
 use super::canvass::summary_text;
-use super::log::verify::{LATER_LEAVES, LogSource};
+use super::log::verify::{LATER_LEAVES_WARNING, LogSource};
 use super::log::{source, time_zone};
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::paper_size::PaperSize;
@@ -108,7 +108,7 @@ impl PrintStatement {
             outlook: &document.canvass.lead.outlook,
             contests: &document.canvass.contests,
         };
-        output.result("tally.statement/v1", &printed, || {
+        output.print_result("tally.statement/v1", &printed, || {
             let PrintedStatement { file, sha256, .. } = &printed;
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);
@@ -145,7 +145,7 @@ impl PrintStatement {
         let log = CoveredLog::read(&view).or_fail(Exit::Failed, READ_ERROR)?;
         let size = view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
         if self.source.has_later_leaves(size) {
-            warn(LATER_LEAVES);
+            warn(LATER_LEAVES_WARNING);
         }
         // A certification that has ended covers nothing.
         let state = certified.filter(|_| log.size < size).unwrap_or(latest);

@@ -79,7 +79,7 @@ enum ReceiptState {
 
 impl Trace {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let flags = &self.remote.trust;
+        let flags = &self.remote.bundle_flags;
         let verified_election = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
         let verified_election = verified_election.transpose()?;
         let connections = self.reader.connect(output, &self.remote.network)?;
@@ -109,11 +109,11 @@ impl Trace {
             wire,
             receipt: receipt_state,
         };
-        let rules = election.map(|it| it.latest().rules());
+        let rules = election.map(|it| it.latest_version().rules());
         let wording = rules.map_or_else(Wording::default, Wording::from_rules);
         let wording = wording.with_zone_of(&self.remote.network).await;
         let text = || trace.to_text(election, wording);
-        output.result("tally.trace/v1", &trace, text)?;
+        output.print_result("tally.trace/v1", &trace, text)?;
         Ok(Exit::Invalid.or_done_if(!is_invalid))
     }
 
@@ -122,8 +122,8 @@ impl Trace {
         connections: &Connections,
         election: Option<&Election>,
     ) -> CliResult<v1::UnitTrace> {
-        let unit_id =
-            election.and_then(|it| unit_name::unit_id(it.latest().roster(), &self.unit).ok());
+        let unit_id = election
+            .and_then(|it| unit_name::unit_id(it.latest_version().roster(), &self.unit).ok());
         let request = v1::GetUnitRequest {
             unit: unit_id.map_or_else(|| self.unit.clone(), |it| it.to_string()),
             local: self.local,

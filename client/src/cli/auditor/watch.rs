@@ -42,7 +42,7 @@ const MAX_TRIES: u32 = 40;
 
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let connections = self.reader.add_to(output, self.network.connect()?)?;
+        let connections = self.reader.attach_to(output, self.network.connect()?)?;
         let mut state = ShownChanges::default();
         let mut tries = 0;
         loop {
@@ -101,7 +101,7 @@ impl Watch {
                 None if output.json => Wording::for_json(),
                 None => Wording::default().with_zone_of(&self.network).await,
             };
-            output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
+            output.print_result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
             state.wording = Some(wording);
         }
         Ok(())

@@ -74,13 +74,13 @@ impl ActArgs for AmendElection {
     const READS_FIGURES: bool = false;
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
+        let mut edits = self.edits(session.rules(), session.election.latest_version().roster())?;
         for Renaming { old, new } in &self.rename_precinct {
             let id = find_precinct(session, old).await?;
             edits.push(new_edit(EditSubject::Unit(id), new)?);
         }
         for Renaming { old, new } in &self.move_precinct {
-            let district = find_district(session.election.latest().roster(), new)?;
+            let district = find_district(session.election.latest_version().roster(), new)?;
             let id = find_precinct(session, old).await?;
             edits.push(Edit::to_district(id, &district));
         }
@@ -88,7 +88,7 @@ impl ActArgs for AmendElection {
         check_fits_leaf(&edits)?;
         check_applicable(&edits, &session.election)?;
         Ok(Leaf::Amend(Amend {
-            header: session.header(),
+            header: session.new_header(),
             edits,
             reason: self.why.reason,
         }))
@@ -132,7 +132,7 @@ impl AmendElection {
     }
 
     fn additions(&self, rules: &ElectionRules, contest: Option<ContestId>) -> CliResult<Vec<Edit>> {
-        let contest_rules = contest.and_then(|id| rules.part(id));
+        let contest_rules = contest.and_then(|id| rules.contest_rules(id));
         let contest_rules: &SheetRules = contest_rules.map_or(rules, |it| it);
         let mut groups = contest_rules.groups().to_vec();
         let mut edits = Vec::new();
@@ -144,10 +144,12 @@ impl AmendElection {
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
-                let local_id = contest_rules.part_group(&group.id).unwrap_or(group.id);
+                let local_id = contest_rules
+                    .group_in_contest(&group.id)
+                    .unwrap_or(group.id);
                 group.id = import::election::truncated_id(contest, &local_id);
             }
-            let qualified_id = contest_rules.whole_group(&group.id);
+            let qualified_id = contest_rules.group_in_report(&group.id);
             edits.push(new_edit(EditSubject::NewGroup(qualified_id), &group.name)?);
             groups.push(group);
         }
@@ -160,13 +162,17 @@ fn find_contest(rules: &ElectionRules, input: &str) -> CliResult<ContestId> {
         return Err(CliError::usage("this election has one list of candidates")
             .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
-    let choices = rules.parts().filter_map(|it| it.contest());
+    let choices = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
         .map_err(|failure| failure.advise(format!("choose one of {}", contest_ids(rules))))
 }
 
 fn contest_ids(rules: &ElectionRules) -> String {
-    let contests = rules.parts().filter_map(|it| it.contest());
+    let contests = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     contests.map(|it| it.id.as_str()).joined(", ")
 }
 
@@ -177,12 +183,12 @@ fn find_candidate(
     input: &str,
 ) -> CliResult<GroupId> {
     let is_selected = |contest_rules: &&ContestRules| {
-        contest.is_none() || contest_rules.contest().map(|it| it.id) == contest
+        contest.is_none() || contest_rules.contest_heading().map(|it| it.id) == contest
     };
     let mut choices = Vec::new();
-    for contest_rules in rules.parts().filter(is_selected) {
+    for contest_rules in rules.contests_in_order().filter(is_selected) {
         for group in contest_rules.groups() {
-            let qualified_id = contest_rules.whole_group(&group.id);
+            let qualified_id = contest_rules.group_in_report(&group.id);
             let full_name = &rules.group(&qualified_id).unwrap_or(group).name;
             // `find` sees one name of each candidate: the one that the person may have meant.
             let name = if group.id.as_str() == input && rules.has_contests() {
@@ -201,9 +207,11 @@ fn find_candidate(
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &ElectionRules, id: &GroupId, name: &'n str) -> &'n str {
-    let contest_rules = rules.parts().find(|it| it.part_group(id).is_some());
+    let contest_rules = rules
+        .contests_in_order()
+        .find(|it| it.group_in_contest(id).is_some());
     contest_rules
-        .and_then(|it| it.contest())
+        .and_then(|it| it.contest_heading())
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
         .unwrap_or(name)
 }
@@ -253,10 +261,10 @@ fn find_id<'k, I: Clone + Display + 'k>(
 
 /// Finds a precinct. Only the nodes know those that registrars have added.
 async fn find_precinct(session: &SigningSession, input: &str) -> CliResult<UnitId> {
-    let units = session.election.latest().roster().units();
+    let units = session.election.latest_version().roster().units();
     let lookup = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
     match UnitId::parse(input) {
-        Ok(id) if lookup.is_err() && session.unit(&id).await.is_some() => Ok(id),
+        Ok(id) if lookup.is_err() && session.current_unit(&id).await.is_some() => Ok(id),
         Ok(_) | Err(_) => lookup,
     }
 }
@@ -305,7 +313,7 @@ fn check_applicable(edits: &[Edit], election: &Election) -> CliResult<()> {
             .why(why)
             .advise("`tally election show` lists the candidates and all earlier changes")
     };
-    let latest = election.latest();
+    let latest = election.latest_version();
     let mut rules = latest.rules().clone();
     let mut roster = latest.roster().clone();
     let mut past_edits = election.edits().to_vec();

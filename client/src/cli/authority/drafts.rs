@@ -105,7 +105,7 @@ pub(super) fn write_first_version(
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let verified_election = trust::open_bundle(&self.trust)?;
-        let previous = verified_election.election.latest().manifest();
+        let previous = verified_election.election.latest_version().manifest();
         let plan = plan::read(output, &self.plan, Roster::parse, ElectionRules::parse)?;
         let plan = immutable_files::checked_plan(plan, &verified_election)?;
         let now = SystemClock::start().unix();
@@ -136,18 +136,18 @@ impl MakeChairKeys {
             setup::make_unit_keys(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = setup::make_roll(&unit_keys)?;
         let write = || {
-            let added = Unfinished::folder(&self.out, Access::Everyone)?;
+            let added = Unfinished::begin_folder(&self.out, Access::Everyone)?;
             setup::write_chairs(&unit_keys, added.path())?;
             let file = added.path().join("roll.txt");
-            whole::write_inside(&file, roll.to_string(), Access::Everyone)?;
+            whole::write_in_unfinished(&file, roll.to_string(), Access::Everyone)?;
             added.finish()
         };
-        write().map_err(file_io::unwritten(&self.out))?;
+        write().map_err(file_io::write_error_for(&self.out))?;
         drop(progress);
         let facts = Facts::default()
             .with("election", self.election.as_str())
             .with("units", unit_keys.len())
-            .with_text("precincts", roster.real_units().count())
+            .with_screen_only("precincts", roster.real_units().count())
             .only_in_json(&["units"])
             .with("folder", chairs)
             .with("roll", roll_file);
@@ -167,19 +167,19 @@ impl WriteSuccessors {
         let now = SystemClock::start().unix();
         let successors = setup::successors(&manifest, self.depth, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
-        let added =
-            Unfinished::folder(&folder, Access::Everyone).map_err(file_io::unwritten(&folder))?;
+        let added = Unfinished::begin_folder(&folder, Access::Everyone)
+            .map_err(file_io::write_error_for(&folder))?;
         let mut versions = Vec::new();
         for successor in &successors {
             let version_folder = added.path().join(successor.name());
             setup::write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
             versions.push(successor.name());
         }
-        added.finish().map_err(file_io::unwritten(&folder))?;
+        added.finish().map_err(file_io::write_error_for(&folder))?;
         let facts = Facts::default()
             .with("folder", &folder)
             .with("versions", &versions);
-        output.result("tally.successors/v1", &facts, || versions.join("\n"))?;
+        output.print_result("tally.successors/v1", &facts, || versions.join("\n"))?;
         output.say(&format!(
             "{} versions written to {}; sign each with `tally election sign`",
             versions.len(),
@@ -195,7 +195,7 @@ fn save_and_print(
     folder: &Path,
     differences: Vec<String>,
 ) -> CliResult {
-    setup::write_draft(draft, folder).map_err(file_io::unwritten(folder))?;
+    setup::write_draft(draft, folder).map_err(file_io::write_error_for(folder))?;
     let content = &draft.manifest;
     let hash = tlog::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
@@ -212,7 +212,7 @@ fn save_and_print(
     output.say(&format!(
         "not signed yet\nnext, on the machine of each person who signs for the authority:\n  \
          tally election sign {} --key A1.key",
-        shell::path(folder.join("manifest.txt")),
+        shell::quote_path(folder.join("manifest.txt")),
     ));
     Ok(Exit::Done)
 }

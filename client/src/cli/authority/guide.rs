@@ -83,9 +83,9 @@ const SECOND_URL_NAMES: [&str; 2] = [
 impl PrintGuide {
     pub(super) fn run(self, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.trust)?.election;
-        let rules = election.latest().rules();
+        let rules = election.latest_version().rules();
         let addresses = self.second_pages.addresses(&self.pages, &election)?;
-        let base_url = addresses.first.as_str();
+        let base_url = addresses.first_url.as_str();
         let readers_url = self.readers.address();
         let guide = GuideInputs {
             election: rules.title().to_owned(),
@@ -107,10 +107,13 @@ impl PrintGuide {
             Audience::Chairs => chairs::pages(&guide),
             Audience::Volunteers => volunteers::pages(&guide),
         };
-        let second_url = addresses.second.as_deref().map(|url| match self.reader {
-            Audience::Chairs => chair::page_url(url),
-            Audience::Volunteers => format!("{url}/desk"),
-        });
+        let second_url = addresses
+            .second_url
+            .as_deref()
+            .map(|url| match self.reader {
+                Audience::Chairs => chair::page_url(url),
+                Audience::Volunteers => format!("{url}/desk"),
+            });
         for (page, name) in pages.iter_mut().zip(SECOND_URL_NAMES) {
             page.banner = banner(&election);
             if let Some(url) = &second_url {

@@ -40,13 +40,13 @@ pub(super) fn checked_plan(
     mut plan: ManifestParts,
     verified_election: &VerifiedElection,
 ) -> CliResult<ManifestParts> {
-    let latest = verified_election.election.latest();
+    let latest = verified_election.election.latest_version();
     let text = |hash: &Hash| std::str::from_utf8(verified_election.bundle.files.get(hash)?).ok();
     if let Some(Ok(original)) = text(&latest.manifest().rules_hash).map(ElectionRules::parse) {
         let protected_rules = Protections::of(&original).apply(plan.rules.clone());
         let adds_embargo = plan.rules.has_embargo() && !original.has_embargo();
-        let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.level())
-            > (original.has_safeguards(), original.level());
+        let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.rule_level())
+            > (original.has_safeguards(), original.rule_level());
         let is_same = [latest.rules(), &original]
             .map(at_newest_level)
             .contains(&protected_rules);

@@ -184,10 +184,10 @@ impl ImportOptions {
             |new| {
                 new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
                     || new.takes_all_share.or(old.takes_all_share) != new.takes_all_share
-                        && flags.takes_all.is_none()
+                        && flags.takes_all_threshold.is_none()
                     || new.rounding != old.rounding
                         && flags.rounding.is_none()
-                        && flags.takes_all.is_none()
+                        && flags.takes_all_threshold.is_none()
             },
         );
         if !is_lost {
@@ -248,7 +248,7 @@ impl ImportOptions {
     ) -> CliResult<ImportResult> {
         let dialogue = self.dialogue(output);
         let template = self.choose_template(dialogue)?;
-        self.ballot.check(template)?;
+        self.ballot.check_fits_template(template)?;
         let contests = self.contests.as_deref();
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
         let contests = contests.transpose()?;
@@ -401,8 +401,8 @@ impl ImportOptions {
     ) -> CliResult<ElectionRules> {
         let keep_ids_rules = self.precincts.rules_of_kept_ids();
         let earlier = last_run.or(keep_ids_rules.as_ref());
-        let time = earlier.and_then(ElectionRules::first_results);
-        let time = time.or_else(|| rules.first_results()).cloned();
+        let time = earlier.and_then(ElectionRules::first_results_time);
+        let time = time.or_else(|| rules.first_results_time()).cloned();
         let protections = earlier.map_or(Protections::ALL, Protections::of);
         let rules = self.protections.override_choices(protections).apply(rules);
         self.first_results

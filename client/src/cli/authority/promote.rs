@@ -87,14 +87,14 @@ impl PromoteRehearsal {
             return Err(CliError::usage("this election is live already")
                 .advise("give the folder of a rehearsal"));
         }
-        let latest = rehearsal.latest();
+        let latest = rehearsal.latest_version();
         let plan = self.live_plan(output, latest)?;
         embargo::check_ends_after_opening(&plan.rules, plan.opens)?;
         let names = setup::person_names(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
         let live_election = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;
-        let reused_names = setup::carried_over(rehearsal.versions(), &live_election);
+        let reused_names = setup::shared_with_rehearsal(rehearsal.versions(), &live_election);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
             let failure = CliError::usage(what).why_each(reused_names);

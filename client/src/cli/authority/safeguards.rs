@@ -74,7 +74,7 @@ impl Protections {
     }
 
     /// The options with which another command makes the same choices.
-    pub(crate) fn flags(self) -> impl Iterator<Item = &'static str> {
+    pub(crate) fn waiver_flags(self) -> impl Iterator<Item = &'static str> {
         let no_embargo = (!self.has_embargo).then_some("--no-embargo");
         let no_safeguards = (!self.has_safeguards).then_some("--no-safeguards");
         no_embargo.into_iter().chain(no_safeguards)

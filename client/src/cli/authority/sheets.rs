@@ -68,14 +68,14 @@ impl PrintSheets {
     pub(super) fn run(self, output: Output) -> CliResult {
         file_io::expect_absent(&self.out, "delete it, or choose another file")?;
         let election = amendments::open_latest(&self.remote)?;
-        let roster = election.latest().roster();
+        let roster = election.latest_version().roster();
         let units = roster_changes::meeting_units(roster, &self.fetch_leaves(output, &election)?);
         let mut sheets = self.sheets(roster, &units)?;
         let site_url = self.readers.address().or_else(|| self.pages.clone());
         for sheet in &mut sheets {
             sheet.site_url = site_url.as_deref();
         }
-        let rules = election.latest().rules();
+        let rules = election.latest_version().rules();
         let kinds = spare_sheet_rules(rules, &sheets);
         warn_of_missing_letters(rules, &sheets);
         let progress = Progress::start(output, "drawing", sheets.len(), "sheets");
@@ -88,7 +88,7 @@ impl PrintSheets {
             .with("election", election.id().as_str())
             .with("kind", election.kind().to_string())
             .with("units", sheets.len() - spare_count)
-            .with_text("precincts", sheets.len() - spare_count)
+            .with_screen_only("precincts", sheets.len() - spare_count)
             .only_in_json(&["units"])
             .with("blank", spare_count * kinds.len().max(1))
             .with("pages", document.page_count)
@@ -111,7 +111,7 @@ impl PrintSheets {
             warn(
                 "not checked against this election's log, which no node has sent; the sheets follow the saved bundle, which lacks changes by `tally roster`",
             );
-            if election.latest().rules().has_embargo() {
+            if election.latest_version().rules().has_embargo() {
                 warn("under an embargo, nodes send the log only with --read-key FILE");
             }
         }
@@ -172,7 +172,11 @@ fn spare_sheet_rules<'r>(
 
 fn warn_of_missing_letters(rules: &SheetRules, sheets: &[ReportingSheet<'_>]) {
     let form = rules.form();
-    let columns = [form.room(), form.each(), form.group_columns()];
+    let columns = [
+        form.room_columns(),
+        form.per_contest_columns(),
+        form.group_columns(),
+    ];
     let mut names = BTreeSet::from([rules.title()]);
     names.extend(columns.into_iter().flatten().map(|it| it.name.as_str()));
     names.extend(rules.groups().iter().map(|group| group.name.as_str()));

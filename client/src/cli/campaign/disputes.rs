@@ -3,7 +3,7 @@
 //! A key repeats no claim that is still open, or that it has made about the same report. The log shows what was sent
 //! from any computer, and the outbox what has not arrived yet.
 
-use caucus::{Difference, Unit, UnitId, counted};
+use caucus::{Difference, Unit, UnitId, count_with_noun};
 use cluster_client::connection::Connections;
 use futures::future::try_join_all;
 use import::comparison::Listing;
@@ -64,7 +64,7 @@ pub(super) async fn raise(
         sections.push(session.leaf_lines(leaf).join("\n"));
     }
     let preview = sections.join("\n\n") + "\n";
-    let count_text = counted(plan.disputes.len(), "dispute");
+    let count_text = count_with_noun(plan.disputes.len(), "dispute");
     let mut results = Vec::new();
     let mut lines = match signers.map(|signers| signers.describe()) {
         None => vec![preview, "There is nothing new to dispute.".to_owned()],
@@ -96,7 +96,9 @@ pub(super) async fn raise(
         cells_in_outbox: plan.unsent_cells,
         units_changed: &plan.changed_units,
     };
-    session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
+    session
+        .output
+        .print_result(SCHEMA, &facts, || lines.join("\n"))?;
     let plan_exits = [
         Exit::NoAnswer.or_done_if(plan.unsent_cells == 0),
         Exit::Failed.or_done_if(plan.changed_units.is_empty()),
@@ -114,7 +116,7 @@ impl Plan {
     ) -> CliResult<Self> {
         let entries = session.outbox.list();
         let entries = entries.or_fail(Exit::Failed, "cannot read the outbox")?;
-        let unsent = entries.iter().filter(|entry| entry.state.is_open());
+        let unsent = entries.iter().filter(|entry| entry.state.is_unfinished());
         let unsent: Vec<Dispute> = unsent
             .filter_map(|entry| own_dispute(session, &entry.note))
             .collect();
@@ -132,7 +134,7 @@ impl Plan {
                     claimed: it.other_figure,
                 });
                 let dispute = Dispute {
-                    header: session.header(),
+                    header: session.new_header(),
                     unit: unit.id.clone(),
                     of: report.hash,
                     cells: claims.collect(),
@@ -167,7 +169,7 @@ impl Plan {
     }
 
     fn remarks(&self) -> impl Iterator<Item = String> {
-        let figures = |number: usize| (number > 0).then(|| counted(number, "figure"));
+        let figures = |number: usize| (number > 0).then(|| count_with_noun(number, "figure"));
         let changed_units = Some(self.changed_units.join(", ")).filter(|units| !units.is_empty());
         [
             figures(self.repeated_cells).map(|it| format!("Left out: {it} that this key has disputed already.")),
@@ -212,7 +214,7 @@ fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
 /// is at fault.
 async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> CliResult<Vec<SendResult>> {
     let quiet_output = session.output.with_quiet(true);
-    let count_text = counted(disputes.len(), "dispute");
+    let count_text = count_with_noun(disputes.len(), "dispute");
     session.output.say(&format!("sending {count_text}"));
     let mut results = Vec::new();
     for leaves in disputes.chunks(MAX_IN_FLIGHT) {
@@ -243,10 +245,10 @@ fn outcome_lines(
     let recorded = results.iter().filter(|it| it.exit == Exit::Done).count();
     lines.push(format!(
         "Recorded: {recorded} of {}. Answers appear on the results page, at /disputes.",
-        counted(disputes.len(), "dispute")
+        count_with_noun(disputes.len(), "dispute")
     ));
     if results.len() < disputes.len() {
-        let unsigned = counted(disputes.len().saturating_sub(results.len()), "dispute");
+        let unsigned = count_with_noun(disputes.len().saturating_sub(results.len()), "dispute");
         lines.push(format!(
             "Not signed: {unsigned}. Fix the cause above, and run the command again."
         ));

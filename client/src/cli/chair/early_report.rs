@@ -10,17 +10,17 @@ use crate::cli::shared::{CliResult, SigningSession, trust, warn};
 
 /// Whether a report with this time is a trial by the election's date. The nodes say what it was recorded as.
 pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
-    let version = election.latest();
+    let version = election.latest_version();
     let has_trials = election.kind() == ElectionKind::Live
-        && version.rules().level() >= ledger::RuleLevel::TRIALS.get();
-    has_trials && time < Manifest::end_of_trials(version.manifest().opens)
+        && version.rules().rule_level() >= ledger::RuleLevel::TRIALS.get();
+    has_trials && time < Manifest::end_of_trials(version.manifest().opens_at)
 }
 
 /// Succeeds if the report is a trial, if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> {
-    let opens = session.election.latest().manifest().opens;
+    let opens = session.election.latest_version().manifest().opens_at;
     let is_live = session.election.kind() == ElectionKind::Live;
-    if is_trial_time(&session.election, session.header().time) {
+    if is_trial_time(&session.election, session.new_header().time) {
         return Ok(());
     }
     let Some(connections) = session.reachable_connections().filter(|_| is_live) else {
@@ -31,10 +31,10 @@ pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> 
     }
     warn(&format!(
         "the election opens on {}. This is not practice: a report that you send now counts as the precinct's result",
-        session.wording_with_zone().await.time(opens)
+        session.wording_with_zone().await.time_text(opens)
     ));
     let options = &session.options;
-    if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {
+    if options.yes || options.dry_run || session.output.ask_yes_no("Send a real report now?")? {
         return Ok(());
     }
     Err(session.output.declined_failure(

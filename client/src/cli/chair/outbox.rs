@@ -124,7 +124,7 @@ impl ListOutbox {
             output.say(&format!("the outbox {folder} is empty"));
         }
         let facts = Facts::default().with("entries", &entries);
-        output.result("tally.outbox/v1", &facts, || {
+        output.print_result("tally.outbox/v1", &facts, || {
             entries.iter().map(EntryRow::to_text).joined("\n")
         })
     }
@@ -167,7 +167,7 @@ impl Send {
         let outbox = self.outbox.open()?;
         let mut entries = find_entries(&outbox, &self.prefix)?;
         let is_refused = |entry: &Entry| matches!(entry.state, State::Refused(_));
-        entries.retain(|entry| entry.state.is_open() || self.refused && is_refused(entry));
+        entries.retain(|entry| entry.state.is_unfinished() || self.refused && is_refused(entry));
         if entries.is_empty() {
             output.say("there is nothing to send");
             return print_results(output, &[]);
@@ -179,7 +179,7 @@ impl Send {
             CliError::usage("no nodes were given")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
-        let connections = self.reader.add_to(output, connections)?;
+        let connections = self.reader.attach_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&verified_election.election))
             .sending_waiting_notes();
         let mut results = Vec::new();
@@ -215,7 +215,7 @@ impl Send {
         };
         effect::authenticate_reader(client.connections(), leaf).await;
         let answer = client.connections().effect_of(&leaf.text()).await.ok();
-        let wording = Wording::from_rules(client.election().latest().rules());
+        let wording = Wording::from_rules(client.election().latest_version().rules());
         let wording = wording.with_zone_of(&self.remote.network).await;
         // The nodes' own refusal is saved with the note. It does not name its cause.
         if let Some(answer) = &answer
@@ -228,7 +228,11 @@ impl Send {
         }
         let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
         lines.extend(match &answer {
-            Some(answer) => EffectView { leaf, answer }.change_lines(&wording),
+            Some(answer) => EffectView {
+                leaf,
+                effect: answer,
+            }
+            .change_lines(&wording),
             None => vec!["Not checked: no node shows the effect of this act.".to_owned()],
         });
         let prompt_output = output.with_quiet(output.quiet && self.yes);
@@ -242,7 +246,7 @@ impl Send {
         }
         // The emergency stop must not wait for a person.
         let is_urgent = matches!(leaf, Leaf::Hold(_)) && answer.undoes == 0;
-        let is_wanted = self.yes || is_urgent || output.ask("Send it?")?;
+        let is_wanted = self.yes || is_urgent || output.ask_yes_no("Send it?")?;
         Ok((!is_wanted).then_some(Exit::Interrupted))
     }
 }
@@ -272,7 +276,7 @@ fn unsent_result(
     (name, note): (&EntryName, &SignedNote),
     exit: Exit,
 ) -> SendResult {
-    let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
+    let file = shell::quote_path(outbox.disk().path().join(format!("{name}.note")));
     let hint = if exit == Exit::Interrupted && !output.can_ask() {
         ", or send it with --yes"
     } else {
@@ -287,7 +291,7 @@ fn unsent_result(
 
 fn print_results(output: Output, results: &[SendResult]) -> CliResult {
     let facts = Facts::default().with("sent", results);
-    output.result("tally.outbox-sent/v1", &facts, || {
+    output.print_result("tally.outbox-sent/v1", &facts, || {
         let line = |result: &SendResult| format!("{}  {}", result.state, result.outbox_name);
         results.iter().map(line).joined("\n")
     })
@@ -306,7 +310,7 @@ impl ExportOutbox {
         file_io::make_folder(&self.folder)?;
         let mut copied_files = Vec::new();
         for entry in find_entries(&outbox, &self.prefix)? {
-            let (note, receipt) = outbox.files(&entry);
+            let (note, receipt) = outbox.file_names(&entry);
             for name in std::iter::once(note).chain(receipt) {
                 let target = self.folder.join(&name);
                 let bytes = file_io::read(&outbox.disk().path().join(name))?;

@@ -159,7 +159,7 @@ impl VerifyReceipts {
                     ReceiptForm::Whole(receipt) => receipt.verify(election),
                     ReceiptForm::Compact(compact) => compact.verify(election, note.as_deref())?,
                 };
-                let code = parsed.code();
+                let code = parsed.short_code();
                 Ok(ReceiptVerdict::new(file, code, &verification, election))
             });
             Ok(result.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
@@ -173,7 +173,7 @@ impl VerifyReceipts {
             rehearsal: election.kind() == receipt::ElectionKind::Rehearsal,
             receipts,
         };
-        output.result("tally.receipts-verified/v1", &verdicts, || {
+        output.print_result("tally.receipts-verified/v1", &verdicts, || {
             verdicts_text(&verdicts, election.genesis(), output.quiet)
         })?;
         if exit != Exit::Done {
@@ -204,7 +204,8 @@ impl ReceiptVerdict {
         let valid = verification.receipt();
         let valid = valid.filter(|it| it.lost_in_recovery().is_none());
         let check_row = |check: &receipt::Check| {
-            let plain_check = valid.and_then(|it| plain_words::check(check, it, election));
+            let plain_check =
+                valid.and_then(|it| plain_words::passed_check_text(check, it, election));
             CheckRow::new(check, plain_check.as_deref())
         };
         let result = ReceiptVerdict {
@@ -226,7 +227,12 @@ impl ReceiptVerdict {
                 it.cosigners(),
                 it.lost_in_recovery(),
             ),
-            Verdict::RecordedHashOnly(it) => (it.index, it.level, &*it.cosigners, it.lost.as_ref()),
+            Verdict::RecordedHashOnly(it) => (
+                it.index,
+                it.level,
+                &*it.cosigners,
+                it.lost_in_recovery.as_ref(),
+            ),
             Verdict::TooFewCosigners { .. }
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => return result,
@@ -337,10 +343,10 @@ fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
     let Leaf::Submission(submission) = leaf else {
         return String::new();
     };
-    let roster = election.latest().roster();
-    let rules = election.latest().rules();
+    let roster = election.latest_version().roster();
+    let rules = election.latest_version().rules();
     let unit = roster.unit(&submission.unit);
-    unit.map_or_default(|unit| describe::summary(rules, unit, &submission.figures.worksheet))
+    unit.map_or_default(|unit| describe::sheet_summary(rules, unit, &submission.figures.worksheet))
 }
 
 fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &tlog::Hash, quiet: bool) -> String {
@@ -381,7 +387,7 @@ impl ShowReceipt {
             tree_size: checkpoint.checkpoint().size.get(),
         };
         output.say("this receipt was not verified; use `tally receipt verify`");
-        output.result("tally.receipt/v1", &shown, || {
+        output.print_result("tally.receipt/v1", &shown, || {
             format!(
                 "code   {}\nleaf   {} of {} in {}\nhash   {}\n\n{}\n{}",
                 shown.code,

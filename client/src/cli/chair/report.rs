@@ -74,13 +74,14 @@ impl ReportSession {
             (None, _) => chair_unit(&session).await?,
             (Some(_), Some(sheet)) => sheet_file::unit_of_sheet(&session, &sheet.unit).await?,
             (Some(_), None) => {
-                let id = unit.map(|it| unit_name::unit_id(session.election.latest().roster(), &it));
+                let id = unit
+                    .map(|it| unit_name::unit_id(session.election.latest_version().roster(), &it));
                 sheet_file::require_unit(&session, id.transpose()?).await?
             }
         };
         Ok(ReportSession {
             is_settled: session.is_settled(&unit.id).await,
-            evidence: sheet_file::evidence(&signing_flags.photos)?,
+            evidence: sheet_file::hash_evidence(&signing_flags.photos)?,
             session,
             unit,
             channel,
@@ -129,7 +130,7 @@ impl ReportSession {
             "your answers are saved in {}\n\
              `tally submit` asks again and offers them; `tally submit {}` sends them unchanged",
             path.display(),
-            shell::path(&path)
+            shell::quote_path(&path)
         ))
     }
 
@@ -152,7 +153,7 @@ impl ReportSession {
             };
             let signed_at = submission.header.time;
             if early_report::is_trial_time(&self.session.election, signed_at)
-                && signed_at < Manifest::end_of_trials(self.session.header().time)
+                && signed_at < Manifest::end_of_trials(self.session.new_header().time)
             {
                 continue;
             }
@@ -219,14 +220,14 @@ impl ReportSession {
         is_own.then_some((note, *submission))
     }
 
-    pub(crate) async fn report(
+    pub(crate) async fn sign_and_send(
         &mut self,
         seq: u64,
         supersedes: Option<LeafHash>,
         worksheet: &Worksheet,
     ) -> CliResult<Option<SendResult>> {
         let leaf = Leaf::from(Submission {
-            header: self.session.header(),
+            header: self.session.new_header(),
             unit: self.unit.id.clone(),
             seq,
             supersedes,
@@ -278,7 +279,7 @@ impl ReportSession {
         }
         // For operators the whole leaf has been shown already, and a dry run ends with it.
         if self.channel.is_none() && !options.dry_run {
-            output.say(&describe::summary(rules, &self.unit, worksheet));
+            output.say(&describe::sheet_summary(rules, &self.unit, worksheet));
         }
         let labels = std::iter::once("worked out").chain(std::iter::repeat(""));
         for (label, award_step) in labels.zip(caucus::explain_award(rules, &self.unit, worksheet)) {
@@ -295,7 +296,7 @@ impl ReportSession {
         } else {
             format!("Send this for {} ({})?", self.unit.name, self.unit.id)
         };
-        if !skips_question && output.can_ask() && !output.ask(&question)? {
+        if !skips_question && output.can_ask() && !output.ask_yes_no(&question)? {
             let failure = CliError::new(Exit::Interrupted, "nothing was sent");
             return Err(self.with_draft_advice(failure));
         }
@@ -309,7 +310,7 @@ impl ReportSession {
         }
         self.session.output.say(&result.message);
         let question = "Send your figures as a correction of the report that counts?";
-        self.session.output.ask(question)
+        self.session.output.ask_yes_no(question)
     }
 }
 
@@ -346,7 +347,7 @@ async fn chair_unit(session: &SigningSession) -> CliResult<Unit> {
             let what = format!("this is the key of the secretary of {id}; only the chair reports");
             return Err(CliError::usage(what).advise(SECRETARY_ADVICE));
         }
-        Some((id, Slot::A | Slot::B)) => session.unit(&id).await,
+        Some((id, Slot::A | Slot::B)) => session.current_unit(&id).await,
         None => None,
     };
     unit.ok_or_else(|| foreign_key_failure(key.verifier()))
@@ -356,7 +357,7 @@ async fn chair_unit(session: &SigningSession) -> CliResult<Unit> {
 pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> CliResult<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
-    let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));
+    let unit = slot.and_then(|(unit, _)| election.latest_version().roster().unit(&unit));
     unit.cloned()
         .ok_or_else(|| foreign_key_failure(key.verifier()))
 }

@@ -32,7 +32,7 @@ pub(crate) struct BlankSheet {
 impl BlankSheet {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let election = amendments::open_latest(&self.remote)?;
-        let version = election.latest();
+        let version = election.latest_version();
         let id = unit_name::unit_id(version.roster(), &self.unit)?;
         let unit = match version.roster().unit(&id) {
             Some(unit) => unit.clone(),
@@ -44,7 +44,7 @@ impl BlankSheet {
             .with("name", &unit.name)
             .with("toml", &text);
         let with_name = || format!("# {}\n{text}", unit.name);
-        output.result("tally.sheet/v1", &facts, with_name)
+        output.print_result("tally.sheet/v1", &facts, with_name)
     }
 
     async fn fetch_added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
@@ -55,7 +55,7 @@ impl BlankSheet {
         let connections = self.reader.connect(output, &self.remote.network)?;
         let unit = current_report::fetch_unit(&connections, id).await;
         let action = "look for a precinct that the bundle lacks";
-        let unit = unit.map_err(|error| trust::no_answer(action, &error))?;
+        let unit = unit.map_err(|error| trust::no_answer_failure(action, &error))?;
         unit.ok_or_else(|| unknown_unit(id))
     }
 }

@@ -29,7 +29,7 @@ pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -
         CliError::usage("neither a sheet nor a precinct was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
-    let unit = session.unit(&id).await;
+    let unit = session.current_unit(&id).await;
     unit.ok_or_else(|| sheet::unknown_unit(&id))
 }
 
@@ -48,7 +48,7 @@ pub(crate) fn invalid_cells(problems: &[Problem]) -> CliError {
 }
 
 /// Notes name the files that show a sheet by their hashes, each once and in this order. The files are not sent.
-pub(crate) fn evidence(paths: &[PathBuf]) -> CliResult<Vec<Evidence>> {
+pub(crate) fn hash_evidence(paths: &[PathBuf]) -> CliResult<Vec<Evidence>> {
     let evidence = paths.iter().map(|path| hash_file(path));
     let mut evidence = evidence.collect::<CliResult<Vec<_>>>()?;
     evidence.sort_by_cached_key(|item| tlog::b64::encode_hash(&item.hash));

@@ -62,7 +62,7 @@ impl Submit {
                 output.say("this report is already in the outbox; sending it again unchanged");
                 Some(reporter.session.send(&note).await?)
             }
-            None => reporter.report(1, None, &worksheet).await?,
+            None => reporter.sign_and_send(1, None, &worksheet).await?,
         };
         let Some(result) = result else {
             return Ok(Exit::Done);
@@ -72,7 +72,7 @@ impl Submit {
         {
             let seq = current_report.seq.saturating_add(1);
             let corrected = reporter
-                .report(seq, Some(current_report.hash), &worksheet)
+                .sign_and_send(seq, Some(current_report.hash), &worksheet)
                 .await?;
             return corrected.map_or(Ok(Exit::Done), |result| result.print(output));
         }
@@ -118,7 +118,9 @@ impl Correct {
         output.say(&format!("changes to the current report:\n  {changes}"));
         warn_if_spare_was_used(&reporter.session, &current);
         let seq = current.seq.saturating_add(1);
-        let result = reporter.report(seq, Some(current.hash), &worksheet).await?;
+        let result = reporter
+            .sign_and_send(seq, Some(current.hash), &worksheet)
+            .await?;
         result.map_or(Ok(Exit::Done), |result| result.print(output))
     }
 }

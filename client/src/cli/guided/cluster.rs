@@ -44,7 +44,7 @@ impl Cluster {
             .option("--fingerprint", self.fingerprint.to_string())
     }
 
-    pub(super) fn network(&self) -> CliResult<NetworkFlags> {
+    pub(super) fn network_flags(&self) -> CliResult<NetworkFlags> {
         let nodes: Result<_, _> = self.nodes.iter().map(|node| node.parse()).collect();
         Ok(NetworkFlags {
             // Setup itself tells which machines serve another election.
@@ -55,40 +55,45 @@ impl Cluster {
     }
 
     pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> CliResult<View> {
-        block_on(async { Ok(View::settle(&self.network()?.connect()?, is_expected).await) })
+        block_on(async {
+            Ok(View::fetch_until(&self.network_flags()?.connect()?, is_expected).await)
+        })
     }
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
     pub(super) fn write_environment(&self, card_addresses: &CardAddresses) -> CliResult<()> {
         self.folder
-            .write("tally.env", self.environment(card_addresses)?)
+            .write("tally.env", self.environment_text(card_addresses)?)
     }
 
     /// The lines of `tally.env`.
-    pub(super) fn environment(&self, card_addresses: &CardAddresses) -> CliResult<String> {
+    pub(super) fn environment_text(&self, card_addresses: &CardAddresses) -> CliResult<String> {
         let absolute = |path: &Path| {
             std::path::absolute(path)
-                .map(shell::path)
+                .map(shell::quote_path)
                 .or_unreadable(path)
         };
         let variables = [
-            ("NODES", shell::word(&self.nodes.join(","))),
+            ("NODES", shell::quote_word(&self.nodes.join(","))),
             ("CA", absolute(&self.ca)?),
             ("BUNDLE", absolute(&self.folder.path("bundle"))?),
-            ("FINGERPRINT", shell::word(&self.fingerprint.to_string())),
+            (
+                "FINGERPRINT",
+                shell::quote_word(&self.fingerprint.to_string()),
+            ),
             ("OUTBOX", absolute(&self.folder.path("outbox"))?),
             ("STATE", absolute(&self.folder.path("checkpoints"))?),
-            ("PAGES", shell::word(&card_addresses.first)),
+            ("PAGES", shell::quote_word(&card_addresses.first_url)),
         ];
         let lines = variables.map(|(name, value)| format!("export TALLY_{name}={value}\n"));
         // The shell may still have the values of another election.
         let optional = [
-            ("SECOND_PAGES", &card_addresses.second),
+            ("SECOND_PAGES", &card_addresses.second_url),
             ("READERS", &card_addresses.readers_address),
             ("REPORT_TELEPHONE", &card_addresses.report_telephone),
         ];
         let optional = optional.map(|(name, value)| match value {
-            Some(value) => format!("export TALLY_{name}={}\n", shell::word(value)),
+            Some(value) => format!("export TALLY_{name}={}\n", shell::quote_word(value)),
             None => format!("unset TALLY_{name}\n"),
         });
         // Bash and zsh say where the file is. Another shell finds it only in the current folder.
@@ -102,7 +107,7 @@ if grep -qsF -- "$TALLY_FINGERPRINT" "$tally_folder/tally.env"; then
   if [ -e "$tally_folder/backup-reader.key" ]; then export TALLY_READ_KEY="$tally_folder/backup-reader.key"; fi
 fi
 "#,
-            shell::path(ca)
+            shell::quote_path(ca)
         );
         Ok(lines.concat() + &optional.concat() + &relocation)
     }

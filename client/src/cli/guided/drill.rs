@@ -72,7 +72,7 @@ pub(super) async fn read_log<R>(
     inspect: impl FnOnce(&VerifiedLog<'_>) -> CliResult<R>,
 ) -> CliResult<R> {
     let (folder, bundle, election) = &source.open(output).await?;
-    let precincts = election.latest().roster().real_units().count();
+    let precincts = election.latest_version().roster().real_units().count();
     let progress = Progress::start(output, "verifying the log of", precincts, "precincts");
     verify_and_read(folder, bundle, election, |_, state| {
         drop(progress);

@@ -16,7 +16,7 @@ pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
 pub(super) const SHEETS_PDF: &str = "print/sheets.pdf";
 
 /// Writes cards and guides into the inner folder `print`. The inner folder `keys_folder` has the chairs' keys.
-pub(super) fn cards_and_guides(
+pub(super) fn write_cards_and_guides(
     output: Output,
     folder: &Folder,
     keys_folder: &str,
@@ -45,7 +45,7 @@ pub(super) fn cards_and_guides(
 }
 
 /// Writes each precinct's reporting sheet, and a spare to copy. A running cluster adds its changes of the roster.
-pub(super) fn sheets(
+pub(super) fn write_sheets(
     output: Output,
     folder: &Folder,
     cluster: Option<&Cluster>,
@@ -65,7 +65,7 @@ pub(super) fn sheets(
         step()
             .options("--blank", blank)
             .options("--read-key", read_key)
-            .option("--pages", &card_addresses.first)
+            .option("--pages", &card_addresses.first_url)
             .options("--readers", &card_addresses.readers_address)
             .options("--report-telephone", &card_addresses.report_telephone)
             .option("--paper", Paper::from(paper).name())

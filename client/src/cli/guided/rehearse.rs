@@ -170,7 +170,12 @@ impl Rehearse {
     async fn serve(&self, output: Output, rehearsal: &Rehearsal, proxy: Proxy) -> CliResult {
         let addresses = card_addresses(&proxy);
         cluster(rehearsal).write_environment(&addresses)?;
-        let precincts = rehearsal.election.latest().roster().real_units().count();
+        let precincts = rehearsal
+            .election
+            .latest_version()
+            .roster()
+            .real_units()
+            .count();
         let progress = Progress::start(output, "the nodes are loading", precincts, "precincts");
         Box::pin(rehearsal.finish_startup(output)).await?;
         drop(progress);
@@ -201,7 +206,7 @@ impl Rehearse {
                     Ok(()) => {
                         output.say("the cards, reporting sheets and guides are ready to print");
                     }
-                    Err(failure) => output.failure(&failure),
+                    Err(failure) => output.print_failure(&failure),
                 }
             }
         };
@@ -209,7 +214,7 @@ impl Rehearse {
             if self.drill
                 && let Err(failure) = on_thread(rehearsal, move |it| drill::play(output, it)).await
             {
-                output.failure(&failure);
+                output.print_failure(&failure);
             }
         };
         tokio::join!(proxy.forward(), draw_future, play_future);
@@ -221,7 +226,10 @@ fn cluster(rehearsal: &Rehearsal) -> Cluster {
     let nodes = rehearsal.settings.ports.node_plans();
     Cluster {
         folder: rehearsal.folder.clone(),
-        nodes: nodes.iter().map(|node| node.api.to_string()).collect(),
+        nodes: nodes
+            .iter()
+            .map(|node| node.api_address.to_string())
+            .collect(),
         ca: rehearsal.folder.path("ca.crt"),
         fingerprint: rehearsal.fingerprint(),
     }
@@ -230,8 +238,8 @@ fn cluster(rehearsal: &Rehearsal) -> Cluster {
 fn card_addresses(proxy: &Proxy) -> CardAddresses {
     let [first, second, readers] = proxy.urls();
     CardAddresses {
-        first,
-        second: Some(second),
+        first_url: first,
+        second_url: Some(second),
         readers_address: Some(readers),
         report_telephone: None,
     }

@@ -118,8 +118,9 @@ impl Setup {
             folder,
             answers,
         };
-        let is_after_opening =
-            !run.answers.is_drill && run.folder.is_done(CLUSTER_START_STEP) && run.has_opened();
+        let is_after_opening = !run.answers.is_drill
+            && run.folder.is_step_done(CLUSTER_START_STEP)
+            && run.has_opened();
         let next = run.advance().map_err(|it| run.with_resume_hint(it))?;
         // A node may be lost during the night, and its next steps must be shown.
         if is_after_opening && next.stage == Stage::Done {
@@ -185,11 +186,11 @@ impl SetupRun<'_> {
         }
         self.rename_machines()?;
         let folder = &self.folder;
-        let addresses = &self.answers.addresses();
+        let addresses = &self.answers.card_addresses();
         let paper = self.answers.paper;
         folder.run_if_changed("print", "", || {
             Stage::Cards.announce(self.output);
-            print::cards_and_guides(self.output, folder, CHAIRS_KEYS_DIR, addresses, paper)?;
+            print::write_cards_and_guides(self.output, folder, CHAIRS_KEYS_DIR, addresses, paper)?;
             let keys = Folder::at(folder.path(CHAIRS_KEYS_DIR));
             if keys.has("canary.key") {
                 keys.copy("canary.key", folder)?;
@@ -201,12 +202,12 @@ impl SetupRun<'_> {
         }
         // Sheets have no secret, so they are drawn again if they are missing or their content has changed.
         if !folder.has(print::SHEETS_PDF) {
-            folder.mark_undone("sheets")?;
+            folder.mark_step_undone("sheets")?;
         }
         let readers = addresses.readers_address.as_deref().unwrap_or_default();
-        let inputs = folder.list("bundle").join(" ") + readers;
+        let inputs = folder.names_in("bundle").join(" ") + readers;
         folder.run_if_changed("sheets", &inputs, || {
-            print::sheets(self.output, folder, None, None, addresses, paper)
+            print::write_sheets(self.output, folder, None, None, addresses, paper)
         })?;
         self.start()
     }
@@ -217,7 +218,10 @@ impl SetupRun<'_> {
     }
 
     fn resume_command(&self) -> String {
-        format!("tally election setup {}", shell::path(self.folder.root()))
+        format!(
+            "tally election setup {}",
+            shell::quote_path(self.folder.root())
+        )
     }
 
     fn with_resume_hint(&self, failure: CliError) -> CliError {

@@ -53,7 +53,7 @@ impl Step {
 
     /// Tells `election new` which protections were waived for these rules.
     pub(super) fn protection_flags(self, rules: &ElectionRules) -> Self {
-        Protections::of(rules).flags().fold(self, Self::flag)
+        Protections::of(rules).waiver_flags().fold(self, Self::flag)
     }
 
     pub(super) fn options(self, name: &str, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
@@ -63,8 +63,8 @@ impl Step {
     }
 
     pub(super) fn card_addresses(self, addresses: &CardAddresses) -> Self {
-        self.option("--pages", &addresses.first)
-            .options("--second-pages", &addresses.second)
+        self.option("--pages", &addresses.first_url)
+            .options("--second-pages", &addresses.second_url)
     }
 
     /// Runs it. The user sees only its questions, warnings and progress.

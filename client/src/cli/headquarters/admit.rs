@@ -72,7 +72,7 @@ impl Admit {
             keys => format!("{keys} keys can sign from now on"),
         };
         let facts = Facts::default().with_list("people", people);
-        output.result("tally.headquarters-admitted/v1", &facts, || headline)?;
+        output.print_result("tally.headquarters-admitted/v1", &facts, || headline)?;
         Ok(exit)
     }
 }
@@ -133,7 +133,7 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> CliResult<Option<Enr
         .with("admitted_by", supervisor)
         // Whether the person's card has signed the key.
         .with("vouched", has_card_signature);
-    let leaf = enrolment_leaf(session.header(), offer.role, key);
+    let leaf = enrolment_leaf(session.new_header(), offer.role, key);
     Ok(Some(Enrolment { label, facts, leaf }))
 }
 
@@ -153,7 +153,7 @@ async fn fetch_offered_keys(desks: &DeskClient, session: &SigningSession) -> Cli
             }
         }
     }
-    let nodes = session.election.latest().manifest().nodes.len();
+    let nodes = session.election.latest_version().manifest().nodes.len();
     let majority = nodes / 2 + 1;
     if answers.len() < majority {
         if let Some(error @ DeskError::Refused { .. }) = refusal {

@@ -45,7 +45,7 @@ impl ActArgs for Attest {
     const QUESTION: &'static str = "Does this match the sheet? Sign and send it?";
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let evidence = sheet_file::evidence(&self.evidence)?;
+        let evidence = sheet_file::hash_evidence(&self.evidence)?;
         let own_unit = secretary_unit(session);
         let default_channel = own_unit.is_some().then_some(Channel::Room);
         let channel = self.channel.or(default_channel).ok_or_else(|| {
@@ -74,7 +74,7 @@ impl ActArgs for Attest {
             session.output.say(warning);
         }
         Ok(Leaf::Attest(Box::new(receipt::leaf::Attest {
-            header: session.header(),
+            header: session.new_header(),
             unit: unit.id,
             channel,
             figures,

@@ -90,8 +90,8 @@ pub(crate) struct StaffCards {
 impl StaffCards {
     pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let people = read_people(&self.list, warn)?;
-        let registrars = self.passphrases.signers(output, &self.keys)?;
-        let election = trust::open_bundle(&self.remote.trust)?.election;
+        let registrars = self.passphrases.open_signers(output, &self.keys)?;
+        let election = trust::open_bundle(&self.remote.bundle_flags)?.election;
         let desks = self.remote.network.desk_client()?;
         let no_key = || CliError::usage("no registrar's key was given");
         let registrar = registrars.first().ok_or_else(no_key)?;
@@ -110,14 +110,16 @@ impl StaffCards {
         let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
         // Both files are written before the nodes end any old card, and get their names when the new cards work.
         let lists_file = self.lists_file();
-        let lists = restore::with_lists(&lists_file, &staff_lists)?;
+        let lists = restore::with_card_lists(&lists_file, &staff_lists)?;
         for list in &staff_lists {
             let answer = desks.ask(None, list).await;
             let what = "the cards do not work, so their file was not written";
             answer.map_err(|error| desk_failure(what, &error))?;
         }
-        lists.replace().map_err(file_io::unwritten(&lists_file))?;
-        pdf.finish().map_err(file_io::unwritten(&self.out))?;
+        lists
+            .replace()
+            .map_err(file_io::write_error_for(&lists_file))?;
+        pdf.finish().map_err(file_io::write_error_for(&self.out))?;
         let signing_start = if registrars.len() > 1 {
             self.admit_keys(output, &cards, registrars).await?
         } else {
@@ -175,7 +177,7 @@ impl StaffCards {
             return Ok(());
         }
         let names = old_cards.join(", ");
-        if output.ask(&format!("These cards will end: {names}. Replace them?"))? {
+        if output.ask_yes_no(&format!("These cards will end: {names}. Replace them?"))? {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
@@ -197,7 +199,7 @@ impl StaffCards {
             return Ok(());
         }
         output.with_quiet(false).say(&people);
-        if output.ask("Sign these cards?")? {
+        if output.ask_yes_no("Sign these cards?")? {
             return Ok(());
         }
         Err(CliError::new(Exit::Interrupted, "no card was made"))
@@ -216,7 +218,7 @@ impl StaffCards {
         let addresses = url.map(|url| self.second_pages.addresses(url, election));
         let addresses = addresses.transpose()?;
         let pdf = draw(election, &cards, addresses.as_ref(), self.paper)?;
-        Ok((cards, file_io::begin(&self.out, &pdf, Access::Owner)?))
+        Ok((cards, file_io::begin_file(&self.out, &pdf, Access::Owner)?))
     }
 
     async fn admit_keys(
@@ -245,7 +247,7 @@ impl StaffCards {
             enrolments.push(Enrolment {
                 label: format!("{} {}", card.number.0, card.name),
                 facts: Facts::default(),
-                leaf: enrolment_leaf(session.header(), card.role, key.verifier().clone()),
+                leaf: enrolment_leaf(session.new_header(), card.role, key.verifier().clone()),
             });
         }
         Ok(match admit::send(&session, enrolments).await? {
@@ -317,7 +319,7 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
          pierde la tarjeta, avise de inmediato a un supervisor.",
     ];
     let qr_text = match addresses {
-        Some(addresses) => sign_in_link(&addresses.first, card),
+        Some(addresses) => sign_in_link(&addresses.first_url, card),
         None => code.clone(),
     };
     let mut facts = vec![
@@ -326,7 +328,7 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
         ("election / elección".to_owned(), election.id().to_string()),
     ];
     if let Some(addresses) = addresses {
-        let page = format!("{}/desk", addresses.first);
+        let page = format!("{}/desk", addresses.first_url);
         facts.push(("page / página".to_owned(), page));
     }
     pdf::Card {
@@ -344,7 +346,7 @@ fn printed_card(election: &Election, card: &Card, addresses: Option<&CardAddress
 
 /// The nodes cannot tell that a card and a key file belong to one person.
 fn warn_of_key_holders(election: &Election, assignees: &[NumberedPerson]) {
-    let manifest = election.latest().manifest();
+    let manifest = election.latest_version().manifest();
     for NumberedPerson { person, .. } in assignees {
         let role = role_name(person.role);
         let roles = Role::parse(&role).into_iter();

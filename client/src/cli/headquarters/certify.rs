@@ -58,7 +58,7 @@ impl ActArgs for Certify {
 
 fn certification(session: &SigningSession, totals: &TotalsRef) -> Leaf {
     Leaf::Close(Close {
-        header: session.header(),
+        header: session.new_header(),
         reason: totals.reason(),
     })
 }
@@ -151,7 +151,7 @@ async fn show_results(
     let close = certification(session, certified);
     let effect = connections.effect_of(&close.text()).await;
     let action = "check whether the totals are current";
-    let effect = effect.map_err(|error| trust::no_answer(action, &error))?;
+    let effect = effect.map_err(|error| trust::no_answer_failure(action, &error))?;
     if effect.totals_outdated {
         return Err(no_totals_failure(RESULTS_CHANGED));
     }
@@ -174,8 +174,8 @@ async fn contests_text(
     all_results: &v1::ResultsSnapshot,
 ) -> CliResult<String> {
     let mut texts = Vec::new();
-    for contest_rules in session.rules().parts() {
-        let results = match contest_rules.contest() {
+    for contest_rules in session.rules().contests_in_order() {
+        let results = match contest_rules.contest_heading() {
             Some(contest) => fetch_results(connections, Some(contest.id)).await?,
             None => all_results.clone(),
         };
@@ -191,7 +191,7 @@ async fn contests_text(
 }
 
 fn no_totals_failure(what: &str) -> CliError {
-    CliError::usage(what).advise(warnings::CLOSE_FIRST)
+    CliError::usage(what).advise(warnings::CLOSE_FIRST_ADVICE)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
@@ -201,7 +201,7 @@ fn matches_results(
     current: &[v1::GroupResult],
 ) -> bool {
     let id = row.group.as_ref();
-    let id_in_contest = id.and_then(|id| contest_rules.part_group(id));
+    let id_in_contest = id.and_then(|id| contest_rules.group_in_contest(id));
     let Some((group, signed_result)) = id_in_contest.zip(row.sde.as_ref()) else {
         return true;
     };

@@ -78,10 +78,10 @@ pub(crate) struct SendChairList {
 
 impl SendChairList {
     pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
-        let election = trust::open_bundle(&self.remote.trust)?.election;
+        let election = trust::open_bundle(&self.remote.bundle_flags)?.election;
         let time_context = self.time_context(&election).await?;
         let chairs = self.read_chairs(output, &election, &time_context)?;
-        let registrar = self.passphrases.signer(output, &self.key)?;
+        let registrar = self.passphrases.open_signer(output, &self.key)?;
         let desks = self.remote.network.desk_client()?;
         let desk_state = desks.desk(None).await;
         let desk_state =
@@ -99,7 +99,7 @@ impl SendChairList {
             })?;
         }
         drop(progress);
-        let precincts = election.latest().roster().real_units().count();
+        let precincts = election.latest_version().roster().real_units().count();
         let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
         let with_end = chairs.iter().filter(|chair| chair.ends.is_some());
@@ -123,11 +123,11 @@ impl SendChairList {
             let name = name.or_fail(Exit::NoAnswer, "cannot read the election's time zone")?;
             name.and_then(|name| parse_zone(&name).ok())
         };
-        let manifest = election.latest().manifest();
+        let manifest = election.latest_version().manifest();
         Ok(EndTimeReader {
             zone: zone.unwrap_or_else(TimeZone::system),
-            opens: timestamp(manifest.opens),
-            closes: timestamp(manifest.closes),
+            opens: timestamp(manifest.opens_at),
+            closes: timestamp(manifest.closes_at),
             refuses_late_times: election.kind() == ElectionKind::Live,
             default_end: self.ends.clone(),
         })
@@ -144,7 +144,7 @@ impl SendChairList {
         if self.yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
-        let roster = election.latest().roster();
+        let roster = election.latest_version().roster();
         let chairs = list.read(roster, time_context, self.remove, warn)?;
         if !self.yes {
             if let Some(ends) = describe_end_times(&chairs, time_context) {

@@ -72,7 +72,7 @@ fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Faul
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
 fn card_change_lines<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
     let mut lines = Vec::new();
-    for leaf_change in view.changes(LeafIndex::new(0), usize::MAX)? {
+    for leaf_change in view.leaf_changes_from(LeafIndex::new(0), usize::MAX)? {
         for change in &leaf_change.units {
             lines.extend(change_text(view, &leaf_change, change)?);
         }

@@ -58,7 +58,7 @@ impl ActArgs for Dispute {
             check_claims(current, &cells)?;
         }
         Ok(Leaf::Dispute(receipt::leaf::Dispute {
-            header: session.header(),
+            header: session.new_header(),
             unit,
             of: report_hash,
             cells,
@@ -84,7 +84,7 @@ impl ActArgs for AnswerDispute {
             ),
         }
         Ok(Leaf::Answer(receipt::leaf::Answer {
-            header: session.header(),
+            header: session.new_header(),
             to: entry.hash,
             upheld: self.upheld,
             reason: self.why.reason,
@@ -103,7 +103,7 @@ pub(super) fn checked_cells(
     for group in rows.filter(|row| rules.row_name(row).is_none()) {
         session.check_group(group)?;
     }
-    let listed_unit = session.election.latest().roster().unit(unit);
+    let listed_unit = session.election.latest_version().roster().unit(unit);
     let rules = listed_unit.map_or(rules, |unit| rules.of_unit(unit));
     if let Some(claim) = cells.iter().find(|claim| !rules.has_cell(&claim.cell)) {
         return Err(unknown_cell(rules, &claim.cell));
@@ -122,13 +122,18 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     let mut failure = CliError::usage(format!("the sheet has no cell `{cell}`"))
         .why(format!("each candidate has {group_columns}"))
         .advise("give a candidate, a column and a number; numbers of the room have no candidate");
-    for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
+    for (row, columns) in [
+        ("the room", form.room_columns()),
+        ("each contest", form.per_contest_columns()),
+    ] {
         if !columns.is_empty() {
             failure = failure.why(format!("{row} has {}", names(columns)));
         }
     }
     if rules.has_contests() {
-        let contests = rules.parts().filter_map(|it| it.contest());
+        let contests = rules
+            .contests_in_order()
+            .filter_map(|it| it.contest_heading());
         let ids = contests.map(|it| format!("`{}`", it.id)).joined(", ");
         failure = failure.why(format!("this precinct has the contests {ids}"));
     }

@@ -54,8 +54,8 @@ impl ActArgs for Enrol {
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
         let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
-            header: session.header(),
-            purpose: key::purpose(unit.zip(self.slot), self.role)?,
+            header: session.new_header(),
+            purpose: key::key_purpose(unit.zip(self.slot), self.role)?,
             key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,

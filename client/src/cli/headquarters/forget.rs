@@ -12,9 +12,9 @@ use receipt::Election;
 use tlog::b64;
 
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
-use crate::cli::shared::output::counted;
+use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, unanswered, warn,
+    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, unanswered_failure, warn,
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -155,12 +155,12 @@ async fn offer_to_save(
         None if output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
             let prompt = prompt.default(DEFAULT_PHOTO_FOLDER.to_owned());
-            PathBuf::from(prompt.interact_text().map_err(unanswered)?)
+            PathBuf::from(prompt.interact_text().map_err(unanswered_failure)?)
         }
         None => return Ok(()),
     };
     let count = photographs::save(session, desks, &folder).await?;
-    let count_text = counted(count, "photograph");
+    let count_text = count_with_noun(count, "photograph");
     let folder = folder.display();
     session.explain(&format!(
         "saved {count_text} in `{folder}`, which only you can open; they may show names"
@@ -170,9 +170,9 @@ async fn offer_to_save(
 
 /// The places that may still have the data, with the machines that are no longer nodes.
 fn copy_locations(election: &Election) -> Vec<String> {
-    let nodes = &election.latest().manifest().nodes;
+    let nodes = &election.latest_version().manifest().nodes;
     let versions = election.versions().iter();
-    let old_versions = versions.take_while(|it| it.hash() != election.latest().hash());
+    let old_versions = versions.take_while(|it| it.hash() != election.latest_version().hash());
     let old_nodes = old_versions.flat_map(|it| &it.manifest().nodes);
     let replaced_nodes = old_nodes.filter(|it| !nodes.contains(it));
     let replaced_nodes: BTreeSet<String> = replaced_nodes.map(|node| node.id.to_string()).collect();
@@ -190,7 +190,7 @@ async fn print_status(
     desks: &DeskClient,
     deletion_number: u64,
 ) -> CliResult {
-    let nodes = &session.election.latest().manifest().nodes;
+    let nodes = &session.election.latest_version().manifest().nodes;
     let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
     let mut deleted = BTreeSet::new();
     let timeout = Duration::from_secs(session.options.retry.wait);

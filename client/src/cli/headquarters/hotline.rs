@@ -44,7 +44,7 @@ impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let HotlineCommand::Plan(flags) = self;
         let plan = Plan {
-            calls: flags.calls,
+            call_count: flags.calls,
             period: flags.within,
             call_length: flags.length,
             stations: flags.stations,
@@ -60,7 +60,7 @@ impl HotlineCommand {
             .with("patience_seconds", flags.patience.as_secs())
             // `None` if no possible number of stations is enough.
             .with("stations_for_patience", stations_needed);
-        output.result("tally.hotline-plan/v1", &facts, || {
+        output.print_result("tally.hotline-plan/v1", &facts, || {
             let stations_needed = stations_needed.map_or_else(
                 || "no number of stations is enough".to_owned(),
                 |stations_needed| format!("you need {stations_needed} stations"),

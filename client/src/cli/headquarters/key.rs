@@ -90,7 +90,7 @@ fn key_facts(key: &VerifierKey) -> Facts {
 
 /// Prints only the public key, which people give to the registrars.
 fn print_public_key(output: Output, key: &VerifierKey) -> CliResult {
-    output.result("tally.key/v1", &key_facts(key), || key.to_string())
+    output.print_result("tally.key/v1", &key_facts(key), || key.to_string())
 }
 
 fn key_name(name: &str) -> CliResult<KeyName> {
@@ -149,13 +149,16 @@ impl Encrypt {
         let key = file.open(None).map_err(failure)?;
         let text = secrets::seal(&key, &self.passphrases.new_passphrase(output)?)?;
         whole::replace(&self.file, text.as_bytes(), Access::Owner)
-            .map_err(file_io::unwritten(&self.file))?;
+            .map_err(file_io::write_error_for(&self.file))?;
         output.say("the disk or a copy may still contain the unencrypted key");
         print_public_key(output, key.verifier())
     }
 }
 
-pub(super) fn purpose(slot: Option<(UnitId, Slot)>, role: Option<Role>) -> CliResult<KeyPurpose> {
+pub(super) fn key_purpose(
+    slot: Option<(UnitId, Slot)>,
+    role: Option<Role>,
+) -> CliResult<KeyPurpose> {
     let slot = slot.map(|(unit, slot)| KeyPurpose::Slot { unit, slot });
     slot.or_else(|| role.map(KeyPurpose::Role))
         .ok_or_else(no_owner)

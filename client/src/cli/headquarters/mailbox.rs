@@ -125,7 +125,7 @@ impl PollMailbox {
             match poll_future.await {
                 Ok(()) => {
                     let counts = &poller.counts;
-                    return output.result("tally.mailbox/v1", counts, || {
+                    return output.print_result("tally.mailbox/v1", counts, || {
                         format!(
                             "{} messages with {} photographs are at headquarters",
                             counts.messages, counts.photographs
@@ -162,7 +162,7 @@ impl Credentials {
     async fn sign_in(&self) -> Result<SignIn, PollError> {
         match self {
             Self::Password(password) => Ok(SignIn::Password(password.clone())),
-            Self::Tokens(file) => match file.token().await {
+            Self::Tokens(file) => match file.request_token().await {
                 Ok(token) => Ok(SignIn::Token(token)),
                 Err(error) => Err(PollError::Mail(error.into())),
             },

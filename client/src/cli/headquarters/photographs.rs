@@ -31,7 +31,8 @@ pub(super) async fn save(
     let failure = |error: DeskError| desk_failure(what, &error);
     // A request expires after some minutes, so each call gets its own.
     let request = || {
-        sign_read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed")
+        sign_read_request(session.new_header(), registrar)
+            .or_fail(Exit::Usage, "this cannot be signed")
     };
     let photographs = desks.photographs(&request()?).await.map_err(failure)?;
     file_io::make_private_folder(folder)?;

@@ -108,7 +108,7 @@ impl ActArgs for Hold {
 
 impl ScopeArgs {
     async fn gate(self, session: &SigningSession, why: ReasonFlag) -> CliResult<Gate> {
-        let roster = session.election.latest().roster();
+        let roster = session.election.latest_version().roster();
         let scope = match (self.county, self.unit) {
             (Some(name), _) => Scope::County(require_county_in(roster, &name)?),
             (None, Some(unit)) => Scope::Unit(session.unit_id(&unit).await?),
@@ -116,7 +116,7 @@ impl ScopeArgs {
         };
         Ok(Gate {
             scope,
-            header: session.header(),
+            header: session.new_header(),
             reason: why.reason,
         })
     }
@@ -167,7 +167,7 @@ pub(crate) struct Close {
 impl ActArgs for Close {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         Ok(Leaf::Close(receipt::leaf::Close {
-            header: session.header(),
+            header: session.new_header(),
             reason: self.why.reason,
         }))
     }

@@ -108,7 +108,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> CliResult<(Un
     })?;
     let worksheet = leaf.worksheet();
     let known_unit = match leaf.unit() {
-        Some(id) => session.unit(id).await,
+        Some(id) => session.current_unit(id).await,
         None => None,
     };
     let rules = session.rules();
@@ -131,7 +131,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> CliResult<(Un
         Some(connections) => current_report::find(connections, &unit.id).await?,
         None => None,
     };
-    let corrected = current.map_or_default(|it| it.corrected_since(&found.hash));
+    let corrected = current.map_or_default(|it| it.cells_corrected_since(&found.hash));
     for (cell, number) in &corrected {
         if let Some(entry_figure) = worksheet.get(cell).filter(|it| *it != number) {
             let name = comparison::cell_name(session.rules().of_unit(&unit), cell);
@@ -157,11 +157,11 @@ impl CountAgainFlags {
             session.output.say(&format!("  {remark}"));
         }
         Ok(NewCount {
-            header: session.header(),
+            header: session.new_header(),
             unit: unit.id,
             figures: Figures {
                 worksheet,
-                evidence: sheet_file::evidence(&self.evidence)?,
+                evidence: sheet_file::hash_evidence(&self.evidence)?,
             },
             adopt: if self.adopt { YesNo::Yes } else { YesNo::No },
             reason: self.why.reason,

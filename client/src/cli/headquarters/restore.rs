@@ -88,7 +88,7 @@ impl RestoreData {
             let reported_hashes = reported_hashes.transpose()?.unwrap_or_default();
             restore_photographs(&uploader, images, &reported_hashes, &mut counts).await?;
         }
-        output.result("tally.headquarters-restored/v1", &counts, || {
+        output.print_result("tally.headquarters-restored/v1", &counts, || {
             let lists = counts.lists;
             let skipped_photographs = counts.known;
             let queued_count = counts.photographs;
@@ -147,13 +147,13 @@ fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
 
 /// The file with the signed lists of new cards after its earlier ones. They contain names and roles, and nothing that can
 /// be used to sign in.
-pub(super) fn with_lists(file: &Path, lists: &[DeskRequest]) -> CliResult<Unfinished> {
+pub(super) fn with_card_lists(file: &Path, lists: &[DeskRequest]) -> CliResult<Unfinished> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
     let earlier = file.exists().then(|| file_io::read(file)).transpose()?;
     let bytes = [earlier.unwrap_or_default(), text.into_bytes()].concat();
-    Unfinished::file(file, &bytes, Access::Owner).map_err(file_io::unwritten(file))
+    Unfinished::begin_file(file, &bytes, Access::Owner).map_err(file_io::write_error_for(file))
 }
 
 /// A line of a `.lists` file.

@@ -78,7 +78,7 @@ impl ActArgs for Review {
             let old_cell = |cell: &Cell| (cell.clone(), worksheet.get(cell).copied().unwrap_or(0));
             let old_cells = cells.iter().map(|it| old_cell(&it.cell));
             return Ok(Leaf::CellCorrection(Box::new(CellCorrection {
-                header: session.header(),
+                header: session.new_header(),
                 unit,
                 of: report_hash,
                 was: old_cells.collect(),
@@ -108,7 +108,7 @@ impl ActArgs for Review {
             warn_if_not_open(current, &findings);
         }
         Ok(Leaf::Review(receipt::leaf::Review {
-            header: session.header(),
+            header: session.new_header(),
             unit,
             of: report_hash,
             decision,
@@ -141,8 +141,8 @@ fn check_chosen_figures(
     let figures =
         figures.ok_or_else(|| no_figures(format!("that entry is of kind {}", leaf.kind())))?;
     let rules = session.rules();
-    if let Some(listed_unit) = session.election.latest().roster().unit(unit) {
-        let summary = describe::summary(rules, listed_unit, &figures);
+    if let Some(listed_unit) = session.election.latest_version().roster().unit(unit) {
+        let summary = describe::sheet_summary(rules, listed_unit, &figures);
         session.explain(&format!("New figures: {summary}"));
     }
     if let Some(current) = current {
@@ -216,7 +216,7 @@ impl ActArgs for Void {
             ));
         }
         Ok(Leaf::Void(receipt::leaf::Void {
-            header: session.header(),
+            header: session.new_header(),
             unit,
             of: report_hash,
             reason: self.why.reason,

@@ -58,7 +58,7 @@ impl ActArgs for Revoke {
         };
         Ok(Leaf::Revoke(receipt::leaf::Revoke {
             key,
-            header: session.header(),
+            header: session.new_header(),
             earlier: if self.doubt {
                 Earlier::Doubt
             } else {

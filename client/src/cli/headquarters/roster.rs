@@ -174,7 +174,10 @@ impl AddUnit {
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
         Err(CliError::usage(what)
-            .why_each(describe_sheets(rules, session.election.latest().roster()))
+            .why_each(describe_sheets(
+                rules,
+                session.election.latest_version().roster(),
+            ))
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
@@ -202,7 +205,7 @@ impl AddUnit {
     fn checked_unit(&self, session: &SigningSession) -> CliResult<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => UnitKind::Precinct {
-                county: self.find_section(session.election.latest().roster(), county)?,
+                county: self.find_section(session.election.latest_version().roster(), county)?,
                 size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },
@@ -235,7 +238,13 @@ impl AddUnit {
                 .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
         let advice = "`tally election show --units` lists counties, pools and precincts";
-        if session.election.latest().roster().unit(&unit.id).is_some() {
+        if session
+            .election
+            .latest_version()
+            .roster()
+            .unit(&unit.id)
+            .is_some()
+        {
             let what = format!("`{}` is already on the roster", unit.id);
             return Err(CliError::usage(what).advise(advice));
         }
@@ -264,7 +273,10 @@ impl ActArgs for Merge {
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
         if session.rules().sheets().next().is_some() {
-            let units = [session.unit(&from).await, session.unit(&target_unit).await];
+            let units = [
+                session.current_unit(&from).await,
+                session.current_unit(&target_unit).await,
+            ];
             if let [Some(one), Some(other)] = units.each_ref().map(|it| it.as_ref()?.sheet_id())
                 && one != other
             {
@@ -295,7 +307,7 @@ impl ActArgs for Withdraw {
 
 fn roster_leaf(session: &SigningSession, why: ReasonFlag, edit: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
-        header: session.header(),
+        header: session.new_header(),
         edit,
         reason: why.reason,
     })

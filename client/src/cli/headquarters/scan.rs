@@ -190,6 +190,6 @@ fn new_release(
         unit: unit.to_string(),
         original: b64::encode_hash(&original),
         copy,
-        time: session.header().time.get().saturating_mul(1_000),
+        time: session.new_header().time.get().saturating_mul(1_000),
     })
 }

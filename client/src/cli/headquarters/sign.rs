@@ -104,8 +104,8 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     }
     Ok(Acts {
         first,
-        alternatives: narrower_acts,
-        may_be_early,
+        narrower_acts,
+        allows_early_publish: may_be_early,
     })
 }
 
@@ -155,7 +155,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
         "Sign and send it?"
     };
     let request = GetEffectRequest {
-        with_named: !acts.alternatives.is_empty(),
+        with_named: !acts.narrower_acts.is_empty(),
         ..GetEffectRequest::default()
     };
     let effect = session.preview_effect(leaf, request).await?;

@@ -8,7 +8,7 @@ use admin::desks::{DeskClient, DeskError, MALFORMED, Session, reported_images};
 use cluster_client::bundle::fetch_newer;
 use cluster_client::connection::Connections;
 use headquarters::DeskAction;
-use mailbox::mail::{ParsedMail, unreadable};
+use mailbox::mail::{ParsedMail, unreadable_mail};
 use mailbox::subprocess::parse_mail;
 use receipt::{Election, VoucherCode};
 
@@ -34,7 +34,7 @@ impl Uploader {
         connections: Connections,
     ) -> CliResult<Self> {
         let desks = remote.network.desk_client()?;
-        let saved_election = trust::open_bundle(&remote.trust)?.election;
+        let saved_election = trust::open_bundle(&remote.bundle_flags)?.election;
         // The bundle of a service may be older than a recovery of the log.
         let election = match fetch_newer(&connections, &saved_election).await {
             Ok(Some((_, newer))) => Arc::new(newer),
@@ -45,7 +45,7 @@ impl Uploader {
         let reported_hashes = if election.versions().iter().any(is_recovered) {
             let reported = reported_images(&connections, &election).await;
             let action = "check which photographs are in the log";
-            reported.map_err(|error| trust::no_answer(action, &error))?
+            reported.map_err(|error| trust::no_answer_failure(action, &error))?
         } else {
             BTreeSet::new()
         };
@@ -59,7 +59,7 @@ impl Uploader {
 
     /// Puts a message into the queue. Returns the number of its photographs.
     pub(super) async fn enqueue_message(&self, bytes: &[u8]) -> Result<usize, DeskError> {
-        let roster = self.election.latest().roster();
+        let roster = self.election.latest_version().roster();
         let mut parsed = parse_mail(bytes, roster).await.map_err(|error| {
             let why = format!("a message cannot be read now: {error}");
             DeskError::Unavailable(why)
@@ -73,7 +73,7 @@ impl Uploader {
             parsed.mail.images.clear();
             parsed.mail.remarks = vec![format!("{why}; open it in the mailbox")];
             if self.try_enqueue(parsed.mail).await?.is_some() {
-                self.send_action(DeskAction::Mail(unreadable(bytes).mail))
+                self.send_action(DeskAction::Mail(unreadable_mail(bytes).mail))
                     .await?;
             }
         }

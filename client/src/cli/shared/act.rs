@@ -83,7 +83,7 @@ impl<A: ActArgs> ActCommand<A> {
                 answer = session.preview_effect(&leaf, request(true)).await?;
             }
             let mut acts = pending_acts(&session, leaf, answer.as_ref());
-            acts.may_be_early = may_be_early;
+            acts.allows_early_publish = may_be_early;
             session
                 .confirm_and_send(A::QUESTION, &acts, answer.as_ref())
                 .await
@@ -100,7 +100,7 @@ fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> CliR
         return Ok(false);
     }
     let question = format!("Left out by name: {}. Publish these too?", names.join(", "));
-    session.output.ask(&question)
+    session.output.ask_yes_no(&question)
 }
 
 /// The acts that the nodes have listed. Each names the leaf that its effect was computed with.
@@ -122,21 +122,21 @@ fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>
                 | Leaf::Close(_)
         );
     let pending = |leaf: Leaf| match base_leaf.filter(|_| is_decision) {
-        Some(base_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(base_leaf))),
+        Some(base_leaf) => PendingAct::from(leaf.naming_seen_leaf(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
     let narrower_acts = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
-        alternatives: narrower_acts.map(pending).collect(),
+        narrower_acts: narrower_acts.map(pending).collect(),
         first: pending(leaf),
-        may_be_early: false,
+        allows_early_publish: false,
     }
 }
 
 /// The same publish or hold for a narrower scope.
 fn act_for_scope(session: &SigningSession, leaf: &Leaf, scope: &str) -> Option<Leaf> {
     let gate = Gate {
-        header: session.header(),
+        header: session.new_header(),
         scope: Scope::parse(scope).filter(|scope| *scope != Scope::All)?,
         reason: effect::as_publish_or_hold(leaf)?.reason.clone(),
     };

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::auditor::log::fetch;
-use admin::auditor::log::folder::CHECKPOINT;
+use admin::auditor::log::folder::CHECKPOINT_FILE;
 use caucus::{EditSubject, UnitId};
 use cluster_client::bundle;
 use cluster_client::connection::Connections;
@@ -23,14 +23,14 @@ const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
 pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> String {
     const FETCH_ADVICE: &str =
         "`tally election bundle DIR` updates a saved bundle. Printed cards stay valid.";
-    let folder = session.options.remote.trust.bundle.as_ref();
+    let folder = session.options.remote.bundle_flags.bundle.as_ref();
     // The bundle of an archive must not be ahead of its log.
-    let folder = folder.filter(|folder| !folder.join("..").join(CHECKPOINT).exists());
+    let folder = folder.filter(|folder| !folder.join("..").join(CHECKPOINT_FILE).exists());
     let updated_folder = folder.and_then(|folder| {
         let outbox = session.outbox.disk().path();
         let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.outbox_name))).ok()?;
         let name = bundle::amendment_name(Bundle::amendment_in(&receipt)?.index());
-        files::whole::refresh(&folder.join(name), &receipt).ok()?;
+        files::whole::replace_if_changed(&folder.join(name), &receipt).ok()?;
         Some(folder.display())
     });
     match updated_folder {
@@ -85,7 +85,7 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
 pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> CliResult<Arc<Election>> {
-    let saved_election = trust::open_bundle(&remote.trust)?.election;
+    let saved_election = trust::open_bundle(&remote.bundle_flags)?.election;
     let answer = block_on(async {
         let connections = remote.network.connect()?;
         let request = bundle::fetch(&connections, Fingerprint::of(*saved_election.genesis()));

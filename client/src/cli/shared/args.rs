@@ -45,7 +45,7 @@ impl NetworkFlags {
         let ca = file_io::read(self.ca_file()?)?;
         let connections = Connections::open(&self.nodes, &ca);
         let connections = connections.or_fail(Exit::Usage, "cannot set up the connections")?;
-        Ok(connections.of_election(self.election.0))
+        Ok(connections.only_for_election(self.election.0))
     }
 
     /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
@@ -126,7 +126,7 @@ pub(crate) struct NetworkAndBundleFlags {
     #[command(flatten)]
     pub(crate) network: NetworkFlags,
     #[command(flatten)]
-    pub(crate) trust: BundleFlags,
+    pub(crate) bundle_flags: BundleFlags,
 }
 
 /// A folder of this program among the user's data.
@@ -181,7 +181,7 @@ pub(crate) struct RetryFlag {
 impl RetryFlag {
     pub(crate) fn schedule(self) -> RetrySchedule {
         RetrySchedule {
-            budget: Duration::from_secs(self.wait),
+            time_limit: Duration::from_secs(self.wait),
             ..RetrySchedule::default()
         }
     }

@@ -12,8 +12,8 @@ use super::{CliError, CliResult, args, warn};
 /// The addresses of the pages, each without a slash at its end.
 #[derive(Debug, Clone)]
 pub(crate) struct CardAddresses {
-    pub(crate) first: String,
-    pub(crate) second: Option<String>,
+    pub(crate) first_url: String,
+    pub(crate) second_url: Option<String>,
     /// The address that setup passes to each [`ReadersFlag`].
     pub(crate) readers_address: Option<String>,
     /// The number that setup passes to each [`ReportTelephoneFlag`].
@@ -31,7 +31,7 @@ pub(crate) struct ReportTelephoneFlag {
 impl ReportTelephoneFlag {
     /// The number that chairs call: this one, or else the election's public one.
     pub(crate) fn number<'e>(&'e self, election: &'e Election) -> Option<&'e str> {
-        let public = election.latest().rules().telephone();
+        let public = election.latest_version().rules().telephone();
         let number = self.report_telephone.as_ref().or(public);
         number.map(Telephone::as_str)
     }
@@ -92,8 +92,8 @@ impl SecondPagesFlag {
             }
         }
         Ok(CardAddresses {
-            first,
-            second,
+            first_url: first,
+            second_url: second,
             readers_address: None,
             report_telephone: None,
         })
@@ -105,8 +105,8 @@ impl CardAddresses {
     /// address, and no single machine gets both keys of a precinct.
     pub(crate) fn for_slot(&self, slot: Slot) -> Self {
         let mut addresses = self.clone();
-        if let (Slot::S, Some(second)) = (slot, &mut addresses.second) {
-            std::mem::swap(&mut addresses.first, second);
+        if let (Slot::S, Some(second)) = (slot, &mut addresses.second_url) {
+            std::mem::swap(&mut addresses.first_url, second);
         }
         addresses
     }
@@ -117,7 +117,7 @@ impl CardAddresses {
         path: &str,
         link: impl Fn(&str) -> String,
     ) -> Option<pdf::SecondQr> {
-        let second = self.second.as_ref()?;
+        let second = self.second_url.as_ref()?;
         Some(pdf::SecondQr {
             qr_text: link(second),
             advice: vec![

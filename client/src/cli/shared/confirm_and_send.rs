@@ -12,7 +12,7 @@ use tlog::{SignatureLine, SignedNote, UnixSeconds};
 use super::describe::{self, row};
 use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
-use super::signers::{NoteSigners, SIGN_TOGETHER};
+use super::signers::{NoteSigners, TWO_SIGNERS_ADVICE};
 use super::{
     CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, Wording, amendments, trust,
     warn, warnings,
@@ -35,9 +35,9 @@ pub(crate) struct PendingAct {
 pub(crate) struct Acts {
     pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
-    pub(crate) alternatives: Vec<PendingAct>,
+    pub(crate) narrower_acts: Vec<PendingAct>,
     /// Whether `--yes` also confirms a publication before the planned time.
-    pub(crate) may_be_early: bool,
+    pub(crate) allows_early_publish: bool,
 }
 
 impl From<Leaf> for PendingAct {
@@ -49,7 +49,7 @@ impl From<Leaf> for PendingAct {
 
 impl Acts {
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
-        std::iter::once(&self.first).chain(&self.alternatives)
+        std::iter::once(&self.first).chain(&self.narrower_acts)
     }
 }
 
@@ -104,7 +104,7 @@ impl SigningSession {
     ) -> CliResult {
         let leaf = &acts.first.leaf;
         let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
-        for act in &acts.alternatives {
+        for act in &acts.narrower_acts {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
         let required_signers = answer.and_then(|it| usize::try_from(it.signers).ok());
@@ -147,7 +147,7 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let narrower_acts = acts.alternatives.iter().map(|act| &act.leaf);
+        let narrower_acts = acts.narrower_acts.iter().map(|act| &act.leaf);
         let narrower_acts = narrower_acts.filter_map(effect::as_publish_or_hold);
         let names = narrower_acts.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
@@ -157,7 +157,13 @@ impl SigningSession {
             return description;
         }
         if let Some(answer) = answer {
-            description.extend(EffectView { leaf, answer }.change_lines(wording));
+            description.extend(
+                EffectView {
+                    leaf,
+                    effect: answer,
+                }
+                .change_lines(wording),
+            );
         }
         description
     }
@@ -167,11 +173,15 @@ impl SigningSession {
     pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            let lines = EffectView { leaf, answer }.change_lines(&wording);
+            let lines = EffectView {
+                leaf,
+                effect: answer,
+            }
+            .change_lines(&wording);
             self.explain(&lines.join("\n"));
             let warnings = answer.warnings.iter();
             warnings
-                .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
+                .filter(|it| !it.has_code(Code::FewKeys) && !it.has_code(Code::NoReader))
                 .for_each(|it| warnings::print(it, &wording));
         }
     }
@@ -194,17 +204,17 @@ impl SigningSession {
         let required_count = signers.needed;
         let lacks_signers = signers.names.len() < required_count && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
-            if let Some(refusal) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
+            if let Some(refusal) = answer.warnings.iter().find(|it| it.has_code(Code::Refused)) {
                 return Err(warnings::failure(refusal, wording));
             }
             if lacks_signers {
                 let what = format!("{required_count} people must sign this, so nothing was signed");
-                return Err(CliError::new(Exit::Refused, what).advise(SIGN_TOGETHER));
+                return Err(CliError::new(Exit::Refused, what).advise(TWO_SIGNERS_ADVICE));
             }
         }
         if lacks_signers && options.sign_only.is_none() {
             warn(&format!(
-                "{required_count} people must sign this; {SIGN_TOGETHER}"
+                "{required_count} people must sign this; {TWO_SIGNERS_ADVICE}"
             ));
         }
         for warning in &answer.warnings {
@@ -216,8 +226,8 @@ impl SigningSession {
     /// Enter declines to publish before the planned time, so `--yes` alone does too.
     fn check_early(&self, acts: &Acts, answer: Option<&ActEffect>) -> CliResult<()> {
         let mut warnings = answer.iter().flat_map(|it| &it.warnings);
-        let is_early = warnings.any(|it| it.is(Code::BeforePlannedTime));
-        if is_early && self.options.yes && !self.options.dry_run && !acts.may_be_early {
+        let is_early = warnings.any(|it| it.has_code(Code::BeforePlannedTime));
+        if is_early && self.options.yes && !self.options.dry_run && !acts.allows_early_publish {
             let what = "the planned time has not come, so nothing was signed";
             return Err(CliError::usage(what).advise("to publish now, add --early"));
         }
@@ -257,7 +267,10 @@ impl SigningSession {
             result.add_line(&advice);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
-            let effect = EffectView { leaf, answer };
+            let effect = EffectView {
+                leaf,
+                effect: answer,
+            };
             result.add_line(&effect.state_lines().join("\n"));
             // The act is recorded by now, so `before` is the state with it.
             result.facts = result.facts.with("night", &answer.before);
@@ -320,7 +333,8 @@ impl SigningSession {
 
     /// Fails for a telephone number or a mail address. It needs no node.
     pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> CliResult<()> {
-        if ledger::has_contact_details(leaf, self.rules(), self.election.latest().roster()) {
+        if ledger::has_contact_details(leaf, self.rules(), self.election.latest_version().roster())
+        {
             return Err(private_data_error());
         }
         Ok(())
@@ -333,7 +347,7 @@ impl SigningSession {
             return Ok(());
         };
         let key = self.first_key()?;
-        let mut header = self.header();
+        let mut header = self.new_header();
         header.time = UnixSeconds::new(header.time.get().saturating_sub(BACKDATE_SECONDS));
         let note = chair::sign_read_request(header, key)
             .or_fail(Exit::Failed, "cannot ask the nodes about the reason")?;
@@ -346,7 +360,7 @@ impl SigningSession {
         let answer = connections.ask_any(&request).await;
         let question = "whether the reason has a listed person's name";
         let answer = answer.inspect_err(|error| trust::warn_not_checked(question, error));
-        if answer.is_ok_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
+        if answer.is_ok_and(|it| it.warnings.iter().any(|it| it.has_code(Code::PrivateData))) {
             return Err(private_data_error());
         }
         Ok(())
@@ -355,11 +369,13 @@ impl SigningSession {
 
 /// The question for a warning that changes what the act means.
 fn warning_question(warning: &Warning) -> Option<&'static str> {
-    if warning.is(Code::ClosesNight) {
+    if warning.has_code(Code::ClosesNight) {
         Some("Close the night and certify these results?")
     } else {
         let question = "Publish before the planned time?";
-        warning.is(Code::BeforePlannedTime).then_some(question)
+        warning
+            .has_code(Code::BeforePlannedTime)
+            .then_some(question)
     }
 }
 

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use caucus::{
     ContestRules, DelegateRule, Delegates, DistrictId, ElectionRules, GroupId, LineKind, Method,
-    Roster, SheetId, SheetRules, counted,
+    Roster, SheetId, SheetRules, count_with_noun,
 };
 
 use super::{Facts, Joined, describe, table};
 
 /// The candidates of all contests, in the order of the paper.
 pub(super) fn qualified_ids(rules: &ElectionRules) -> impl Iterator<Item = GroupId> {
-    rules.parts().flat_map(|contest_rules| {
+    rules.contests_in_order().flat_map(|contest_rules| {
         let groups = contest_rules.groups().iter();
-        groups.map(|group| contest_rules.whole_group(&group.id))
+        groups.map(|group| contest_rules.group_in_report(&group.id))
     })
 }
 
@@ -27,27 +27,27 @@ pub(crate) fn candidates(rules: &ElectionRules) -> Vec<String> {
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
 pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     const MAX_NAMES: usize = 8;
-    let contests = rules.parts().filter(|contest_rules| {
+    let contests = rules.contests_in_order().filter(|contest_rules| {
         rules.has_contests()
             || contest_rules.method() != Method::default()
             || contest_rules.delegate_rule_of_count().is_some()
             || non_candidate_remarks(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
-        let contest = contest_rules.contest();
+        let contest = contest_rules.contest_heading();
         let name = contest.map_or_else(|| rules.title(), |it| &it.name);
         let method = match contest_rules.method_in_words() {
             terms if !terms.is_empty() => terms.join(", "),
             _ if contest_rules.is_question() => "a question without a threshold".to_owned(),
             _ => "1 seat, the most votes win".to_owned(),
         };
-        let contest_roster = roster.part(rules, contest_rules);
+        let contest_roster = roster.of_contest(rules, contest_rules);
         let units = contest_roster.real_units();
         let split = units.filter(|unit| contest_rules.is_split_in(unit));
         let split = describe::abridged_list(split.map(|it| it.name.clone()).collect(), MAX_NAMES);
         let split = split.map_or_default(|it| format!("; only some voters have it in {it}"));
-        let precincts = counted(contest_roster.real_units().count(), "precinct");
-        let remark = if contest_rules.method().is_partial() {
+        let precincts = count_with_noun(contest_roster.real_units().count(), "precinct");
+        let remark = if contest_rules.method().is_partial_count() {
             "; this count does NOT decide it"
         } else {
             ""
@@ -67,11 +67,17 @@ pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
 fn non_candidate_remarks(rules: &ContestRules) -> impl Iterator<Item = String> {
     let groups = rules.groups().iter().filter(|it| it.name != "Write-ins");
     let groups = groups.filter(|it| rules.line_kind(&it.id) != LineKind::Candidate);
-    groups.map(|it| format!("; “{}” {}", it.name, line_meaning(rules.line_kind(&it.id))))
+    groups.map(|it| {
+        format!(
+            "; “{}” {}",
+            it.name,
+            line_kind_text(rules.line_kind(&it.id))
+        )
+    })
 }
 
 /// The words that follow the name of such a line.
-pub(crate) fn line_meaning(kind: LineKind) -> &'static str {
+pub(crate) fn line_kind_text(kind: LineKind) -> &'static str {
     if kind == LineKind::SeveralPeople {
         "stands for several people, so the party must decide if it wins anything"
     } else if kind == LineKind::NeverWins {
@@ -85,7 +91,9 @@ pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster
     if !rules.has_contests() {
         return facts;
     }
-    let contests = rules.parts().filter_map(|it| it.contest());
+    let contests = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     let contests = contests.map(|contest| format!("{} ({})", contest.name, contest.id));
     facts
         .with("contests", contests.collect::<Vec<_>>())
@@ -99,12 +107,14 @@ pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<Str
         let count = counts.entry(unit.sheet_id()).or_default();
         *count = count.saturating_add(1);
     }
-    let precincts = |id| counted(counts.get(&id).copied().unwrap_or_default(), "precinct");
+    let precincts = |id| count_with_noun(counts.get(&id).copied().unwrap_or_default(), "precinct");
     if rules.sheets().next().is_none() {
         return vec![format!("one sheet with all contests ({})", precincts(None))];
     }
     let lines = rules.sheets().map(|(id, sheet)| {
-        let contests = sheet.parts().filter_map(|it| it.contest());
+        let contests = sheet
+            .contests_in_order()
+            .filter_map(|it| it.contest_heading());
         let contest_ids = contests.map(|contest| contest.id.as_str()).joined(", ");
         format!("{id} ({}): {contest_ids}", precincts(Some(id)))
     });
@@ -125,23 +135,25 @@ pub(crate) fn district_sizes<'r>(
     for unit in roster.real_units() {
         let district = roster.district_of(rules, unit);
         let size = sizes.entry(district).or_insert(NO_SIZE);
-        *size = add_sizes(*size, (1, unit.size()));
+        *size = add_sizes(*size, (1, unit.delegates_or_voters()));
     }
     sizes
 }
 
-fn add_sizes((precincts, voters): Size, other: Size) -> Size {
-    let voters = voters.zip(other.1).map(|(sum, it)| sum.saturating_add(it));
-    (precincts.saturating_add(other.0), voters)
+fn add_sizes((precincts, voters): Size, (more_precincts, more_voters): Size) -> Size {
+    let voters = voters
+        .zip(more_voters)
+        .map(|(sum, it)| sum.saturating_add(it));
+    (precincts.saturating_add(more_precincts), voters)
 }
 
 pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
-    let plans = rules.parts().filter_map(|part| {
+    let plans = rules.contests_in_order().filter_map(|part| {
         let name = part
-            .contest()
+            .contest_heading()
             .map_or_default(|it| format!(" for {}", it.name));
         let rule = part.delegate_rule_of_count()?;
-        let plan = delegate_plan(rule, part, &roster.part(rules, part));
+        let plan = delegate_plan(rule, part, &roster.of_contest(rules, part));
         Some(format!("the delegates{name}:\n{plan}"))
     });
     plans.collect()

@@ -36,7 +36,7 @@ pub(crate) struct CurrentReport {
 
 impl CurrentReport {
     /// The current figures of the cells that corrections have changed after the entry with this hash.
-    pub(crate) fn corrected_since(&self, hash: &LeafHash) -> Vec<(Cell, u64)> {
+    pub(crate) fn cells_corrected_since(&self, hash: &LeafHash) -> Vec<(Cell, u64)> {
         let is_earlier = |entry: &&v1::TrailEntry| leaf_hash(&entry.note) != *hash;
         let mut corrected_cells = Vec::new();
         for entry in self.trail.iter().skip_while(is_earlier) {
@@ -76,7 +76,7 @@ impl CurrentReport {
             self.seq,
             describe::state_text(&self.state)
         )];
-        lines.extend(describe::columns(rules, &self.worksheet));
+        lines.extend(describe::column_lines(rules, &self.worksheet));
         for other in &self.other_records {
             let relation = describe::other_record_text(&other.standing);
             // `tally review --take` needs this number.
@@ -109,7 +109,8 @@ pub(crate) async fn fetch(
     allow_stale: bool,
 ) -> CliResult<Option<CurrentReport>> {
     let trace = fetch_trace(connections, unit, allow_stale).await;
-    let trace = trace.map_err(|it| trust::no_answer("fetch the precinct's current report", &it))?;
+    let trace =
+        trace.map_err(|it| trust::no_answer_failure("fetch the precinct's current report", &it))?;
     let trace = trace.ok_or_else(|| {
         CliError::usage(format!("there is no precinct `{unit}` in this election"))
     })?;
@@ -183,7 +184,7 @@ pub(super) async fn fetch_trace(
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
     let mut answers = Vec::new();
     let nodes = connections.addresses().count();
-    let answer = connections.ask_any_that(&request, |trace| {
+    let answer = connections.ask_until_accepted(&request, |trace| {
         answers.push(trace);
         let is_enough = allow_stale || answers.len() > nodes / 2;
         let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());

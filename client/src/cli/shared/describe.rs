@@ -71,7 +71,7 @@ pub(crate) fn is_certification(leaf: &Leaf) -> bool {
 }
 
 /// A short summary of a sheet, to compare with the paper.
-pub(crate) fn summary(rules: &ElectionRules, unit: &Unit, worksheet: &Worksheet) -> String {
+pub(crate) fn sheet_summary(rules: &ElectionRules, unit: &Unit, worksheet: &Worksheet) -> String {
     let heading = match rules.award() {
         Some(_) => {
             let people = rules.attendees(worksheet);
@@ -81,17 +81,19 @@ pub(crate) fn summary(rules: &ElectionRules, unit: &Unit, worksheet: &Worksheet)
     };
     // The heading already has the number of people, which the form of Iowa 2020 lists first.
     let skipped_rows = usize::from(rules.form().column(ColumnId::ATTENDEES).is_some());
-    let columns = columns(rules, worksheet).into_iter().skip(skipped_rows);
+    let columns = column_lines(rules, worksheet)
+        .into_iter()
+        .skip(skipped_rows);
     std::iter::once(heading).chain(columns).joined("\n")
 }
 
 /// A sheet's columns and games of chance, one line each.
-pub(crate) fn columns(rules: &ElectionRules, worksheet: &Worksheet) -> Vec<String> {
+pub(crate) fn column_lines(rules: &ElectionRules, worksheet: &Worksheet) -> Vec<String> {
     let figures = Figures {
         worksheet: worksheet.clone(),
         evidence: Vec::new(),
     };
-    sheet_lines(rules, &figures.attested(), &Wording::from_rules(rules))
+    sheet_lines(rules, &figures.to_attested(), &Wording::from_rules(rules))
 }
 
 pub(crate) fn cell(rules: &SheetRules, cell: &Cell, wording: &Wording) -> String {
@@ -113,14 +115,14 @@ pub(crate) fn group(rules: &SheetRules, id: &GroupId) -> String {
 }
 
 pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
-    let roster_unit = election.latest().roster().unit(id);
+    let roster_unit = election.latest_version().roster().unit(id);
     roster_unit.map_or_else(|| id.to_string(), |unit| format!("{} ({id})", unit.name))
 }
 
 /// Everything that a unit's line of the roster says.
 pub(crate) fn roster_line(election: &Election, unit: &Unit) -> String {
-    let rules = election.latest().rules();
-    let area = area_name(election.latest().roster(), rules, unit);
+    let rules = election.latest_version().rules();
+    let area = area_name(election.latest_version().roster(), rules, unit);
     let details = match &unit.kind {
         UnitKind::Satellite { pool } => format!("pool {area} ({pool})"),
         UnitKind::Precinct {
@@ -129,7 +131,7 @@ pub(crate) fn roster_line(election: &Election, unit: &Unit) -> String {
             sheet,
         } => {
             let noun = rules.award().map_or("voter", |_| "delegate");
-            let size = size.map_or_default(|it| format!(", {}", caucus::counted(it, noun)));
+            let size = size.map_or_default(|it| format!(", {}", caucus::count_with_noun(it, noun)));
             let sheet = sheet.as_ref().map_or_default(|it| format!(", sheet {it}"));
             format!("county {area} ({county}){size}{sheet}")
         }
@@ -141,7 +143,7 @@ pub(crate) fn roster_line(election: &Election, unit: &Unit) -> String {
 pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> String {
     match scope {
         Scope::All => format!("all {}", wording.screen_or_json("precincts", "units")),
-        Scope::County(id) => match election.latest().roster().county(id) {
+        Scope::County(id) => match election.latest_version().roster().county(id) {
             Some(county) => format!("county {} ({id})", county.name),
             None => format!("county {id}"),
         },
@@ -154,7 +156,7 @@ pub(crate) fn abridged_list(mut names: Vec<String>, limit: usize) -> Option<Stri
     let unlisted_count = names.len().saturating_sub(limit);
     names.truncate(limit);
     names.extend((unlisted_count > 0).then(|| format!("{unlisted_count} more")));
-    (!names.is_empty()).then(|| caucus::listed(&names, "and"))
+    (!names.is_empty()).then(|| caucus::list_in_words(&names, "and"))
 }
 
 /// The short code of a leaf, as printed on receipts.
@@ -193,11 +195,18 @@ fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wordi
     };
     let full_sheet = &figures.worksheet;
     let form = rules.form();
-    let precinct_totals = form.room().iter().map(|it| total_row(full_sheet, it));
+    let precinct_totals = form
+        .room_columns()
+        .iter()
+        .map(|it| total_row(full_sheet, it));
     let mut lines: Vec<String> = precinct_totals.collect();
-    let contests = rules.parts();
-    for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.part(it)?))) {
-        lines.extend(contest_rules.contest().map(|contest| contest.name.clone()));
+    let contests = rules.contests_in_order();
+    for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.of_contest(it)?))) {
+        lines.extend(
+            contest_rules
+                .contest_heading()
+                .map(|contest| contest.name.clone()),
+        );
         lines.extend(form.group_columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
             let cells = cells.filter(|(_, number)| *number != Some(0));
@@ -284,7 +293,7 @@ impl Describer<'_> {
         vec![
             "Certify the results; reports from here on are marked as late".to_owned(),
             row("totals", format!("{noun} {}", totals.index)),
-            row("dated", self.wording.time(close.header.time)),
+            row("dated", self.wording.time_text(close.header.time)),
         ]
     }
 
@@ -358,7 +367,7 @@ impl Describer<'_> {
         let voucher = submission.voucher.as_ref();
         let label = self.wording.screen_or_json("telephone code", "voucher");
         lines.extend(voucher.map(|code| row(label, code.to_string())));
-        self.with_sheet(lines, &submission.figures.attested())
+        self.with_sheet(lines, &submission.figures.to_attested())
     }
 
     fn review(&self, review: &Review) -> Vec<String> {
@@ -399,7 +408,7 @@ impl Describer<'_> {
             YesNo::No => "recorded beside the current figures",
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
-        self.with_sheet(vec![heading], &recount.figures.attested())
+        self.with_sheet(vec![heading], &recount.figures.to_attested())
     }
 
     fn correction(&self, correction: &receipt::leaf::CellCorrection) -> Vec<String> {
@@ -445,7 +454,7 @@ impl Describer<'_> {
                 match (self.rules().award(), delegates.get()) {
                     (Some(_), _) => format!(
                         "{from} meets together with {target_unit}, which elects {} from now on",
-                        caucus::counted(delegates, "delegate")
+                        caucus::count_with_noun(delegates, "delegate")
                     ),
                     (None, 0) => format!("{from} meets together with {target_unit}"),
                     (None, voters) => {
@@ -465,7 +474,7 @@ impl Describer<'_> {
     }
 
     fn rules(&self) -> &ElectionRules {
-        self.election.latest().rules()
+        self.election.latest_version().rules()
     }
 
     fn unit(&self, id: &UnitId) -> String {

@@ -24,7 +24,7 @@ impl Dialogue {
 
     /// Asks until `parse` accepts the answer. A `preset` from an option or an earlier run is the answer. A question
     /// without a default is asked even with `--yes`; without a terminal, its answer is empty.
-    pub(crate) fn text<T>(
+    pub(crate) fn ask_text<T>(
         self,
         preset: Option<String>,
         question: &str,
@@ -78,7 +78,11 @@ impl Dialogue {
     }
 
     /// Asks what Tally must not guess. Without an answer it fails, and lists the option for each choice.
-    pub(crate) fn choose<T>(self, question: &str, choices: Vec<Alternative<T>>) -> CliResult<T> {
+    pub(crate) fn require_choice<T>(
+        self,
+        question: &str,
+        choices: Vec<Alternative<T>>,
+    ) -> CliResult<T> {
         let width = choices.iter().map(|it| it.flag.len()).max().unwrap_or(0);
         let line = |it: &Alternative<T>| format!("{:width$}  {}", it.flag, it.meaning);
         let lines: Vec<String> = choices.iter().map(line).collect();
@@ -88,7 +92,7 @@ impl Dialogue {
             let output = self.output.with_quiet(false);
             output.say(&format!("{question}{choices}"));
         }
-        let index = self.text(None, "Its number (Enter alone stops)", None, |text| {
+        let index = self.ask_text(None, "Its number (Enter alone stops)", None, |text| {
             let index = (1..=lines.len()).position(|number| number.to_string() == text);
             if index.is_none() && !text.is_empty() {
                 return Err("write a number from the list".to_owned());

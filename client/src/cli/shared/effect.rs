@@ -43,7 +43,14 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
             warnings::print(warning, &Wording::default());
         }
         if remaining == 0 {
-            output.say(&EffectView { leaf, answer }.state_lines().join("\n"));
+            output.say(
+                &EffectView {
+                    leaf,
+                    effect: answer,
+                }
+                .state_lines()
+                .join("\n"),
+            );
         }
     }
 }
@@ -59,12 +66,12 @@ pub(crate) const fn as_publish_or_hold(leaf: &Leaf) -> Option<&Gate> {
 /// The nodes' answer about an act.
 pub(crate) struct EffectView<'e> {
     pub(crate) leaf: &'e Leaf,
-    pub(crate) answer: &'e ActEffect,
+    pub(crate) effect: &'e ActEffect,
 }
 
 impl EffectView<'_> {
     pub(crate) fn change_lines(&self, wording: &Wording) -> Vec<String> {
-        let answer = self.answer;
+        let answer = self.effect;
         if answer.recorded {
             return vec!["The log has this act already; sending it again changes nothing.".into()];
         }
@@ -100,7 +107,7 @@ impl EffectView<'_> {
 
     /// The state after the act was recorded.
     pub(crate) fn state_lines(&self) -> Vec<String> {
-        let Some(night) = &self.answer.before else {
+        let Some(night) = &self.effect.before else {
             return Vec::new();
         };
         let wording = &Wording::default();
@@ -118,15 +125,15 @@ impl EffectView<'_> {
             rows.push(row("embargo", embargo_text(night)));
         }
         let line = |warning| format!("  {}", warnings::describe(warning, wording));
-        rows.extend(self.answer.warnings.iter().map(line));
+        rows.extend(self.effect.warnings.iter().map(line));
         rows
     }
 
     fn unit_rows(&self, wording: &Wording) -> Vec<String> {
-        let units = &self.answer.units;
+        let units = &self.effect.units;
         let unit_row = |unit| row("precinct", unit_change(unit, wording));
         let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
-        let unlisted_count = self.answer.unit_count.saturating_sub(row_count);
+        let unlisted_count = self.effect.unit_count.saturating_sub(row_count);
         let remainder =
             (unlisted_count > 0).then(|| row("", format!("and {unlisted_count} more precincts")));
         units.iter().map(unit_row).chain(remainder).collect()
@@ -158,7 +165,7 @@ fn headline_row(summary: &v1::Summary) -> Option<String> {
 fn lead_row(lead: &v1::LeadEffect, wording: &Wording) -> String {
     let [before, after] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
         [] => "no candidate".to_owned(),
-        names => caucus::listed(names, "and"),
+        names => caucus::list_in_words(names, "and"),
     });
     // In the whole election it may be about a last seat or a threshold.
     let (name, area) = match lead.area.as_str() {

@@ -53,7 +53,7 @@ impl Facts {
 
     /// Adds a fact for people, in place of one that is [only in JSON](Self::only_in_json).
     #[must_use]
-    pub(crate) fn with_text(mut self, name: &'static str, value: impl Serialize) -> Facts {
+    pub(crate) fn with_screen_only(mut self, name: &'static str, value: impl Serialize) -> Facts {
         self.text_only.push(name);
         self.with(name, value)
     }
@@ -145,7 +145,7 @@ mod tests {
         assert_eq!(facts.lines(), lines);
         let facts = facts
             .only_in_json(&["units", "versions"])
-            .with_text("precincts", 8);
+            .with_screen_only("precincts", 8);
         assert_eq!(serde_json::to_string(&facts).unwrap(), json);
         assert_eq!(facts.lines(), ["key files  a.key, b.key", "precincts  8"]);
     }

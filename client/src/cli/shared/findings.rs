@@ -75,15 +75,15 @@ pub(crate) fn sentence(code: FindingCode) -> String {
     if let Some((_, text)) = SENTENCES.iter().find(|(entry_code, _)| *entry_code == code) {
         return (*text).to_owned();
     }
-    let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text();
+    let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text_for_chair();
     chair_text.split(';').next().unwrap_or_default().to_owned()
 }
 
 /// The name of a cell, such as `Joe Biden, final alignment`.
 pub(crate) fn cell_name(cell: &v1::CellPair, wording: &Wording) -> String {
     match cell.group.as_str() {
-        "" => wording.column(&cell.column).to_owned(),
-        group => wording.cell(&format!("{group} {}", cell.column)),
+        "" => wording.column_name(&cell.column).to_owned(),
+        group => wording.cell_name(&format!("{group} {}", cell.column)),
     }
 }
 

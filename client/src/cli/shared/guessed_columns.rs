@@ -6,8 +6,8 @@ use super::{CliError, CliResult, Exit, Output, table};
 
 pub(crate) fn show(guess: &GuessedColumns, output: Output) {
     output.say(&table(["what", "column", "first row"], guess.found.clone()));
-    if !guess.unused.is_empty() {
-        output.say(&format!("not used: {}", guess.unused.join(", ")));
+    if !guess.unused_names.is_empty() {
+        output.say(&format!("not used: {}", guess.unused_names.join(", ")));
     }
 }
 

@@ -11,7 +11,7 @@ use tlog::{KeyId, KeyName, SignerKey};
 
 use super::{
     Advise, CliError, CliResult, Exit, OrFail, Output, file_io, output, secrets, signers,
-    unanswered,
+    unanswered_failure,
 };
 
 pub(crate) enum CardContent {
@@ -29,7 +29,7 @@ pub(crate) fn read(output: Output, echo: bool) -> CliResult<CardContent> {
         file_io::read_text(Path::new("-"))?
     };
     let text = text.trim();
-    if let Some(secret) = chair::secret_in(text) {
+    if let Some(secret) = chair::secret_key_in(text) {
         return KeyFile::parse(secret)
             .and_then(|file| file.open(None))
             .and_then(SecretKey::into_signer)
@@ -42,7 +42,7 @@ pub(crate) fn read(output: Output, echo: bool) -> CliResult<CardContent> {
 }
 
 /// Reads the key of a card and checks it against the key of that name in the roll or manifest.
-pub(crate) fn signer(
+pub(crate) fn read_signer(
     output: Output,
     election: &Election,
     short_name: &str,
@@ -114,7 +114,7 @@ fn full_name(election: &Election, short_name: &str) -> CliResult<KeyName> {
 /// the whole code at the prompt for the first group.
 fn ask_chunks(echo: bool) -> CliResult<String> {
     let is_whole_card =
-        |input: &str| chair::secret_in(input).is_some() || input.split_whitespace().count() > 5;
+        |input: &str| chair::secret_key_in(input).is_some() || input.split_whitespace().count() > 5;
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
@@ -140,7 +140,7 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
                 .validate_with(validate)
                 .interact()
         };
-        let input = input.map_err(unanswered)?;
+        let input = input.map_err(unanswered_failure)?;
         if is_whole_card(&input) {
             return Ok(input);
         }

@@ -106,7 +106,7 @@ pub(crate) async fn fetch_receipt(
 ) -> CliResult<FoundReceipt> {
     use v1::get_receipt_response::Result as ReceiptResult;
     let answer = connections.receipt(leaf, level).await;
-    let answer = answer.map_err(|error| trust::no_answer("fetch the receipt", &error))?;
+    let answer = answer.map_err(|error| trust::no_answer_failure("fetch the receipt", &error))?;
     Ok(match answer {
         ReceiptResult::Receipt(bytes) => {
             let receipt = UnverifiedReceipt::parse(&bytes)

@@ -1,6 +1,6 @@
 //! Warns of names that printed papers cannot show.
 
-use caucus::{ElectionRules, Roster, counted};
+use caucus::{ElectionRules, Roster, count_with_noun};
 pub(crate) use import::names::{card_name_fault, find_fault, parse_roster, parse_rules};
 use print::pdf;
 
@@ -13,7 +13,7 @@ pub(crate) fn warn_of_unprintable_roster(roster: &Roster) {
         super::warn(&format!(
             "the printed font lacks letters of {}, such as `{first}`: cards leave these names out, and sheets show `?` and the \
              id; to have them printed, write them in Latin, Greek or Cyrillic letters before the election is signed",
-            counted(names.count().saturating_add(1), "name")
+            count_with_noun(names.count().saturating_add(1), "name")
         ));
     }
 }
@@ -24,8 +24,10 @@ fn is_unprintable(name: &str) -> bool {
 
 /// Warns of the names in these rules that printed papers cannot show.
 pub(crate) fn warn_of_unprintable_rules(rules: &ElectionRules) {
-    let groups = rules.parts().flat_map(|it| it.groups());
-    let contests = rules.parts().filter_map(|it| it.contest());
+    let groups = rules.contests_in_order().flat_map(|it| it.groups());
+    let contests = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     let names = contests.map(|it| it.name.as_str());
     let names = names.chain(groups.map(|it| it.name.as_str()));
     let names: Vec<&str> = names.filter(|name| is_unprintable(name)).collect();

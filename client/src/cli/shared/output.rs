@@ -6,7 +6,7 @@
 use std::fmt::Display;
 use std::io::{self, IsTerminal, Write};
 
-pub(crate) use caucus::counted;
+pub(crate) use caucus::count_with_noun;
 use files::printable;
 use files::printable::journal::{self, Priority};
 use serde::Serialize;
@@ -41,7 +41,7 @@ pub(crate) struct FileList<'a, T> {
 
 impl Output {
     /// Prints a command's result, as JSON under `schema` or as text. Returns [`Exit::Done`].
-    pub(crate) fn result<T: Serialize>(
+    pub(crate) fn print_result<T: Serialize>(
         self,
         schema: &str,
         value: &T,
@@ -59,14 +59,14 @@ impl Output {
     }
 
     pub(crate) fn print_files(self, files: &[String]) -> CliResult {
-        self.result("tally.files/v1", &FileList { files }, || files.join("\n"))
+        self.print_result("tally.files/v1", &FileList { files }, || files.join("\n"))
     }
 
     /// Prints facts as a result; people also see the headline.
     pub(crate) fn print_facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
         let headline = Some(headline.to_owned()).filter(|line| !line.is_empty());
         let lines = || headline.into_iter().chain(facts.lines()).joined("\n");
-        self.result(schema, facts, lines)
+        self.print_result(schema, facts, lines)
     }
 
     pub(crate) const fn with_quiet(self, quiet: bool) -> Output {
@@ -80,9 +80,9 @@ impl Output {
         }
     }
 
-    pub(crate) fn failure(self, failure: &CliError) {
+    pub(crate) fn print_failure(self, failure: &CliError) {
         if self.json {
-            let _ = self.result("tally.error/v1", failure, String::new);
+            let _ = self.print_result("tally.error/v1", failure, String::new);
         } else {
             print_diagnostic(Priority::Error, &failure.to_string());
         }
@@ -104,11 +104,11 @@ impl Output {
     }
 
     /// Asks a yes-or-no question. Without a terminal the answer is no.
-    pub(crate) fn ask(self, question: &str) -> CliResult<bool> {
+    pub(crate) fn ask_yes_no(self, question: &str) -> CliResult<bool> {
         self.ask_with_default(question, false)
     }
 
-    /// Like [`Self::ask`], but Enter alone answers `default`.
+    /// Like [`Self::ask_yes_no`], but Enter alone answers `default`.
     pub(crate) fn ask_with_default(self, question: &str, default: bool) -> CliResult<bool> {
         if !self.can_ask() {
             return Ok(false);
@@ -119,7 +119,7 @@ impl Output {
             // Otherwise the Enter after `y` would answer the next question.
             .wait_for_newline(true)
             .interact_opt()
-            .map_err(unanswered)?;
+            .map_err(unanswered_failure)?;
         Ok(answer.unwrap_or(false))
     }
 }
@@ -154,11 +154,11 @@ pub(crate) fn ask_text<T, E: Display>(
         .with_prompt(question)
         .validate_with(|text: &String| parse(text).map(drop))
         .interact_text()
-        .map_err(unanswered)?;
+        .map_err(unanswered_failure)?;
     parse(&text).map_err(CliError::usage)
 }
 
-pub(crate) fn unanswered(error: dialoguer::Error) -> CliError {
+pub(crate) fn unanswered_failure(error: dialoguer::Error) -> CliError {
     CliError::new(Exit::Interrupted, "no answer to the question").caused_by(&io::Error::from(error))
 }
 
@@ -200,7 +200,7 @@ pub(crate) fn warn(text: &str) {
 /// Prints lines to standard error. In the system journal each line has its priority.
 fn print_diagnostic(priority: Priority, text: &str) {
     let text = printable::text(text);
-    let journal_text = journal::is_journal(&io::stderr()).then(|| priority.mark(&text));
+    let journal_text = journal::is_journal(&io::stderr()).then(|| priority.prefix_lines(&text));
     let text = journal_text.as_deref().unwrap_or(&text);
     let _ = writeln!(anstream::stderr().lock(), "{text}");
 }

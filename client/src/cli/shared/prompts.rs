@@ -38,7 +38,7 @@ pub(crate) fn ask_sheet(
     };
     prompter.say(&format!("{} ({})", unit.name, unit.id));
     let form = rules.form();
-    for column in form.room() {
+    for column in form.room_columns() {
         let default = raw.room.get(column.id.as_str()).copied();
         let number = prompter.number(&column.name, default)?;
         raw.room.insert(column.id.to_string(), number);
@@ -88,14 +88,14 @@ fn ask_contests(
     mut raw: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> CliResult<()>,
 ) -> CliResult<RawWorksheet> {
-    for contest_rules in rules.parts() {
-        let Some(contest) = contest_rules.contest() else {
+    for contest_rules in rules.contests_in_order() {
+        let Some(contest) = contest_rules.contest_heading() else {
             continue;
         };
         prompter.say(&contest.name);
         for column in rules.form().group_columns() {
             for group in contest_rules.groups() {
-                let id = contest_rules.whole_group(&group.id);
+                let id = contest_rules.group_in_report(&group.id);
                 let name = group.name.clone();
                 ask_cell(prompter, &mut raw, &caucus::Group { id, name }, column)?;
                 save(&raw)?;
@@ -249,7 +249,7 @@ fn ask_game(
         kind: tie.kind,
         groups: tie.groups.iter().map(ToString::to_string).collect(),
         settled_for,
-        by: method,
+        chance: method,
     }))
 }
 
@@ -267,18 +267,19 @@ pub(crate) fn ask_second_entry(
         ..AttestedSheet::default()
     };
     let form = rules.form();
-    for column in form.room() {
+    for column in form.room_columns() {
         let cell = prompter.cell(&column.name)?;
         sheet.room.insert(column.id.to_string(), cell);
     }
-    for contest_rules in rules.of_unit(unit).parts() {
-        if let Some(contest) = contest_rules.contest() {
+    for contest_rules in rules.of_unit(unit).contests_in_order() {
+        if let Some(contest) = contest_rules.contest_heading() {
             prompter.say(&contest.name);
         }
         let groups = contest_rules.groups().iter();
         let columns = form.group_columns();
-        let group_rows = groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, columns));
-        let contest = contest_rules.contest();
+        let group_rows =
+            groups.map(|it| (contest_rules.group_in_report(&it.id), &it.name, columns));
+        let contest = contest_rules.contest_heading();
         let contest_columns = contest_rules.per_contest_columns();
         let contest_row = contest.map(|it| (it.id.row_id(), &it.name, contest_columns));
         for (id, name, columns) in group_rows.chain(contest_row) {

@@ -39,10 +39,10 @@ impl ReadKeyFlag {
 
     /// For commands that have nothing to show without an answer.
     pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> CliResult<Connections> {
-        self.add_to(output, network.connect()?.with_patience(LONG_PATIENCE))
+        self.attach_to(output, network.connect()?.with_patience(LONG_PATIENCE))
     }
 
-    pub(crate) fn add_to(
+    pub(crate) fn attach_to(
         &self,
         output: Output,
         connections: Connections,
@@ -53,7 +53,7 @@ impl ReadKeyFlag {
         let files = Vec::from_iter(self.passphrase_file.clone());
         let key = self
             .cached_key
-            .get_or_init(|| Passphrases { files }.signer(output, file));
+            .get_or_init(|| Passphrases { files }.open_signer(output, file));
         Ok(connections.reading_with(key.as_ref().map_err(Clone::clone)?))
     }
 

@@ -45,7 +45,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
             "\nThe nodes compare the cells that you could read. The precinct is {state}."
         ));
     };
-    let rules = client.election().latest().rules();
+    let rules = client.election().latest_version().rules();
     let changes = current_report::change_lines(rules, &current.worksheet, &worksheet).join("\n  ");
     let is_irreplaceable = rules.has_safeguards() && rules.has_embargo();
     let caveat = if is_irreplaceable && current.state == "held" {
@@ -110,7 +110,7 @@ pub(crate) async fn fetch_status(
 
 impl RivalStatus {
     /// The exit, and the first line that the chair reads.
-    pub(crate) const fn verdict(self) -> (Exit, &'static str) {
+    pub(crate) const fn exit_and_headline(self) -> (Exit, &'static str) {
         match self {
             Self::Current => (Exit::Done, "Received: it counts for this precinct."),
             Self::SameFigures => (

@@ -11,7 +11,9 @@ use setup::secrets::warn_if_exposed;
 pub(crate) use setup::secrets::{key_file_error, open_pem, read_without_warning, seal, seal_pem};
 use tlog::{SignerKey, VerifierKey};
 
-use super::{CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered, warn};
+use super::{
+    CliError, CliResult, Exit, OrFail, Output, container, file_io, unanswered_failure, warn,
+};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -39,7 +41,7 @@ pub(crate) const CHOOSE_PASSPHRASE: &str = "choose a passphrase for the new key"
 
 impl Encryption {
     /// The passphrase for a new key; none with `--plain`. A person who must type it reads `hint` first.
-    pub(crate) fn passphrase(
+    pub(crate) fn passphrase_for_new_key(
         self,
         output: Output,
         passphrases: &Passphrases,
@@ -67,7 +69,7 @@ impl Encryption {
         file: &Path,
         key: &SecretKey,
     ) -> CliResult<()> {
-        let passphrase = self.passphrase(output, passphrases, CHOOSE_PASSPHRASE)?;
+        let passphrase = self.passphrase_for_new_key(output, passphrases, CHOOSE_PASSPHRASE)?;
         container::expect_persistent(file)?;
         file_io::write_private(file, key_text(key, passphrase.as_ref())?.as_bytes())
     }
@@ -75,7 +77,7 @@ impl Encryption {
 
 impl Passphrases {
     /// Opens the secret key in a plain or encrypted file.
-    pub(crate) fn open(&self, output: Output, path: &Path) -> CliResult<SecretKey> {
+    pub(crate) fn open_key(&self, output: Output, path: &Path) -> CliResult<SecretKey> {
         let file = read(path)?;
         let failure = |error| key_file_error(path, &error);
         if !file.is_sealed() {
@@ -121,7 +123,10 @@ impl Passphrases {
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         let prompt = dialoguer::Password::new().with_prompt("passphrase of the machines' keys");
-        Ok(format!("{}\n", prompt.interact().map_err(unanswered)?))
+        Ok(format!(
+            "{}\n",
+            prompt.interact().map_err(unanswered_failure)?
+        ))
     }
 
     /// Opens the plain or encrypted key of a certificate.
@@ -134,14 +139,21 @@ impl Passphrases {
         open_pem(path, &text, &passphrase)
     }
 
-    pub(crate) fn signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
-        self.open(output, path)?
+    pub(crate) fn open_signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
+        self.open_key(output, path)?
             .into_signer()
             .map_err(|error| key_file_error(path, &error))
     }
 
-    pub(crate) fn signers(&self, output: Output, paths: &[PathBuf]) -> CliResult<Vec<SignerKey>> {
-        paths.iter().map(|path| self.signer(output, path)).collect()
+    pub(crate) fn open_signers(
+        &self,
+        output: Output,
+        paths: &[PathBuf],
+    ) -> CliResult<Vec<SignerKey>> {
+        paths
+            .iter()
+            .map(|path| self.open_signer(output, path))
+            .collect()
     }
 
     /// Reads a passphrase for new keys: from a file, or typed twice.
@@ -154,9 +166,9 @@ impl Passphrases {
                     .with_prompt("passphrase")
                     .validate_with(|input: &String| Passphrase::parse(input).map(drop))
                     .interact()
-                    .map_err(unanswered)?;
+                    .map_err(unanswered_failure)?;
                 let repetition = dialoguer::Password::new().with_prompt("once more");
-                if repetition.interact().map_err(unanswered)? == input {
+                if repetition.interact().map_err(unanswered_failure)? == input {
                     return Passphrase::parse(&input)
                         .or_fail(Exit::Usage, "this passphrase cannot be used");
                 }
@@ -201,7 +213,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> CliResult<Secret
         let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
             .interact()
-            .map_err(unanswered)?;
+            .map_err(unanswered_failure)?;
         let file = read_without_warning(path)?;
         Ok(Passphrase::parse(&input).and_then(|passphrase| file.open(Some(&passphrase))))
     };
@@ -242,7 +254,7 @@ impl SessionKey {
     pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> CliResult<Self> {
         let file = read_without_warning(path)?;
         if !(file.is_sealed() && passphrases.needs_prompt() && output.can_ask()) {
-            return passphrases.signer(output, path).map(Self::from);
+            return passphrases.open_signer(output, path).map(Self::from);
         }
         Ok(Self {
             verifier: file.verifier().clone(),
@@ -264,7 +276,7 @@ impl SessionKey {
         if let Some(key) = self.secret.get() {
             return Ok(key);
         }
-        let key = Passphrases::default().signer(output, &self.file)?;
+        let key = Passphrases::default().open_signer(output, &self.file)?;
         Ok(self.secret.get_or_init(|| key))
     }
 }

@@ -8,7 +8,7 @@ use cluster_client::answer::{Effect, Head, NodeRefusal};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, UnprovenRecord};
-use cluster_client::retry::{Delivery, DeliveryReceipt, NotYet};
+use cluster_client::retry::{Delivery, DeliveryReceipt, NoReceiptYet};
 use receipt::Leaf;
 use serde::Serialize;
 use tlog::SignedNote;
@@ -71,7 +71,7 @@ impl SendResult {
     }
 
     pub(crate) fn print(&self, output: Output) -> CliResult {
-        output.result("tally.sent/v1", self, || self.message.clone())?;
+        output.print_result("tally.sent/v1", self, || self.message.clone())?;
         Ok(self.exit)
     }
 }
@@ -135,7 +135,7 @@ pub(crate) async fn deliver(
             let rival_status = rival::fetch_status(&client, &delivery).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
             let mut result = receipted_result(result, &path, &delivery, rival_status);
-            if client.election().latest().rules().has_embargo()
+            if client.election().latest_version().rules().has_embargo()
                 && delivery.effect != Effect::Trial
                 && delivery.receipt.leaf().unit().is_some()
             {
@@ -153,8 +153,8 @@ pub(crate) async fn deliver(
             outbox.mark_refused(name, &refusal)?;
             Ok(refused_result(result, refusal, node, connections))
         }
-        Delivery::NotYet(not_yet) => {
-            if let Some((effect, leaf)) = not_yet.recorded {
+        Delivery::NoReceiptYet(not_yet) => {
+            if let Some((effect, leaf)) = not_yet.claimed_record {
                 let recorded = UnprovenRecord {
                     leaf_index: leaf.index.get(),
                     effect,
@@ -174,7 +174,7 @@ fn receipted_result(
 ) -> SendResult {
     let proof = &delivery.receipt;
     let plain_verdict = verdict(delivery.effect, proof.leaf().unit().is_some());
-    let (exit, verdict) = rival_status.map_or(plain_verdict, RivalStatus::verdict);
+    let (exit, verdict) = rival_status.map_or(plain_verdict, RivalStatus::exit_and_headline);
     // A rival stays a rival, even if the node only answers that it is already recorded.
     let effect = match rival_status {
         Some(RivalStatus::Rival) => Effect::Rival,
@@ -224,7 +224,7 @@ const fn verdict(effect: Effect, has_unit: bool) -> (Exit, &'static str) {
             Exit::Done,
             "Received late: a correction has already replaced it.",
         ),
-        (Effect::Rival, _) => RivalStatus::Rival.verdict(),
+        (Effect::Rival, _) => RivalStatus::Rival.exit_and_headline(),
         (Effect::Trial, _) => (
             Exit::Conflict,
             "Received as a trial: it does not count, because it was signed before the day of the election.\n\
@@ -268,10 +268,10 @@ fn refused_result(
 
 fn pending_result(
     mut result: SendResult,
-    not_yet: &NotYet,
+    not_yet: &NoReceiptYet,
     connections: &Connections,
 ) -> SendResult {
-    if let Some((effect, leaf)) = &not_yet.recorded {
+    if let Some((effect, leaf)) = &not_yet.claimed_record {
         result.state = "recorded";
         result.facts = result
             .facts

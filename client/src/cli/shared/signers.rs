@@ -11,7 +11,7 @@ use tlog::{SignatureLine, VerifierKey};
 use super::{CliError, CliResult, SessionKey, describe};
 
 /// How two people sign one act.
-pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
+pub(crate) const TWO_SIGNERS_ADVICE: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
 
 /// The signers of a note: those who have signed, and those who sign now.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,7 +80,7 @@ pub(crate) fn check(
     if names.len() < required_count && !may_be_partial {
         let what = format!("{} must sign this together", required_text(&required));
         let why = format!("{} of {required_count} signatures", names.len());
-        return Err(CliError::usage(what).why(why).advise(SIGN_TOGETHER));
+        return Err(CliError::usage(what).why(why).advise(TWO_SIGNERS_ADVICE));
     }
     Ok(NoteSigners {
         names,
@@ -90,7 +90,7 @@ pub(crate) fn check(
 
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
     if matches!(leaf, Leaf::Amend(_)) {
-        let threshold = election.latest().manifest().authority.threshold;
+        let threshold = election.latest_version().manifest().authority.threshold;
         return usize::try_from(threshold).unwrap_or(usize::MAX);
     }
     leaf.signers().min_keys()
@@ -131,14 +131,14 @@ fn required_text(required: &Signers) -> String {
 
 /// Finds a key of the manifest or the roll by its name.
 pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, KeyPurpose)> {
-    let manifest = election.latest().manifest();
+    let manifest = election.latest_version().manifest();
     let key_of_role = |role: Role| {
         let key = manifest.keys_of(role).find(|it| it.name().as_str() == name);
         key.map(|key| (key.clone(), KeyPurpose::Role(role)))
     };
     Role::ALL.iter().copied().find_map(key_of_role).or_else(|| {
         let (unit, slot) = slot_of(election, name)?;
-        let key = election.latest().key_of_slot(&unit, slot)?;
+        let key = election.latest_version().key_of_slot(&unit, slot)?;
         Some((key, KeyPurpose::Slot { unit, slot }))
     })
 }

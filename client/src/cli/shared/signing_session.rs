@@ -114,7 +114,7 @@ impl SignerFlags {
                 .advise("run the command at a terminal, where it asks for each card"));
         }
         for card in &self.cards {
-            let key = key_card::signer(output, &session.election, card)?;
+            let key = key_card::read_signer(output, &session.election, card)?;
             session.keys.push(key.into());
         }
         if session.keys.first().is_some_and(|key| !key.is_locked()) {
@@ -150,8 +150,8 @@ impl SendOptions {
 }
 
 impl SigningSession {
-    pub(crate) fn header(&self) -> Header {
-        chair::header(&self.election, &mut SystemRandom, self.clock.unix())
+    pub(crate) fn new_header(&self) -> Header {
+        chair::new_header(&self.election, &mut SystemRandom, self.clock.unix())
     }
 
     pub(crate) fn first_key(&self) -> CliResult<&SignerKey> {
@@ -184,13 +184,13 @@ impl SigningSession {
     }
 
     /// The signatures of the keys here. It asks for the passphrases that are still missing.
-    pub(crate) fn signatures(&self, text: &str) -> CliResult<Vec<SignatureLine>> {
+    pub(crate) fn sign_text(&self, text: &str) -> CliResult<Vec<SignatureLine>> {
         let sign = |key: &SessionKey| Ok(key.open(self.output)?.sign(text));
         self.keys.iter().map(sign).collect()
     }
 
     pub(crate) fn rules(&self) -> &ElectionRules {
-        self.election.latest().rules()
+        self.election.latest_version().rules()
     }
 
     /// The election's names on a screen; with `--json`, the released wording.
@@ -235,7 +235,7 @@ impl SigningSession {
     }
 
     /// A unit with the changes of the night, such as a merge. If no node knows better, it is the bundle's.
-    pub(crate) async fn unit(&self, id: &UnitId) -> Option<Unit> {
+    pub(crate) async fn current_unit(&self, id: &UnitId) -> Option<Unit> {
         let current = match self.reachable_connections() {
             Some(connections) => current_report::fetch_unit(connections, id).await,
             None => Ok(None),
@@ -243,7 +243,7 @@ impl SigningSession {
         let warn =
             |error: &_| trust::warn_not_checked("whether the precinct was changed tonight", error);
         let current = current.inspect_err(warn).ok().flatten();
-        current.or_else(|| self.election.latest().roster().unit(id).cloned())
+        current.or_else(|| self.election.latest_version().roster().unit(id).cloned())
     }
 
     /// Whether a node says that a report for this unit would wait for reviewers.
@@ -286,7 +286,7 @@ impl SigningSession {
 
     /// Continues only if the answer is yes, by flag or from a person.
     pub(crate) fn confirm(&self, question: &str) -> CliResult<()> {
-        if self.options.yes || self.options.dry_run || self.output.ask(question)? {
+        if self.options.yes || self.options.dry_run || self.output.ask_yes_no(question)? {
             return Ok(());
         }
         Err(self.output.declined_failure(
@@ -314,7 +314,7 @@ impl SigningSession {
     pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> CliResult<SignedNote> {
         self.check_contact_details(leaf)?;
         let text = leaf.text();
-        let signatures = [earlier, self.signatures(&text)?].concat();
+        let signatures = [earlier, self.sign_text(&text)?].concat();
         let what = "this act cannot be signed";
         let note = SignedNote::assemble(&text, signatures).or_fail(Exit::Usage, what)?;
         // If a node would refuse the note as malformed, report it here, where it can be fixed.
@@ -358,7 +358,7 @@ impl SigningSession {
             send::deliver(&self.outbox, &client, &name, note, self.options.retry).await?;
         let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());
         if refusal_code == Some("too_few_signers") {
-            let file = shell::path(self.outbox.disk().path().join(format!("{name}.note")));
+            let file = shell::quote_path(self.outbox.disk().path().join(format!("{name}.note")));
             result.add_line("  a second person must sign this with");
             result.add_line(&format!("  `tally sign {file} --key FILE`"));
         }
@@ -379,7 +379,7 @@ impl SigningSession {
             .with("signers", &signers.names)
             .with("signers_needed", signers.needed)
             .with("text", leaf.text());
-        self.output.result("tally.planned/v1", &facts, || {
+        self.output.print_result("tally.planned/v1", &facts, || {
             let description = description.join("\n");
             let signers = signers.describe();
             format!("{description}\nwould be signed by {signers}; nothing was signed and nothing was sent")
@@ -403,8 +403,8 @@ impl SigningSession {
             .with("note", file)
             .with("signers", &signers.names)
             .with("signers_needed", signers.needed);
-        self.output.result("tally.signed/v1", &facts, || {
-            let file = shell::path(file);
+        self.output.print_result("tally.signed/v1", &facts, || {
+            let file = shell::quote_path(file);
             let next_step = if signers.names.len() < signers.needed {
                 format!("`tally sign {file} --key FILE` on the next signer's machine")
             } else {

@@ -73,7 +73,10 @@ pub(crate) async fn open_for_sending(
     remote: &NetworkAndBundleFlags,
     outbox: &Path,
 ) -> CliResult<(VerifiedElection, Option<Connections>, bool)> {
-    let NetworkAndBundleFlags { network, trust } = remote;
+    let NetworkAndBundleFlags {
+        network,
+        bundle_flags: trust,
+    } = remote;
     trust.warn_if_short_fingerprint(output);
     let saved = saved_bundle(trust, outbox)?;
     let expected = match (&saved, trust.fingerprint) {
@@ -108,7 +111,7 @@ pub(crate) async fn open_for_sending(
             Ok((verified_election, Some(connections), false))
         }
         (Err(FetchError::NoAnswer(error)), None) => {
-            Err(no_answer("fetch the election bundle", &error))
+            Err(no_answer_failure("fetch the election bundle", &error))
         }
         (Err(error @ (FetchError::Malformed | FetchError::Untrusted(_))), None) => {
             let failure = CliError::invalid("the nodes serve another election; nothing was sent");
@@ -177,11 +180,11 @@ pub(crate) async fn ask<R: Request>(
     request: &R,
 ) -> CliResult<R::Answer> {
     let answer = connections.ask_any(request).await;
-    answer.map_err(|error| no_answer(action, &error))
+    answer.map_err(|error| no_answer_failure(action, &error))
 }
 
 /// The failure if no node gave an answer, with the reason of each node.
-pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
+pub(crate) fn no_answer_failure(action: &str, error: &connection::Error) -> CliError {
     let connection::Error::AllFailed(errors) = error else {
         return CliError::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
     };

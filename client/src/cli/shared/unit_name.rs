@@ -57,13 +57,13 @@ fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> CliError {
 fn labels<'u>(units: impl Iterator<Item = &'u Unit>) -> String {
     let label = |unit: &Unit| format!("`{}` ({})", unit.id, unit.name);
     let labels: Vec<String> = units.take(MAX_LISTED).map(label).collect();
-    caucus::listed(&labels, "or")
+    caucus::list_in_words(&labels, "or")
 }
 
 impl SigningSession {
     /// As [`unit_id`], but refuses a unit that the nodes do not know either. Without their answer it only warns.
     pub(crate) async fn unit_id(&self, input: &str) -> CliResult<UnitId> {
-        let roster = self.election.latest().roster();
+        let roster = self.election.latest_version().roster();
         let id = unit_id(roster, input)?;
         if roster.unit(&id).is_some() {
             return Ok(id);

@@ -8,7 +8,7 @@ use tlog::UnixSeconds;
 use super::{CliError, Exit, Joined, Wording, findings, warn};
 
 /// What to do if there are no current totals to certify.
-pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
+pub(crate) const CLOSE_FIRST_ADVICE: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
 
 pub(super) const NOT_RECORDABLE: &str = "this act cannot be recorded, so nothing was signed";
 
@@ -33,7 +33,8 @@ pub(crate) fn blocking_warning(answer: &ActEffect) -> Option<&Warning> {
 
 /// A warning as the reason why nothing was signed.
 pub(crate) fn failure(warning: &Warning, wording: &Wording) -> CliError {
-    let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
+    let failure = if warning.has_code(Code::TotalsOutdated) || warning.has_code(Code::TestLineVotes)
+    {
         CliError::usage(sentence(warning, wording))
     } else {
         CliError::new(Exit::Refused, NOT_RECORDABLE).why(sentence(warning, wording))
@@ -45,21 +46,21 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> CliError {
 fn sentence(warning: &Warning, wording: &Wording) -> String {
     let text = &warning.text;
     let time = UnixSeconds::new(warning.time);
-    if warning.is(Code::BeforePlannedTime) {
-        let planned_time = wording.time(time);
+    if warning.has_code(Code::BeforePlannedTime) {
+        let planned_time = wording.time_text(time);
         format!("this is EARLY: the release is planned for {planned_time}")
-    } else if warning.is(Code::Refused) {
+    } else if warning.has_code(Code::Refused) {
         format!("the nodes will refuse this: {text}")
-    } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {
+    } else if warning.has_code(Code::BreaksRule) && !warning.findings.is_empty() {
         let describe = |finding| findings::describe(finding, wording);
         let broken_rules = warning.findings.iter().map(describe).joined("; ");
         format!("the new figures break a rule: {broken_rules}")
-    } else if warning.is(Code::UnderReviewFor) {
+    } else if warning.has_code(Code::UnderReviewFor) {
         let codes = warning.names.iter();
         let reasons = codes.map(|it| findings::describe_code(it)).joined("; ");
         format!("the precinct is under review afterwards: {reasons}")
     } else if warning.time > 0 {
-        format!("{text} ({})", wording.time(time))
+        format!("{text} ({})", wording.time_text(time))
     } else {
         text.clone()
     }
@@ -72,7 +73,7 @@ const fn remedy(code: Code) -> &'static str {
         Code::Overtaken => {
             "look at the current state, and if the act is still right, begin again with the first signer"
         }
-        Code::TotalsOutdated => CLOSE_FIRST,
+        Code::TotalsOutdated => CLOSE_FIRST_ADVICE,
         Code::Embargoed => caucus::Refusal::Embargoed.advice(),
         Code::AmendmentRefused => {
             "`tally election amend --help` says what can be changed, and until when"

@@ -35,11 +35,17 @@ impl Wording {
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
     pub(crate) fn from_rules(rules: &ElectionRules) -> Self {
-        let contests = rules.parts().filter_map(|it| it.contest());
+        let contests = rules
+            .contests_in_order()
+            .filter_map(|it| it.contest_heading());
         let rows = qualified_ids(rules).chain(contests.map(|contest| contest.id.row_id()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
-        let columns = [form.room(), form.group_columns(), form.each()];
+        let columns = [
+            form.room_columns(),
+            form.group_columns(),
+            form.per_contest_columns(),
+        ];
         let id_and_name = |column: &Column| (column.id.to_string(), column.name.clone());
         Self {
             rows: rows.collect(),
@@ -50,7 +56,7 @@ impl Wording {
 
     /// Adds the ids and names of rows that a node has sent. They replace those of the rules, which may be older.
     #[must_use]
-    pub(crate) fn with_rows<'r>(
+    pub(crate) fn with_row_names<'r>(
         mut self,
         rows: impl IntoIterator<Item = (&'r String, &'r String)>,
     ) -> Self {
@@ -79,15 +85,15 @@ impl Wording {
         self.rows.get(id).map_or(id, String::as_str)
     }
 
-    pub(crate) fn column<'w>(&'w self, id: &'w str) -> &'w str {
+    pub(crate) fn column_name<'w>(&'w self, id: &'w str) -> &'w str {
         self.columns.get(id).map_or(id, String::as_str)
     }
 
     /// The name of a cell that a node writes as `biden final` or `attendees`.
-    pub(crate) fn cell(&self, cell: &str) -> String {
+    pub(crate) fn cell_name(&self, cell: &str) -> String {
         match cell.split_once(' ') {
-            Some((row, column)) => format!("{}, {}", self.row_name(row), self.column(column)),
-            None => self.column(cell).to_owned(),
+            Some((row, column)) => format!("{}, {}", self.row_name(row), self.column_name(column)),
+            None => self.column_name(cell).to_owned(),
         }
     }
 
@@ -105,7 +111,7 @@ impl Wording {
         text.split(' ').map(name).joined(" ")
     }
 
-    pub(crate) fn time(&self, moment: UnixSeconds) -> String {
+    pub(crate) fn time_text(&self, moment: UnixSeconds) -> String {
         if self.is_json {
             return timestamp(moment).to_string();
         }
@@ -121,9 +127,12 @@ mod tests {
     #[test]
     fn wording_names_cells_and_keeps_unknown_ids() {
         let wording = Wording::from_rules(&ElectionRules::iowa_2020());
-        assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
-        assert_eq!(wording.cell("attendees"), "people present");
-        assert_eq!(wording.cell("later extra"), "later, extra");
+        assert_eq!(
+            wording.cell_name("biden final"),
+            "Joe Biden, final alignment"
+        );
+        assert_eq!(wording.cell_name("attendees"), "people present");
+        assert_eq!(wording.cell_name("later extra"), "later, extra");
         let text = wording.replace_ids("the award: biden 2, yang, bidens 1");
         assert_eq!(text, "the award: Joe Biden 2, Andrew Yang, bidens 1");
     }
@@ -136,8 +145,15 @@ mod tests {
             ..Wording::default()
         };
         let expected = "Monday, January 31, 2028, 7:00 PM (America/Chicago)";
-        assert_eq!(in_chicago.time(moment), expected);
-        assert!(Wording::default().time(moment).ends_with("1:00 AM (UTC)"));
-        assert_eq!(Wording::for_json().time(moment), "2028-02-01T01:00:00Z");
+        assert_eq!(in_chicago.time_text(moment), expected);
+        assert!(
+            Wording::default()
+                .time_text(moment)
+                .ends_with("1:00 AM (UTC)")
+        );
+        assert_eq!(
+            Wording::for_json().time_text(moment),
+            "2028-02-01T01:00:00Z"
+        );
     }
 }

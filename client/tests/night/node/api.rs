@@ -34,7 +34,7 @@ impl v1::submissions_server::Submissions for Api {
         let bytes = request.into_inner().note.to_vec();
         self.requests.lock().unwrap().notes.push(bytes.clone());
         let behaviour = self.responses().behaviour;
-        if let NodeBehaviour::Claiming(answer) = behaviour {
+        if let NodeBehaviour::SameResponse(answer) = behaviour {
             return Ok(Response::new(answer));
         }
         if let NodeBehaviour::Refusing(words) = behaviour {
@@ -55,7 +55,9 @@ impl v1::submissions_server::Submissions for Api {
             NodeBehaviour::Honest
             | NodeBehaviour::Mute
             | NodeBehaviour::Refusing(_)
-            | NodeBehaviour::Claiming(_) => night.receipt(leaf.index, &[0, 1]).to_bytes().into(),
+            | NodeBehaviour::SameResponse(_) => {
+                night.receipt(leaf.index, &[0, 1]).to_bytes().into()
+            }
         });
         Ok(Response::new(SubmitAnswer { outcome, receipt }.into()))
     }
@@ -69,7 +71,7 @@ impl v1::election_server::Election for Api {
     ) -> Result<Response<v1::Bundle>, Status> {
         let night = self.night.lock().unwrap();
         Ok(Response::new(cluster_client::bundle::to_wire(
-            &night.setup.bundle,
+            &night.keyed_election.bundle,
         )))
     }
 
@@ -127,7 +129,10 @@ impl v1::trace_server::Trace for Api {
                 .collect(),
             ..v1::TrailEntry::default()
         };
-        let figures = unit.source.as_ref().map(|source| source.figures_leaf.get());
+        let figures = unit
+            .head_source
+            .as_ref()
+            .map(|source| source.figures_leaf.get());
         Ok(Response::new(v1::UnitTrace {
             head: unit.head.map(v1::Head::from),
             figures_leaf: figures.unwrap_or_default(),

@@ -26,7 +26,7 @@ pub(super) fn status(night: &LedgerNight, ordinal: u64) -> v1::NodeStatus {
     v1::NodeStatus {
         election: night.election.id().to_string(),
         genesis: night.election.genesis().as_bytes().to_vec().into(),
-        origin: night.setup.plan.origin.to_string(),
+        origin: night.keyed_election.plan.origin.to_string(),
         rehearsal: true,
         node: format!("n{ordinal}"),
         ordinal,

@@ -130,13 +130,15 @@ impl LogMonitor {
         let logs = self.valid_logs().await?;
         let election = self.election.as_ref()?;
         let record = &mut self.record;
-        let majority = self.connections.majority_of(election);
+        let majority = self.connections.majority_size(election);
         let checkpoints = logs.iter().filter_map(|it| it.checkpoint.as_ref());
         let mut checkpoints: Vec<_> = checkpoints.collect();
         checkpoints.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
         let newest = *checkpoints.get(majority.saturating_sub(1))?;
         let is_new = |log: &NodeLog| !record.directories.contains(&log.incarnation);
-        if election.latest().manifest().kind == ElectionKind::Rehearsal && logs.iter().all(is_new) {
+        if election.latest_version().manifest().kind == ElectionKind::Rehearsal
+            && logs.iter().all(is_new)
+        {
             *record = Record::default();
         }
         let incarnations = logs.iter().map(|log| log.incarnation.clone());
@@ -265,7 +267,7 @@ impl NodeLog {
         if size >= self.size {
             return Ok(size == self.size && self.root == Some(*root));
         }
-        let proof = self.source.consistency(size, self.size).await?;
+        let proof = self.source.consistency_proof(size, self.size).await?;
         let is_proven = |own_root: Hash| proof.verify(size, self.size, root, &own_root).is_ok();
         Ok(self.root.is_some_and(is_proven))
     }

@@ -29,13 +29,13 @@ pub enum ChainError {
     #[error("it is not a file in PEM form")]
     NotPem,
     #[error("the key belongs to another certificate")]
-    OtherKey,
+    KeyMismatch,
     #[error("this machine has no list of public authorities")]
     NoAuthorities,
     #[error("no authority that this machine trusts has signed it")]
     UnknownAuthority,
     #[error("it is not valid for `{0}`")]
-    OtherName(String),
+    NameMismatch(String),
     /// Any other reason: for example, it has expired, or servers may not use it.
     #[error(transparent)]
     Refused(rustls::Error),
@@ -56,7 +56,7 @@ impl Chain {
         let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| ChainError::NotPem)?;
         match CertifiedKey::from_der(chain.0.clone(), key, &provider()) {
             Ok(_) => Ok(chain),
-            Err(rustls::Error::InconsistentKeys(_)) => Err(ChainError::OtherKey),
+            Err(rustls::Error::InconsistentKeys(_)) => Err(ChainError::KeyMismatch),
             Err(error) => Err(ChainError::Refused(error)),
         }
     }
@@ -103,7 +103,7 @@ impl Chain {
     ) -> Result<(), ChainError> {
         let (leaf, intermediates) = self.0.split_first().ok_or(ChainError::NotPem)?;
         let server =
-            ServerName::try_from(name).map_err(|_| ChainError::OtherName(name.to_owned()))?;
+            ServerName::try_from(name).map_err(|_| ChainError::NameMismatch(name.to_owned()))?;
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now.get()));
         let verified = verifier.verify_server_cert(leaf, intermediates, &server, &[], now);
         verified.map(drop).map_err(|it| ChainError::of(it, name))
@@ -118,7 +118,7 @@ impl ChainError {
         };
         use rustls::Error::InvalidCertificate;
         if let InvalidCertificate(NotValidForName | NotValidForNameContext { .. }) = error {
-            Self::OtherName(name.to_owned())
+            Self::NameMismatch(name.to_owned())
         } else if let InvalidCertificate(UnknownIssuer | BadSignature) = error {
             // If the authority has the same name but another key, the signature is bad.
             Self::UnknownAuthority
@@ -176,16 +176,19 @@ mod tests {
         let certificate = api.certificate.as_bytes();
         let chain = Chain::with_key(certificate, api.key.as_bytes()).unwrap();
         let other = Chain::with_key(certificate, peer.key.as_bytes());
-        assert!(matches!(other, Err(ChainError::OtherKey)), "{other:?}");
+        assert!(matches!(other, Err(ChainError::KeyMismatch)), "{other:?}");
 
-        let ca = authority.pair().certificate.as_bytes();
+        let ca = authority.certificate_and_key().certificate.as_bytes();
         chain.accepted_by(ca, "n1.example", NOW).unwrap();
         let other = chain.accepted_by(ca, "n2.example", NOW);
-        assert!(matches!(other, Err(ChainError::OtherName(_))), "{other:?}");
+        assert!(
+            matches!(other, Err(ChainError::NameMismatch(_))),
+            "{other:?}"
+        );
         let ended = chain.accepted_by(ca, "n1.example", UnixSeconds::new(2_000_000_000));
         assert!(matches!(ended, Err(ChainError::Refused(_))), "{ended:?}");
         let (stranger, _, _) = issued();
-        let stranger = stranger.pair().certificate.as_bytes();
+        let stranger = stranger.certificate_and_key().certificate.as_bytes();
         let unknown = chain.accepted_by(stranger, "n1.example", NOW);
         assert!(
             matches!(unknown, Err(ChainError::UnknownAuthority)),

@@ -15,7 +15,7 @@ pub async fn reported_images(
     connections: &Connections,
     election: &Election,
 ) -> Result<BTreeSet<String>, Error> {
-    let majority = election.latest().manifest().receipt_quorum();
+    let majority = election.latest_version().manifest().receipt_quorum();
     let mut failures = Vec::new();
     let mut senders = BTreeSet::new();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();

@@ -97,7 +97,7 @@ impl Browser {
             address,
             node: None,
             fault: None,
-            expiry: self.expiry_at(site, address).await,
+            certificate_expiry: self.expiry_at(site, address).await,
         };
         probe_each(site, probe).await
     }
@@ -119,7 +119,7 @@ impl Browser {
             address,
             node: nodes.get(&address).cloned(),
             fault: load_result.err(),
-            expiry,
+            certificate_expiry: expiry,
         }
     }
 

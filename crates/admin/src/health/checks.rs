@@ -18,8 +18,8 @@ use self::CheckName::{
     Versions,
 };
 use self::Impact::{
-    ChangedScripts, FalseTotals, LogLost, NoAnswer, NoReceipts, Refused, Slow, SomeCannotOpen,
-    SomeUnanswered, Stalled, Unaffected, Unknown,
+    ChangedScripts, FalseTotals, LogLost, NoAnswer, NoReceipts, ReportsRefused, ReportsStopped,
+    Slow, SomeCannotOpenPage, SomeUnanswered, Unaffected, Unknown,
 };
 use self::Severity::{Failed, Fault, NotChecked, Warning};
 
@@ -75,14 +75,14 @@ pub enum Severity {
 pub(super) enum Impact {
     #[default]
     Unaffected,
-    Stalled,
-    SomeCannotOpen,
+    ReportsStopped,
+    SomeCannotOpenPage,
     NoMargin,
     Slow,
     Unknown,
     SomeUnanswered,
-    TestsFail,
-    Refused,
+    TestReportsFail,
+    ReportsRefused,
     NoPage,
     NoReceipts,
     NoAnswer,
@@ -129,7 +129,7 @@ pub(super) const NODE_DOWN: Check = fault(Nodes, "TallyNodeDown").remedy(
      stopped. If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network",
 );
 pub(super) const ADDRESS_DOWN: Check = NODE_DOWN.runbook("TallyAddressUnreachable");
-pub(super) const NOT_ASKED: Check =
+pub(super) const NODE_NOT_ASKED: Check =
     check(Nodes, NotChecked).remedy("name every node in --nodes or TALLY_NODES");
 pub(super) const NODE_LAGS: Check = warning(Other, "TallyNodeDown");
 pub(super) const EMPTY_MEMBER: Check = fault(OwnChecks, "TallyNodeDown");
@@ -139,7 +139,7 @@ pub(super) const SPARE_FAULT: Check =
 pub(super) const DRAINED: Check = warning(Drained, "TallyNodeUnwell")
     .remedy("after the maintenance, run `tally cluster resume ID --key ADMIN.key`");
 pub(super) const NO_VOTE: Check = check(NoVote, Failed);
-pub(super) const MEMBERSHIP: Check = check(Members, Failed);
+pub(super) const MEMBERSHIP_PROBLEM: Check = check(Members, Failed);
 
 pub(super) const CLOCK_DIFFERS: Check = failure(Clocks, "TallyNodeUnwell").remedy(
     "set the clock that is wrong, which may be this machine's: `timedatectl`, `chronyc tracking`",
@@ -150,14 +150,14 @@ pub(super) const CERTIFICATE_TOO_SHORT: Check = check(Certificates, Warning).rem
 );
 pub(super) const CERTIFICATE_ENDS: Check =
     CERTIFICATE_TOO_SHORT.runbook("TallyCertificateExpiring");
-pub(super) const CLOSING_UNKNOWN: Check = check(Certificates, NotChecked).remedy(RUN_AGAIN);
+pub(super) const CLOSING_TIME_UNKNOWN: Check = check(Certificates, NotChecked).remedy(RUN_AGAIN);
 pub(super) const VERSIONS_DIFFER: Check = check(Versions, Warning)
     .remedy("finish the upgrade, or undo it, before the night: `tally cluster restart`");
 pub(super) const UPGRADE_WAITS: Check = check(Installed, Warning).remedy(
     "to upgrade a frozen cluster, first run `tally cluster upgrade --to BUILD`; then `tally cluster restart`",
 );
 
-pub(super) const NO_READER: Check = check(Embargo, Failed).remedy(
+pub(super) const NO_READER_KEY: Check = check(Embargo, Failed).remedy(
     "two registrars run `tally enrol --role reader`; give that key to `tally node service backup --read-key FILE`",
 );
 pub(super) const EMBARGO_OVERDUE: Check = warning(Embargo, "TallyEmbargoOverdue").remedy(
@@ -165,10 +165,12 @@ pub(super) const EMBARGO_OVERDUE: Check = warning(Embargo, "TallyEmbargoOverdue"
 );
 pub(super) const EARLY_REPORTS: Check = check(EarlyReports, Warning).remedy(EARLY_REMEDY);
 pub(super) const EARLY_REPORTS_UNKNOWN: Check = EARLY_REPORTS.remedy(RUN_AGAIN);
-pub(super) const REPORTS_REFUSED: Check = warning(Other, "TallyReportsRefused").impact(Refused);
+pub(super) const REPORTS_REFUSED: Check =
+    warning(Other, "TallyReportsRefused").impact(ReportsRefused);
 pub(super) const REPORTS_UNANSWERED: Check = warning(Other, "TallyNoLeader").impact(SomeUnanswered);
 pub(super) const RECEIPTS_SLOW: Check = warning(Other, "TallyLeaderSlow").impact(Slow);
-pub(super) const REPORTS_STOPPED: Check = warning(Other, "TallyReportsStopped").impact(Stalled);
+pub(super) const REPORTS_STOPPED: Check =
+    warning(Other, "TallyReportsStopped").impact(ReportsStopped);
 pub(super) const QUEUE_UNATTENDED: Check = warning(Other, "TallyQueueUnattended");
 pub(super) const MAILBOX_UNREAD: Check = warning(Other, "TallyMailboxUnread");
 
@@ -188,7 +190,7 @@ pub(super) const PHONES_REFUSE: Check = check(Phones, Warning).remedy(
 );
 pub(super) const SHARED_MACHINE: Check = PHONES_REFUSE.runbook("TallyAddressUnreachable");
 pub(super) const PAGE_DOWN: Check =
-    warning(Other, "TallyAddressUnreachable").impact(SomeCannotOpen);
+    warning(Other, "TallyAddressUnreachable").impact(SomeCannotOpenPage);
 pub(super) const PAGE_CERTIFICATE_ENDS: Check = warning(Other, "TallyCertificateExpiring");
 pub(super) const RESULTS_STALE: Check = failure(Readers, "TallyResultsStale");
 pub(super) const TEST_REPORT_FAILS: Check = warning(Other, "TallyNoLeader");
@@ -198,7 +200,7 @@ pub(super) const WITNESS_CONFLICT: Check = warning(Other, "TallyWitnessConflict"
 pub(super) const WITNESS_LAGS: Check = warning(Other, "TallyWitnessLagging");
 
 /// The row of a fault that a node reports about itself.
-pub(super) fn of_cause(cause: Cause) -> Check {
+pub(super) fn check_for_cause(cause: Cause) -> Check {
     const RUNBOOKS: [(Cause, &str); 9] = [
         (Cause::DiskFull, "TallyDiskFilling"),
         (Cause::DiskSlow, "TallyDiskSlow"),

@@ -64,7 +64,9 @@ impl Diagnosis {
         self.findings.push(Finding {
             check,
             message: message.into(),
-            node: node.filter(|it| runbooks::is_id(it)).map(str::to_owned),
+            node: node
+                .filter(|it| runbooks::is_node_id(it))
+                .map(str::to_owned),
             is_symptom: false,
         });
     }
@@ -105,16 +107,16 @@ impl Diagnosis {
         match self.impact {
             Impact::Unaffected if self.problems().is_empty() => "Chairs get receipts",
             Impact::Unaffected => "Chairs get receipts, but something needs attention",
-            Impact::Stalled => "Chairs can get receipts, but reports have stopped",
-            Impact::SomeCannotOpen => {
+            Impact::ReportsStopped => "Chairs can get receipts, but reports have stopped",
+            Impact::SomeCannotOpenPage => {
                 "Chairs get receipts, but some need their card's other address"
             }
             Impact::NoMargin => "Chairs get receipts, but no further node may fail",
             Impact::Slow => "Chairs get receipts, but slowly",
             Impact::Unknown => UNKNOWN_HEADLINE,
             Impact::SomeUnanswered => "Some chairs wait for their receipts",
-            Impact::TestsFail => "Chairs may get no receipts: the test reports fail",
-            Impact::Refused => "Most reports are refused and get no receipt",
+            Impact::TestReportsFail => "Chairs may get no receipts: the test reports fail",
+            Impact::ReportsRefused => "Most reports are refused and get no receipt",
             Impact::NoPage => "Chairs get no receipts unless they have opened the page before",
             Impact::NoReceipts if awaits_init(&observation.view) => {
                 "Chairs get no receipts: the cluster has not been started"

@@ -12,7 +12,7 @@ use crate::health::diagnosis::{Diagnosis, Finding};
 use crate::health::scripts;
 use crate::health::verdict::Verdict;
 use crate::health::wording::format_day;
-use crate::members::checkup::restartable;
+use crate::members::checkup::restartable_nodes;
 use crate::members::health::unchecked_nodes;
 use crate::members::{View, phones};
 
@@ -55,10 +55,10 @@ impl Checkup {
         // Without a leader, other checks fail.
         if view.leader().is_ok() {
             if let Some(closes) = bundle::closing_time(connections).await {
-                check_certificates_last(view, closes.get(), diagnosis);
+                check_expiry_at_close(view, closes.get(), diagnosis);
             } else {
                 let message = "not checked whether the certificates last until the election closes";
-                diagnosis.add(checks::CLOSING_UNKNOWN, message);
+                diagnosis.add(checks::CLOSING_TIME_UNKNOWN, message);
             }
             match connections.effect_of("").await {
                 Ok(night) if night.early.is_empty() => {}
@@ -96,7 +96,7 @@ impl Checkup {
             healthy: !has_failed && verdict.faults().is_empty(),
             verdict,
             checks,
-            restartable: restartable(view),
+            restartable: restartable_nodes(view),
             not_checked: unchecked_nodes(view),
         }
     }
@@ -123,7 +123,7 @@ impl CheckLine {
 }
 
 /// A certificate that is valid for months may still expire before the night.
-pub(super) fn check_certificates_last(view: &View, closes: u64, diagnosis: &mut Diagnosis) {
+pub(super) fn check_expiry_at_close(view: &View, closes: u64, diagnosis: &mut Diagnosis) {
     let statuses = view.statuses();
     let ending = statuses.filter(|it| it.certificate_expires.is_some_and(|end| end < closes));
     let ids: Vec<&str> = ending.map(|it| it.node.as_str()).collect();

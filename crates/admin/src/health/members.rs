@@ -35,7 +35,7 @@ impl Members {
 
     /// Asks every node, and once more if the answers name other voters.
     pub(crate) async fn fetch(&mut self) -> Observation {
-        let observation = self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await;
+        let observation = self.fetch_known_nodes(MAX_SELF_TEST_AGE_SECONDS).await;
         let voters = self.update_voters(&observation.view);
         if self.connections.addresses().eq(&voters) {
             return observation;
@@ -44,10 +44,10 @@ impl Members {
             return observation;
         };
         self.connections = connections;
-        self.fetch_known(MAX_SELF_TEST_AGE_SECONDS).await
+        self.fetch_known_nodes(MAX_SELF_TEST_AGE_SECONDS).await
     }
 
-    pub(crate) async fn fetch_known(&self, test_age_seconds: u64) -> Observation {
+    pub(crate) async fn fetch_known_nodes(&self, test_age_seconds: u64) -> Observation {
         let (view, activities) = futures::join!(
             View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
             self.connections
@@ -55,7 +55,7 @@ impl Members {
         );
         Observation {
             activities: activities.into_iter().map(|(_, it)| it.ok()).collect(),
-            earlier_ids: self.names.clone(),
+            last_id_by_address: self.names.clone(),
             ..Observation::of_nodes(view)
         }
     }
@@ -67,7 +67,7 @@ impl Members {
             let name = node.status.node.clone();
             self.names.insert(node.address.to_string(), name);
         }
-        let newest = view.with_newest_members();
+        let newest = view.newest_members_status();
         let voters = newest.iter().flat_map(|status| &status.members);
         let voters: Vec<_> = voters.filter(|member| member.voter).collect();
         let is_complete = self.configured.len() >= voters.len();

@@ -93,6 +93,6 @@ fn machine_series(probe: &SiteProbe) -> Vec<([String; 2], u64)> {
 fn expiry_series(probe: &SiteProbe) -> impl Iterator<Item = ([String; 2], u64)> {
     probe.machines.iter().flatten().filter_map(|machine| {
         let labels = [probe.site.to_string(), machine.address.ip().to_string()];
-        Some((labels, machine.expiry?))
+        Some((labels, machine.certificate_expiry?))
     })
 }

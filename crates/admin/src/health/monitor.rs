@@ -122,7 +122,7 @@ impl Monitor {
         let scripts = (!sites.is_empty())
             .then(|| Box::pin(compare_sites(&sites, &targets.ca_pem, connections)));
         let observing = Box::pin(async {
-            let mut observation = self.members.fetch_known(1).await;
+            let mut observation = self.members.fetch_known_nodes(1).await;
             self.browser.expect_election_of(&observation.view);
             observation.external = probe_external(&self.browser, targets).await;
             observation

@@ -72,7 +72,7 @@ impl ApiClient {
         &self,
         address_override: Option<&Url>,
     ) -> Result<Option<Self>, String> {
-        let answer: Answer<Alertmanagers> = self.json("api/v1/alertmanagers", &[]).await?;
+        let answer: Answer<Alertmanagers> = self.get_json("api/v1/alertmanagers", &[]).await?;
         let active = answer.data.active.first();
         let active = active.and_then(|it| reachable_base(&it.url, &self.address));
         Ok(active.map(|active| Self {
@@ -109,25 +109,30 @@ impl ApiClient {
     /// The whole number that a query gives; `None` if it has no result.
     pub(super) async fn query_number(&self, query: &str) -> Result<Option<u64>, String> {
         let samples = self.query(query).await?;
-        Ok(samples.first().and_then(|it| it.value.1.parse().ok()))
+        let value = samples.first().map(|it| &it.value);
+        Ok(value.and_then(|(_time, number)| number.parse().ok()))
     }
 
     async fn query(&self, query: &str) -> Result<Vec<Sample>, String> {
-        let answer: Answer<Samples> = self.json("api/v1/query", &[("query", query)]).await?;
+        let answer: Answer<Samples> = self.get_json("api/v1/query", &[("query", query)]).await?;
         Ok(answer.data.result)
     }
 
-    pub(super) async fn json<T: DeserializeOwned>(
+    pub(super) async fn get_json<T: DeserializeOwned>(
         &self,
         path: &str,
         query: &[(&str, &str)],
     ) -> Result<T, String> {
-        let text = self.text(path, query).await?;
+        let text = self.get_text(path, query).await?;
         serde_json::from_str(&text)
             .map_err(|_other| self.error_text("another program answers there"))
     }
 
-    pub(super) async fn text(&self, path: &str, query: &[(&str, &str)]) -> Result<String, String> {
+    pub(super) async fn get_text(
+        &self,
+        path: &str,
+        query: &[(&str, &str)],
+    ) -> Result<String, String> {
         let mut address = self.url_of(path);
         address.query_pairs_mut().extend_pairs(query);
         self.send(self.client.get(address)).await

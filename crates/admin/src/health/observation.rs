@@ -19,7 +19,7 @@ pub(crate) struct Observation {
     /// In the order of the view. Some may be missing.
     pub(crate) activities: Vec<Option<NodeActivity>>,
     /// The id of the node that has last answered at each address.
-    pub(crate) earlier_ids: BTreeMap<String, String>,
+    pub(crate) last_id_by_address: BTreeMap<String, String>,
     pub(crate) external: ExternalChecks,
     pub(crate) canary: Option<CanaryState>,
     pub(crate) comparisons: Comparisons,
@@ -89,7 +89,7 @@ pub(crate) struct MachineProbe {
     /// Why the chairs' page does not load.
     pub(crate) fault: Option<String>,
     /// The last second in which its certificate is valid; `None` if it has shown no valid one.
-    pub(crate) expiry: Option<u64>,
+    pub(crate) certificate_expiry: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -105,7 +105,7 @@ pub struct CanaryState {
     /// The number of seconds between two of them.
     pub every_seconds: u64,
     /// When the last receipt came, in Unix seconds.
-    pub last_receipt: Option<u64>,
+    pub last_receipt_at: Option<u64>,
     /// How many have failed since.
     pub failure_streak: u64,
 }
@@ -117,7 +117,7 @@ impl Observation {
             now: SystemClock::start().unix().get(),
             view,
             activities: Vec::new(),
-            earlier_ids: BTreeMap::new(),
+            last_id_by_address: BTreeMap::new(),
             external: ExternalChecks::default(),
             canary: None,
             comparisons: Comparisons::default(),
@@ -126,13 +126,15 @@ impl Observation {
 
     pub(crate) fn contacts(&self) -> Vec<Contact<'_>> {
         contact::list_with_earlier_ids(&self.view, |address| {
-            self.earlier_ids.get(address.as_str()).map(String::as_str)
+            self.last_id_by_address
+                .get(address.as_str())
+                .map(String::as_str)
         })
     }
 
     /// The nodes that have sent both their status and their activity.
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
-        let nodes = self.view.distinct();
+        let nodes = self.view.distinct_responding();
         nodes.filter_map(|node| Some((node.status, self.activities.get(node.index)?.as_ref()?)))
     }
 

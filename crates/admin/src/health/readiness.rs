@@ -34,7 +34,7 @@ pub struct ReadinessCheck<'r> {
     pub backups: Option<&'r Path>,
     pub alerts: Option<AlertCheck>,
     /// An administrator's key, with which the findings are shared with supervisors.
-    pub key: Option<SignerKey>,
+    pub admin_key: Option<SignerKey>,
 }
 
 impl ReadinessCheck<'_> {
@@ -46,7 +46,10 @@ impl ReadinessCheck<'_> {
     ) -> CliResult<Readiness> {
         let mut own_checks = vec![cluster::check_nodes(checkup, view)];
         own_checks.extend(cluster::check_phones(&checkup.checks, self.page_hosts));
-        let with_log = || view.distinct().filter(|it| it.status.tree_size > 0);
+        let with_log = || {
+            view.distinct_responding()
+                .filter(|it| it.status.tree_size > 0)
+        };
         let Some(node) = view.leader().ok().or_else(|| with_log().next()) else {
             return Ok(unchecked_checklist().with_checks(own_checks));
         };
@@ -65,7 +68,7 @@ impl ReadinessCheck<'_> {
         let desks = DeskClient::open(&addresses, self.ca_pem);
         let desks = desks.or_fail(Exit::Usage, "cannot set up the connections")?;
         let desks = desks.of_election(self.election);
-        match &self.key {
+        match &self.admin_key {
             Some(key) => share_checks(narrator, &desks, node.status, own_checks, key).await,
             None => Ok(fetch_checklist(&desks).await.with_checks(own_checks)),
         }

@@ -16,9 +16,9 @@ use crate::page_files::{exported_file, exported_nodes, uncompressed_files};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Difference {
     /// The paths of files that are changed or missing.
-    Files(Vec<String>),
+    ChangedFiles(Vec<String>),
     /// Why they could not be compared.
-    Unknown(String),
+    NotCompared(String),
 }
 
 /// The machines behind a site whose files differ or could not be compared.
@@ -39,7 +39,7 @@ pub(super) async fn check(
                 Some((_, known)) => known.clone(),
                 None => differences(&site, ca_pem).await,
             },
-            Err(cause) => vec![(host.to_string(), Difference::Unknown(cause.to_owned()))],
+            Err(cause) => vec![(host.to_string(), Difference::NotCompared(cause.to_owned()))],
         };
         for (server, difference) in &differences {
             let (check, message) = difference.judge(server, must_match);
@@ -68,7 +68,7 @@ pub(super) async fn compare_sites(
     let (view_before, by_site) = futures::join!(View::fetch(connections), comparing);
     let mut found: Vec<_> = by_site.iter().flat_map(|(_, it)| it.clone()).collect();
     let is_same = found.is_empty();
-    found.retain(|(_, it)| matches!(it, Difference::Files(_)));
+    found.retain(|(_, it)| matches!(it, Difference::ChangedFiles(_)));
     let comparison = if is_same {
         Comparison::Same(format!("those of version {}", files::VERSION))
     } else if found.is_empty() {
@@ -76,7 +76,10 @@ pub(super) async fn compare_sites(
     } else if must_serve_our_scripts(&view_before)
         && must_serve_our_scripts(&View::fetch(connections).await)
     {
-        let sentences = found.iter().map(|(server, it)| it.judge(server, true).1);
+        let sentences = found.iter().map(|(server, difference)| {
+            let (_, sentence) = difference.judge(server, true);
+            sentence
+        });
         Comparison::Differs(sentences.collect::<Vec<_>>().join("; "))
     } else {
         Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())
@@ -90,7 +93,8 @@ pub async fn compare_once(
     ca_pem: &[u8],
     connections: &Connections,
 ) -> Comparison {
-    compare_sites(sites, ca_pem, connections).await.0
+    let (comparison, _) = compare_sites(sites, ca_pem, connections).await;
+    comparison
 }
 
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
@@ -104,7 +108,7 @@ fn must_serve_our_scripts(view: &View) -> bool {
 
 /// Downloads the files from each machine behind a site.
 async fn differences(site: &WebSite, ca_pem: &[u8]) -> Vec<(String, Difference)> {
-    let unknown = |cause| vec![(site.to_string(), Difference::Unknown(cause))];
+    let unknown = |cause| vec![(site.to_string(), Difference::NotCompared(cause))];
     let expected: BTreeMap<String, Vec<u8>> = uncompressed_files().collect();
     if expected.is_empty() {
         return unknown("this program was built without pages".to_owned());
@@ -131,7 +135,7 @@ fn url_path(name: &str) -> String {
 fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<Difference> {
     let responses = match download {
         Ok(responses) => responses,
-        Err(cause) => return Some(Difference::Unknown(cause)),
+        Err(cause) => return Some(Difference::NotCompared(cause)),
     };
     let nodes = match responses.get("/report") {
         Some(FileResponse::File(html)) => exported_nodes(&String::from_utf8_lossy(html)),
@@ -148,7 +152,7 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
     };
     let changed_files = expected.iter().filter(|(name, file)| differs(name, file));
     let changed_files: Vec<String> = changed_files.map(|(name, _)| url_path(name)).collect();
-    (!changed_files.is_empty()).then_some(Difference::Files(changed_files))
+    (!changed_files.is_empty()).then_some(Difference::ChangedFiles(changed_files))
 }
 
 impl Difference {
@@ -156,17 +160,17 @@ impl Difference {
     fn judge(&self, server: &str, must_match: bool) -> (Check, String) {
         let version = files::VERSION;
         match self {
-            Self::Unknown(cause) => {
+            Self::NotCompared(cause) => {
                 let message = format!("the scripts of {server} were not compared: {cause}");
                 (checks::SCRIPTS_UNKNOWN, message)
             }
-            Self::Files(_) if !must_match => {
+            Self::ChangedFiles(_) if !must_match => {
                 let message = format!(
                     "{server} serves other scripts than version {version}, which no node that responds runs"
                 );
                 (checks::SCRIPTS_UNKNOWN, message)
             }
-            Self::Files(paths) => {
+            Self::ChangedFiles(paths) => {
                 let first_path = paths.first().map_or("", String::as_str);
                 let others_suffix = match paths.len().saturating_sub(1) {
                     0 => String::new(),
@@ -210,7 +214,7 @@ mod tests {
         }
         responses.extend(change.map(|(path, file)| (path.to_owned(), file)));
         match compare(&expected(), Ok(responses)) {
-            Some(Difference::Files(paths)) => paths,
+            Some(Difference::ChangedFiles(paths)) => paths,
             None => Vec::new(),
             other => panic!("{other:?}"),
         }
@@ -268,7 +272,7 @@ mod tests {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
         let host = NodeAddress::parse(&listener.local_addr().unwrap().to_string()).unwrap();
-        let known = ("a".to_owned(), Difference::Unknown("no answer".into()));
+        let known = ("a".to_owned(), Difference::NotCompared("no answer".into()));
         let site: WebSite = host.as_str().parse().unwrap();
         let mut diagnosis = Diagnosis::default();
         diagnosis.compared_sites.push((site, vec![known]));
@@ -283,8 +287,8 @@ mod tests {
 
     #[test]
     fn judge_fails_only_for_the_version_of_the_nodes() {
-        let changed = Difference::Files(vec!["/a.js".into()]);
-        let unknown = Difference::Unknown("no answer".into());
+        let changed = Difference::ChangedFiles(vec!["/a.js".into()]);
+        let unknown = Difference::NotCompared("no answer".into());
         assert_eq!(changed.judge("a", true).0.severity, Severity::Failed);
         assert_eq!(changed.judge("a", false).0.severity, Severity::Warning);
         assert_eq!(unknown.judge("a", true).0.severity, Severity::Warning);

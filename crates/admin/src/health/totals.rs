@@ -32,7 +32,8 @@ pub async fn watch(connections: Connections, on_result: impl Fn(Comparison)) -> 
             (node.to_string(), Some(totals))
         });
         let failures = poll.failures.iter();
-        let unreachable_nodes = failures.filter(|(_, it)| !matches!(it, NodeFailure::SameNode(_)));
+        let unreachable_nodes =
+            failures.filter(|(_, it)| !matches!(it, NodeFailure::SameNodeAs(_)));
         let unreachable_nodes = unreachable_nodes.map(|(node, _)| (node.to_string(), None));
         answers.chain(unreachable_nodes).collect()
     };

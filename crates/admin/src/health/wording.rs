@@ -7,7 +7,7 @@ use tlog::UnixSeconds;
 
 /// `1 call`, `1,012 calls`.
 pub(crate) fn counted(number: u64, noun: &str) -> String {
-    caucus::counted(with_commas(&number), noun)
+    caucus::count_with_noun(with_commas(&number), noun)
 }
 
 /// A duration in its largest unit of which it has at least two.

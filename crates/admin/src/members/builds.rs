@@ -13,7 +13,7 @@ use receipt::{AllowedBuilds, BuildFreeze, BuildName};
 use tlog::SignedNote;
 
 use super::view::View;
-use super::{Controls, Error, poll_until};
+use super::{AdminControls, Error, poll_until};
 
 /// The builds that were sent to the nodes, and the nodes' answers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -21,12 +21,12 @@ pub struct FreezeResult {
     /// The builds that may take part from now on.
     pub builds: AllowedBuilds,
     /// The nodes that have stored them; they inform the others.
-    pub nodes: Vec<String>,
+    pub accepted_by: Vec<String>,
     pub refused: Vec<(String, NodeRefusal)>,
     pub not_checked: Vec<String>,
 }
 
-impl Controls<'_> {
+impl AdminControls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
     pub async fn silent_voters(&self) -> Result<Vec<String>, Error> {
         Ok(silent_voters(&self.wait_for_leader().await?))
@@ -71,28 +71,28 @@ impl Controls<'_> {
     }
 
     async fn send_to_all(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
-        let header = chair::header(self.election, &mut SystemRandom, self.clock.unix());
+        let header = chair::new_header(self.election, &mut SystemRandom, self.clock.unix());
         let freeze = BuildFreeze { header, builds };
         let text = freeze.text();
         let note = SignedNote::assemble(&text, vec![self.key.sign(&text)])?;
         let answers = join_all(view.responding().map(|node| self.send_note(node, &note))).await;
         let mut result = FreezeResult {
             builds: freeze.builds,
-            nodes: Vec::new(),
+            accepted_by: Vec::new(),
             refused: Vec::new(),
             not_checked: silent_voters(view),
         };
         for (node, answer) in view.responding().zip(answers) {
             let name = node.status.node.clone();
             match answer {
-                Ok(_) => result.nodes.push(name),
+                Ok(_) => result.accepted_by.push(name),
                 Err(Error::Refused(why)) => result.refused.push((name, why)),
                 Err(_) => result.not_checked.push(name),
             }
         }
         match result.refused.first() {
-            Some((_, why)) if result.nodes.is_empty() => Err(Error::Refused(why.clone())),
-            None if result.nodes.is_empty() => Err(Error::EmptyAnswer),
+            Some((_, why)) if result.accepted_by.is_empty() => Err(Error::Refused(why.clone())),
+            None if result.accepted_by.is_empty() => Err(Error::EmptyAnswer),
             Some(_) | None => Ok(result),
         }
     }

@@ -3,7 +3,7 @@
 use proto::health::Cause;
 use proto::v1::node_status::Member;
 
-use super::majority::{Loss, Voters};
+use super::majority::{VoterLoss, Voters};
 use super::view::{self, RespondingNode, View};
 use super::{faults, health, outage};
 
@@ -13,7 +13,7 @@ use super::{faults, health, outage};
 /// not start again, and one in a refill would take new reports. A node that was not asked may have either fault, or
 /// sign nothing, so it is neither offered nor counted on.
 /// The answer rests on a self-test only if the view comes from [`View::fetch_with_self_test`].
-pub fn restartable(view: &View) -> Vec<String> {
+pub fn restartable_nodes(view: &View) -> Vec<String> {
     if let Some(leader) = outage::blamed_leader(view) {
         return vec![leader];
     }
@@ -36,7 +36,7 @@ pub fn restartable(view: &View) -> Vec<String> {
         .filter(keeps_majority)
         .collect();
     if let Some(voter_health) = Voters::of(view) {
-        stoppable.retain(|member| !voter_health.is_endangered_by(Loss::Stop, &member.name));
+        stoppable.retain(|member| !voter_health.is_endangered_by(VoterLoss::Stop, &member.name));
     }
     let must_run = |it: RespondingNode<'_>| {
         faults::find(it.status, &[Cause::FilesDeleted, Cause::Refilling]).is_some()

@@ -92,7 +92,7 @@ pub(crate) fn list_with_earlier_ids<'v>(
                 (Some(status.node.as_str()), Reach::Responds(node))
             }
             Err(failure) => {
-                let id = links::name_at(view, address).or_else(|| earlier_id(address));
+                let id = links::member_id_at(view, address).or_else(|| earlier_id(address));
                 let missing_id = id.filter(|id| view.node(id).is_err());
                 (missing_id, Reach::Fails(failure))
             }

@@ -16,8 +16,8 @@ use super::{contact, links};
 const NO_LEADER_CAUSES: [Cause; 5] = [
     Cause::NoMajority,
     Cause::NoLeader,
-    Cause::Unconfirmed,
-    Cause::Uncommitted,
+    Cause::ReadUnconfirmed,
+    Cause::EntriesUncommitted,
     Cause::TestUnrecorded,
 ];
 
@@ -38,13 +38,13 @@ pub fn unchecked_nodes(view: &View) -> Vec<String> {
 
 /// The ordinals of the voters, by the newest member list of a node that has a log. Empty if there is none.
 pub fn voters(view: &View) -> BTreeSet<u64> {
-    view.with_newest_members().map_or_default(view::voters)
+    view.newest_members_status().map_or_default(view::voters)
 }
 
 /// The leader's member list, or else the newest.
 pub fn members(view: &View) -> &[Member] {
     let leader = view.leader().ok().map(|leader| leader.status);
-    let source = leader.or_else(|| view.with_newest_members());
+    let source = leader.or_else(|| view.newest_members_status());
     source.map_or_default(|status| status.members.as_slice())
 }
 
@@ -139,7 +139,7 @@ pub fn primary_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     if leaderless || is_unlinked {
         faults.retain(|fault| !NO_LEADER_CAUSES.contains(&fault.cause));
     } else if faults.len() > 1 {
-        faults.retain(|fault| fault.cause != Cause::Unconfirmed);
+        faults.retain(|fault| fault.cause != Cause::ReadUnconfirmed);
     }
     faults
 }
@@ -182,7 +182,7 @@ mod tests {
         faults.map(|fault| fault.cause).collect()
     }
 
-    const UNCONFIRMED: (Cause, &str) = (Cause::Unconfirmed, "linearizable_read: not now");
+    const UNCONFIRMED: (Cause, &str) = (Cause::ReadUnconfirmed, "linearizable_read: not now");
 
     #[test]
     fn a_leader_without_a_majority_is_none() {
@@ -206,9 +206,9 @@ mod tests {
 
     #[test]
     fn health_omits_a_fault_that_follows_from_another() {
-        let lagging_node = node(true, &[(Cause::Behind, "caught_up: no"), UNCONFIRMED]);
-        assert_eq!(root_causes(&lagging_node, false), [Cause::Behind]);
+        let lagging_node = node(true, &[(Cause::LogBehind, "caught_up: no"), UNCONFIRMED]);
+        assert_eq!(root_causes(&lagging_node, false), [Cause::LogBehind]);
         let unread = node(true, &[UNCONFIRMED]);
-        assert_eq!(root_causes(&unread, false), [Cause::Unconfirmed]);
+        assert_eq!(root_causes(&unread, false), [Cause::ReadUnconfirmed]);
     }
 }

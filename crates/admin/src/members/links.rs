@@ -63,7 +63,7 @@ pub(super) fn largest_linked_set<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n 
 }
 
 /// The id of the member with this public address, as the nodes that answer know it.
-pub fn name_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
+pub fn member_id_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
     let mut members = members(view);
     let member = members.find(|member| member.api_address == address.as_str());
     member.map(|member| member.name.as_str())
@@ -146,8 +146,8 @@ mod tests {
         let view = view([None, Some(node(2, &[1], 1, "")), Some(node(3, &[1], 1, ""))]);
         let expected = "n1 runs, but is cut off from the other nodes";
         assert_eq!(faults(&view), [expected]);
-        assert_eq!(name_at(&view, &view.nodes[0].0), Some("n1"));
-        assert_eq!(checkup::restartable(&view), ["n1"]);
+        assert_eq!(member_id_at(&view, &view.nodes[0].0), Some("n1"));
+        assert_eq!(checkup::restartable_nodes(&view), ["n1"]);
     }
 
     #[test]
@@ -163,7 +163,7 @@ mod tests {
             faults(&view),
             [format!("n1: {sentence}"), format!("n3: {sentence}")]
         );
-        assert_eq!(checkup::restartable(&view), ["n3"]);
+        assert_eq!(checkup::restartable_nodes(&view), ["n3"]);
     }
 
     #[test]
@@ -175,14 +175,14 @@ mod tests {
         };
         let two_followers = view([Some(follower(1)), None, Some(follower(3))]);
         assert_eq!(health::silent_leader(&two_followers), Some("n2"));
-        assert_eq!(checkup::restartable(&two_followers), ["n2"]);
+        assert_eq!(checkup::restartable_nodes(&two_followers), ["n2"]);
         assert!(
             health::silent_leader_message(&two_followers)
                 .unwrap()
                 .contains("or stop it")
         );
         let one = view([Some(follower(1)), None, None]);
-        assert!(checkup::restartable(&one).is_empty());
+        assert!(checkup::restartable_nodes(&one).is_empty());
         assert!(
             health::silent_leader_message(&one)
                 .unwrap()
@@ -206,7 +206,7 @@ mod tests {
             });
             let view = view(nodes);
             assert_eq!(faults(&view).len(), 4);
-            assert_eq!(checkup::restartable(&view), [format!("n{faulty}")]);
+            assert_eq!(checkup::restartable_nodes(&view), [format!("n{faulty}")]);
         }
     }
 

@@ -23,7 +23,7 @@ pub struct Voters {
 
 /// What an order does to a voter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Loss {
+pub enum VoterLoss {
     /// It stops and keeps its vote.
     Stop,
     /// It loses its vote.
@@ -46,7 +46,7 @@ impl Voters {
     pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
         Self::classify(view, status, |member| {
             let Ok(node) = view.node(&member.name) else {
-                let first_failure = view.silent().next();
+                let first_failure = view.silent_addresses().next();
                 return Some(first_failure.map_or("was not asked", |_| NOT_RESPONDING));
             };
             let is_leader = leader == Some(member.name.as_str());
@@ -88,19 +88,19 @@ impl Voters {
     /// Whether this loss of a node endangers the majority. The loss of a silent node never does. A drained or
     /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
     /// majority would depend on the new node alone.
-    pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
+    pub fn is_endangered_by(&self, loss: VoterLoss, id: &str) -> bool {
         let remaining = self.healthy.len().saturating_sub(1);
         let total = self.count();
         let mut others = self.unhealthy.iter();
         if others.any(|(other, problem)| {
             other == id && ![NOT_RESPONDING, NO_ANSWER_TO_LEADER].contains(problem)
         }) {
-            return loss == Loss::Stop && self.healthy.len() <= total / 2;
+            return loss == VoterLoss::Stop && self.healthy.len() <= total / 2;
         }
         self.healthy.iter().any(|healthy| healthy == id)
             && match loss {
-                Loss::Stop | Loss::Replacement => remaining <= total / 2,
-                Loss::Removal => remaining <= total.saturating_sub(1) / 2,
+                VoterLoss::Stop | VoterLoss::Replacement => remaining <= total / 2,
+                VoterLoss::Removal => remaining <= total.saturating_sub(1) / 2,
             }
     }
 
@@ -131,7 +131,7 @@ impl Voters {
 fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static str> {
     let status = view.node(&member.name).ok().map(|node| node.status);
     // The leader notices a dead node only after a second.
-    let is_silent = status.is_none() && view.silent().next().is_some();
+    let is_silent = status.is_none() && view.silent_addresses().next().is_some();
     if is_silent || !view::is_responding(leader, member) {
         Some(status.map_or(NOT_RESPONDING, |_| NO_ANSWER_TO_LEADER))
     } else if member.cut_off {
@@ -185,19 +185,19 @@ mod tests {
     #[test]
     fn is_endangered_by_counts_the_voters_that_remain() {
         for (healthy, total, loss, id, endangered) in [
-            (3, 3, Loss::Stop, "n1", false),
-            (2, 3, Loss::Stop, "n1", true),
-            (2, 3, Loss::Stop, "n3", false),
-            (1, 3, Loss::Stop, "n3", true),
-            (2, 3, Loss::Stop, "n9", false),
-            (4, 5, Loss::Stop, "n1", false),
-            (3, 5, Loss::Stop, "n1", true),
-            (3, 4, Loss::Removal, "n1", false),
-            (2, 3, Loss::Removal, "n1", true),
-            (2, 3, Loss::Removal, "n3", false),
-            (3, 3, Loss::Replacement, "n1", false),
-            (2, 3, Loss::Replacement, "n1", true),
-            (2, 3, Loss::Replacement, "n3", false),
+            (3, 3, VoterLoss::Stop, "n1", false),
+            (2, 3, VoterLoss::Stop, "n1", true),
+            (2, 3, VoterLoss::Stop, "n3", false),
+            (1, 3, VoterLoss::Stop, "n3", true),
+            (2, 3, VoterLoss::Stop, "n9", false),
+            (4, 5, VoterLoss::Stop, "n1", false),
+            (3, 5, VoterLoss::Stop, "n1", true),
+            (3, 4, VoterLoss::Removal, "n1", false),
+            (2, 3, VoterLoss::Removal, "n1", true),
+            (2, 3, VoterLoss::Removal, "n3", false),
+            (3, 3, VoterLoss::Replacement, "n1", false),
+            (2, 3, VoterLoss::Replacement, "n1", true),
+            (2, 3, VoterLoss::Replacement, "n3", false),
         ] {
             let found = voters(healthy, total).is_endangered_by(loss, id);
             assert_eq!(found, endangered, "{loss:?} of {id}, {healthy} of {total}");

@@ -24,7 +24,7 @@ const VALID_SECONDS: u64 = 60;
 
 /// The controls of an administrator: the nodes, the election, and the key that signs.
 #[derive(Debug, Clone)]
-pub struct Controls<'d> {
+pub struct AdminControls<'d> {
     /// The nodes, including spares.
     pub connections: &'d Connections,
     pub election: &'d Election,
@@ -32,7 +32,7 @@ pub struct Controls<'d> {
     pub clock: SystemClock,
 }
 
-impl Controls<'_> {
+impl AdminControls<'_> {
     /// The node that reports this id and the ordinal that the manifest gives it. The election's fingerprint pins the
     /// manifests. So a node cannot attract an order with a false name, and no text from a node reaches a shell.
     pub(super) async fn node<'v>(
@@ -64,7 +64,7 @@ impl Controls<'_> {
     }
 
     /// Signs an order and sends it to one node. `expected_state` is a term, a membership index or a run, by the verb.
-    pub async fn order(
+    pub async fn send_order(
         &self,
         node: RespondingNode<'_>,
         expected_state: u64,
@@ -119,7 +119,7 @@ impl Controls<'_> {
             } else {
                 leader.status.membership_index
             };
-            match self.order(leader, expected_state, verb).await {
+            match self.send_order(leader, expected_state, verb).await {
                 Err(error) if error.is_overtaken() => Err(error),
                 result => Ok(result.map(Some)),
             }
@@ -130,7 +130,7 @@ impl Controls<'_> {
     /// Admits a node with an empty directory, without a vote. It sends an order to the leader, and then
     /// the countersigned order to the node. Returns the countersigned order, which is the node's one-use
     /// token, or `None` if the node takes part already.
-    pub async fn add(&self, id: &str) -> Result<Option<Vec<u8>>, Error> {
+    pub async fn add_member(&self, id: &str) -> Result<Option<Vec<u8>>, Error> {
         let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
         let status = node.status;
@@ -203,7 +203,7 @@ impl Controls<'_> {
     }
 
     /// Removes a node, and its vote if it has one. Does nothing if the node has left already.
-    pub async fn remove(&self, id: &str) -> Result<(), Error> {
+    pub async fn remove_member(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
         let answer = self.order_leader(|view| {
             let leader = view.leader()?.status;
@@ -255,7 +255,7 @@ impl Controls<'_> {
     async fn order_node(&self, id: &str, verb: fn(u64) -> OrderVerb) -> Result<v1::Obeyed, Error> {
         let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
-        self.order(node, node.status.run, verb(node.status.ordinal))
+        self.send_order(node, node.status.run, verb(node.status.ordinal))
             .await
     }
 
@@ -296,8 +296,8 @@ pub(crate) fn sign(
     verb: OrderVerb,
 ) -> Result<SignedNote, NoteError> {
     let order = Order {
-        header: chair::header(election, &mut SystemRandom, now),
-        until: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
+        header: chair::new_header(election, &mut SystemRandom, now),
+        expires_at: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
         expected_value,
         verb,
     };

@@ -36,7 +36,7 @@ impl Outage {
         let status = statuses().filter(is_waiting).max_by_key(|it| it.term)?;
         let seconds = statuses().filter(is_waiting).map(waited_seconds).min()?;
         let leader = health::named_leader(view);
-        let has_silent_node = view.silent().next().is_some();
+        let has_silent_node = view.silent_addresses().next().is_some();
         let is_leader_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
         let waiting_count = statuses().filter(is_waiting).count() + usize::from(is_leader_silent);
         if waiting_count <= view::voters(status).len() / 2 {
@@ -62,9 +62,9 @@ impl Outage {
 /// The checks that fail on a sound node whose leader answers late.
 const LATE_ANSWER_CAUSES: [Cause; 8] = [
     Cause::NoLeader,
-    Cause::Unconfirmed,
+    Cause::ReadUnconfirmed,
     Cause::LinkBroken,
-    Cause::Behind,
+    Cause::LogBehind,
     Cause::SignsLate,
     Cause::TestUnrecorded,
     Cause::TestUnapplied,
@@ -152,7 +152,7 @@ mod tests {
         for view in [view(|_| {}), view(|it| it[1] = None)] {
             assert_eq!(verdict(&view).as_deref(), Some(STOP));
             assert_eq!(health::silent_leader_message(&view), None);
-            assert_eq!(checkup::restartable(&view), ["n2"]);
+            assert_eq!(checkup::restartable_nodes(&view), ["n2"]);
             assert_eq!(Verdict::of_nodes(&view).faults(), [STOP]);
         }
     }
@@ -171,7 +171,7 @@ mod tests {
                 verdict.contains(problem) && !verdict.contains("Stop"),
                 "{verdict}"
             );
-            assert!(!checkup::restartable(&view).contains(&"n2".to_owned()));
+            assert!(!checkup::restartable_nodes(&view).contains(&"n2".to_owned()));
         }
     }
 

@@ -124,7 +124,7 @@ async fn check_certificate(
     tls_config: Arc<ClientConfig>,
 ) -> PhoneCheck {
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
-        return PhoneCheck::Refused(ChainError::OtherName(host.to_owned()));
+        return PhoneCheck::Refused(ChainError::NameMismatch(host.to_owned()));
     };
     let handshake = async {
         let stream = TcpStream::connect(machine).await?;
@@ -132,7 +132,8 @@ async fn check_certificate(
     };
     match timeout(HANDSHAKE_TIMEOUT, handshake).await {
         Ok(Ok(stream)) => {
-            let chain = stream.get_ref().1.peer_certificates();
+            let (_, tls_connection) = stream.get_ref();
+            let chain = tls_connection.peer_certificates();
             PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_expiry(chain).ok()))
         }
         Ok(Err(error)) => certificate_error(&error).map_or(PhoneCheck::NoAnswer, |error| {

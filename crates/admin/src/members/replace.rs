@@ -25,7 +25,7 @@ use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest};
 use tlog::{SignedNote, SignerKey};
 
-use super::{Controls, Error, poll_until, view, wait_for};
+use super::{AdminControls, Error, poll_until, view, wait_for};
 
 pub const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long the spare may take to become ready after it has a vote.
@@ -101,7 +101,7 @@ impl Successor {
     }
 }
 
-impl Controls<'_> {
+impl AdminControls<'_> {
     /// Replaces a node. `signers` are the administrators who activate the version: at least two.
     pub async fn replace(
         &self,
@@ -111,7 +111,7 @@ impl Controls<'_> {
     ) -> Result<(), Error> {
         let spare = &replacement.spare;
         on_step(ReplaceStep::Joining);
-        self.add(spare).await?;
+        self.add_member(spare).await?;
         self.wait_caught_up(spare, REPLAY_TIMEOUT).await?;
         on_step(ReplaceStep::CaughtUp);
         let manifest = self.put_in_force(replacement, signers).await?;
@@ -151,7 +151,7 @@ impl Controls<'_> {
     async fn wait_until_provable(&self, version: u64) -> Result<(), Error> {
         let poll = async || {
             let (_, election) = self.fetch_bundle().await.ok()?;
-            (election.latest().manifest().version >= version).then_some(())
+            (election.latest_version().manifest().version >= version).then_some(())
         };
         let what = format!("the nodes to show that version {version} is in force");
         wait_for(&self.clock, &what, READY_TIMEOUT, poll).await
@@ -171,7 +171,7 @@ impl Controls<'_> {
         let is_swap =
             |manifest: &Manifest| has_node(manifest, spare) && !has_node(manifest, old_node);
         let (_, election) = self.fetch_bundle().await?;
-        let current = election.latest();
+        let current = election.latest_version();
         if is_swap(current.manifest()) {
             return Ok(current.manifest().clone());
         }
@@ -202,7 +202,7 @@ impl Controls<'_> {
         signers: &[SignerKey],
     ) -> Result<(), Error> {
         let leaf = Leaf::Activate(Activate {
-            header: chair::header(self.election, &mut SystemRandom, self.clock.unix()),
+            header: chair::new_header(self.election, &mut SystemRandom, self.clock.unix()),
             manifest: successor.note.text_hash(),
             reason: replacement.reason.clone(),
         });
@@ -214,8 +214,8 @@ impl Controls<'_> {
             Delivery::Refused { refusal, .. } => Err(Error::Refused(refusal)),
             // Without a receipt, the activation may still be recorded. If it is, the version can be
             // recorded too.
-            Delivery::NotYet(pending) if pending.recorded.is_some() => Ok(()),
-            Delivery::NotYet(pending) => {
+            Delivery::NoReceiptYet(pending) if pending.claimed_record.is_some() => Ok(()),
+            Delivery::NoReceiptYet(pending) => {
                 let errors = pending.failures.values().map(ToString::to_string);
                 Err(Error::NotActivated {
                     version: successor.manifest.version,

@@ -12,7 +12,7 @@ use cluster_client::shell;
 use tokio::process::Command;
 
 use super::view::{self, RespondingNode, View};
-use super::{Controls, Error, checkup, wait_for};
+use super::{AdminControls, Error, checkup, wait_for};
 
 #[derive(Debug, Clone)]
 pub struct Restart {
@@ -28,8 +28,8 @@ pub struct Restart {
 
 impl Restart {
     /// Whether it restarts only the one node that may be restarted. That node need not be healthy first.
-    pub fn is_only_safe_node(&self, view: &View) -> bool {
-        self.only_nodes.len() == 1 && checkup::restartable(view) == self.only_nodes
+    pub fn targets_only_safe_node(&self, view: &View) -> bool {
+        self.only_nodes.len() == 1 && checkup::restartable_nodes(view) == self.only_nodes
     }
 }
 
@@ -55,7 +55,7 @@ pub enum OtherNodes {
     Ignored,
 }
 
-impl Controls<'_> {
+impl AdminControls<'_> {
     /// Restarts nodes one after the other. After an error, no other node is touched. If the node with the
     /// error still runs, it is ordered to take part again.
     pub async fn restart(
@@ -67,7 +67,7 @@ impl Controls<'_> {
         if restart.other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::fetch_with_self_test(self.connections).await;
-                (restart.is_only_safe_node(view) || all_healthy(view)).then_some(())
+                (restart.targets_only_safe_node(view) || all_healthy(view)).then_some(())
             };
             wait_for(&self.clock, what, restart.timeout, poll).await?;
         }
@@ -162,10 +162,10 @@ impl Controls<'_> {
 fn command_for(command: &str, node: RespondingNode<'_>) -> String {
     let (host, _) = node.address.as_str().rsplit_once(':').unwrap_or_default();
     command
-        .replace("{host}", &shell::word(host.trim_matches(['[', ']'])))
-        .replace("{id}", &shell::word(&node.status.node))
+        .replace("{host}", &shell::quote_word(host.trim_matches(['[', ']'])))
+        .replace("{id}", &shell::quote_word(&node.status.node))
         .replace("{ordinal}", &node.status.ordinal.to_string())
-        .replace("{address}", &shell::word(node.address.as_str()))
+        .replace("{address}", &shell::quote_word(node.address.as_str()))
 }
 
 /// Whether there is a leader and every voter answers, is ready, has failed no test, and has nearly all of the log.

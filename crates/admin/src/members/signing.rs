@@ -21,15 +21,15 @@ const REASONS: [(Cause, &str); 13] = [
     ),
     (Cause::DiskStalled, "follow ops/runbooks/TallyDiskSlow.md"),
     (Cause::ClockAhead, CLOCK_ADVICE),
-    (Cause::Unreachable, NETWORK_ADVICE),
+    (Cause::UnreachableByPeers, NETWORK_ADVICE),
     (Cause::NoMajority, NETWORK_ADVICE),
-    (Cause::Behind, "check its network, disk and processor"),
+    (Cause::LogBehind, "check its network, disk and processor"),
     (
         Cause::StateDisputed,
         "follow ops/runbooks/TallyStateMismatch.md",
     ),
     (Cause::CosigningStopped, PENDING_ADVICE),
-    (Cause::OtherRoot, PENDING_ADVICE),
+    (Cause::LeaderRootDiffers, PENDING_ADVICE),
     (Cause::SignsLate, PENDING_ADVICE),
 ];
 const START_ADVICE: &str = "start the cluster, or add the node to it";
@@ -42,7 +42,7 @@ pub struct NotSigning<'a> {
     pub reason: &'a str,
     pub advice: &'a str,
     /// Whether it has stopped for good. Otherwise it signs again when the cause is gone.
-    pub has_stopped: bool,
+    pub is_permanent: bool,
 }
 
 /// Why a node does not sign; `None` if it does.
@@ -51,7 +51,7 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
         return Some(NotSigning {
             reason: status.cosigning_stopped.trim_end(),
             advice: &status.cosigning_advice,
-            has_stopped: true,
+            is_permanent: true,
         });
     }
     REASONS.iter().find_map(|&(cause, advice)| {
@@ -63,7 +63,7 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
         Some(NotSigning {
             reason,
             advice,
-            has_stopped: false,
+            is_permanent: false,
         })
     })
 }
@@ -95,7 +95,7 @@ mod tests {
                 let status = node(cause, severity, "cosigning: why");
                 let found = not_signing(&status).unwrap();
                 assert_eq!((found.reason, found.advice), ("why", advice));
-                assert!(!found.has_stopped);
+                assert!(!found.is_permanent);
             }
         }
     }

@@ -50,7 +50,10 @@ impl View {
     }
 
     /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
-    pub async fn settle(connections: &Connections, is_expected: impl Fn(&View) -> bool) -> View {
+    pub async fn fetch_until(
+        connections: &Connections,
+        is_expected: impl Fn(&View) -> bool,
+    ) -> View {
         let poll = async || match View::fetch(connections).await {
             view if is_expected(&view) => Ok(view),
             view => Err(view),
@@ -60,7 +63,7 @@ impl View {
     }
 
     /// The status with the newest member list, among the nodes that have a log.
-    pub(crate) fn with_newest_members(&self) -> Option<&NodeStatus> {
+    pub(crate) fn newest_members_status(&self) -> Option<&NodeStatus> {
         let started = self.statuses().filter(|it| it.tree_size > 0);
         started.max_by_key(|it| it.membership_index)
     }
@@ -82,7 +85,7 @@ impl View {
                 }
             }
         }
-        if view.silent().next().is_some() {
+        if view.silent_addresses().next().is_some() {
             // A test may have passed just before that node failed.
             let answers = view.nodes.iter_mut().enumerate();
             let tests = answers.map(async |(index, (_, answer))| {
@@ -118,19 +121,19 @@ impl View {
         })
     }
 
-    pub fn silent(&self) -> impl Iterator<Item = (&NodeAddress, &NodeFailure)> {
+    pub fn silent_addresses(&self) -> impl Iterator<Item = (&NodeAddress, &NodeFailure)> {
         let nodes = self.nodes.iter();
         nodes.filter_map(|(address, answer)| Some((address, answer.as_ref().err()?)))
     }
 
     /// Whether this member's public address was asked, and gave no answer.
     pub(super) fn is_silent(&self, member: &Member) -> bool {
-        let mut failures = self.silent();
+        let mut failures = self.silent_addresses();
         failures.any(|(address, _)| address.as_str() == member.api_address)
     }
 
     /// A process that answers at several addresses counts once. Two machines with one id stay two.
-    pub(crate) fn distinct(&self) -> impl Iterator<Item = RespondingNode<'_>> {
+    pub(crate) fn distinct_responding(&self) -> impl Iterator<Item = RespondingNode<'_>> {
         let mut processes = BTreeSet::new();
         self.responding().filter(move |node| {
             let status = node.status;
@@ -139,7 +142,7 @@ impl View {
     }
 
     pub fn statuses(&self) -> impl Iterator<Item = &NodeStatus> {
-        self.distinct().map(|node| node.status)
+        self.distinct_responding().map(|node| node.status)
     }
 
     pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {
@@ -157,7 +160,9 @@ impl View {
         };
         let leader = leaders.max_by_key(|node| (follower_count(node), node.status.term));
         leader.ok_or_else(|| {
-            let failures = self.silent().map(|(at, why)| (at.clone(), why.clone()));
+            let failures = self
+                .silent_addresses()
+                .map(|(at, why)| (at.clone(), why.clone()));
             Error::NoLeader(failures.collect())
         })
     }

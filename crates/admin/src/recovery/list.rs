@@ -10,7 +10,7 @@ use tlog::{SignedCheckpoint, leaf_hash};
 
 use super::lost_notes::{read_receipts, waiting_notes};
 use super::{LogCopy, SurvivingData, describe, read_leaves, root_of};
-use crate::auditor::log::folder::CHECKPOINT;
+use crate::auditor::log::folder::CHECKPOINT_FILE;
 
 /// What a copy has, and what it lacks.
 #[derive(Debug, Serialize)]
@@ -170,7 +170,7 @@ impl MissingNote {
     fn new(entry: &[u8], election: &Election) -> Self {
         let leaf = Leaf::parse_entry(entry).ok().map(|(leaf, _)| leaf);
         let leaf = leaf.as_ref();
-        let description = leaf.map(|it| describe(it, election.latest().roster()));
+        let description = leaf.map(|it| describe(it, election.latest_version().roster()));
         Self {
             leaf_index: None,
             code: ShortCode::of_leaf(&leaf_hash(entry)).to_string(),
@@ -201,7 +201,7 @@ fn witnessed_tree(
     narrator: impl Narrator,
 ) -> CliResult<Option<ObservedTree>> {
     let file = if path.is_dir() {
-        path.join(CHECKPOINT)
+        path.join(CHECKPOINT_FILE)
     } else {
         path.to_owned()
     };

@@ -152,7 +152,11 @@ impl<'p> OtherLog<'p> {
             let advice = "`tally log verify --from DIR` names the cause";
             return Err(CliError::invalid(what).advise(advice));
         };
-        let cosigned_at = endorsement.signers.into_iter().map(|(_, time)| time).min();
+        let cosigned_at = endorsement
+            .cosigners
+            .into_iter()
+            .map(|(_, time)| time)
+            .min();
         Ok(Self {
             folder,
             leaves,
@@ -284,7 +288,7 @@ pub fn certifies(leaf: &Leaf) -> bool {
 }
 
 pub(super) fn is_canary(leaf: &Leaf, election: &Election) -> bool {
-    let roster = election.latest().roster();
+    let roster = election.latest_version().roster();
     let unit = leaf.unit().and_then(|id| roster.unit(id));
     unit.is_some_and(|unit| roster.is_test_line(unit))
 }

@@ -14,7 +14,7 @@ use tlog::{EntryBundle, SignedCheckpoint, TreeSize, leaf_hash};
 use super::LogCopy;
 use super::lost_notes::read_receipts;
 use crate::auditor::log::archive::Archive;
-use crate::auditor::log::folder::{CHECKPOINT, Folder};
+use crate::auditor::log::folder::{CHECKPOINT_FILE, Folder};
 use crate::auditor::log::hashes::HashTree;
 
 const MAX_GAPS: usize = 1_000;
@@ -112,7 +112,7 @@ fn write_log(
         folder.write(&batch.path(), &bytes)?;
     }
     folder.write_tiles(tree, TreeSize::new(0))?;
-    folder.write(CHECKPOINT, &signed.to_bytes())
+    folder.write(CHECKPOINT_FILE, &signed.to_bytes())
 }
 
 fn position(leaf: u64) -> usize {

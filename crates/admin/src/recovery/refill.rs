@@ -24,7 +24,7 @@ use crate::auditor::log::fetch::fetch_log;
 pub struct Refill {
     client: Client,
     /// The leaves of the node that has the most; `None` if no node sends them, as under an embargo.
-    pub(super) log: Option<Vec<Vec<u8>>>,
+    pub(super) longest_log: Option<Vec<Vec<u8>>>,
     was_certified: bool,
 }
 
@@ -67,7 +67,7 @@ impl Refill {
         let was_certified = fetch_certification(connections).await? == Certification::Certified;
         Ok(Self {
             client,
-            log,
+            longest_log: log,
             was_certified,
         })
     }
@@ -83,7 +83,7 @@ impl Refill {
         name: impl Fn(&ParsedNote) -> String,
     ) -> CliResult<RefillSummary> {
         let election = self.client.election();
-        let log = self.log.as_deref().unwrap_or_default();
+        let log = self.longest_log.as_deref().unwrap_or_default();
         let notes =
             surviving_data.read_notes(bundle, election, log, recovered_size(election), narrator)?;
         self.send(notes, output_folder, name).await
@@ -97,11 +97,11 @@ impl Refill {
     ) -> CliResult<RefillSummary> {
         let connections = self.client.connections();
         let election = self.client.election();
-        let log = self.log.as_deref();
+        let log = self.longest_log.as_deref();
         let newer = log.map(|log| newer_notes(log, &notes, election));
         let mut triage = Triage {
             connections,
-            has_safeguards: election.latest().rules().has_safeguards(),
+            has_safeguards: election.latest_version().rules().has_safeguards(),
             is_certified_again: newer.iter().flatten().any(|it| certifies(&it.leaf)),
             late_units: None,
         };
@@ -217,7 +217,7 @@ impl RefillSummary {
             return;
         }
         let lost_name = name(lost_note);
-        let has_safeguards = election.latest().rules().has_safeguards();
+        let has_safeguards = election.latest_version().rules().has_safeguards();
         if effect == Effect::Corrected && lost_note.follows_gap && has_safeguards {
             self.corrections.push(lost_name.clone());
         }
@@ -277,7 +277,7 @@ async fn fetch_certification(
             .ok_or_else(|| NodeFailure::Misbehaved("an answer without the state".to_owned()))
     };
     let request = v1::GetEffectRequest::default();
-    Ok(connections.ask_any_that(&request, read).await?.1)
+    Ok(connections.ask_until_accepted(&request, read).await?.1)
 }
 
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
@@ -401,7 +401,7 @@ async fn resend(
             Ok(Resent::Receipted(delivery_receipt.effect))
         }
         Delivery::Refused { refusal, .. } => Ok(Resent::Refused(refusal.message)),
-        Delivery::NotYet(_) => Ok(Resent::Unanswered),
+        Delivery::NoReceiptYet(_) => Ok(Resent::Unanswered),
     }
 }
 
@@ -415,7 +415,7 @@ fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Election) -> b
         return false;
     };
     if let Leaf::Hold(hold) = lost_act {
-        let roster = election.latest().roster();
+        let roster = election.latest_version().roster();
         let is_covered = match &hold.scope {
             Scope::All => true,
             Scope::County(id) => roster
@@ -426,7 +426,7 @@ fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Election) -> b
         return is_covered && !is_canary(&new_note.leaf, election);
     }
     let is_correction = lost_act.unit() == Some(&report.unit) && report.supersedes.is_some();
-    confirms(lost_act) && is_correction && election.latest().rules().has_safeguards()
+    confirms(lost_act) && is_correction && election.latest_version().rules().has_safeguards()
 }
 
 /// Whether an act can confirm a unit's figures.
@@ -463,20 +463,20 @@ mod tests {
         let address = NodeAddress::parse(&mute_node.local_addr().unwrap().to_string()).unwrap();
         let now = UnixSeconds::new(1_700_000_000);
         let authority = CertificateAuthority::new(&fixture.election, now).unwrap();
-        let ca_pem = authority.pair().certificate.as_bytes();
+        let ca_pem = authority.certificate_and_key().certificate.as_bytes();
         let connections = Connections::open(&[address], ca_pem).unwrap();
         let schedule = RetrySchedule {
-            budget: Duration::from_millis(20),
+            time_limit: Duration::from_millis(20),
             ..RetrySchedule::default()
         };
         let refill = Refill {
             client: Client::new(connections, Arc::new(election)).with_schedule(schedule),
-            log: None,
+            longest_log: None,
             was_certified: false,
         };
         let reports = (1..=2_u64).zip(&fixture.night.reports);
         let notes = reports.filter_map(|(index, report)| {
-            let note = fixture.submission(report);
+            let note = fixture.first_report_note(report);
             ParsedNote::new(format!("report {index}"), note.bytes(), Some(index))
         });
         let output_folder = tempfile::tempdir().unwrap();

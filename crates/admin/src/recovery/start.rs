@@ -63,7 +63,7 @@ pub async fn start(
     let bundle = &copy.bundle;
     let election = &*copy.election;
     let leaves = &copy.leaves;
-    let manifest = copy.signed_version()?;
+    let manifest = copy.continuing_version()?;
     let notes = surviving_data.read_notes(bundle, election, leaves, leaves.len(), narrator)?;
     file_io::make_folder(output_folder)?;
     let nodes = ClusterStart {
@@ -103,7 +103,7 @@ pub async fn start(
             Ok(_) => Publication::AsInCopy,
             Err(_) => Publication::NotChecked,
         },
-        reported_images: refill.log.as_deref().map(images_of),
+        reported_images: refill.longest_log.as_deref().map(images_of),
     })
 }
 
@@ -115,7 +115,7 @@ async fn count_amendments(
 ) -> usize {
     let mut count = 0_usize;
     for receipt in copy.bundle.lost_amendments(&copy.election) {
-        let name = describe(receipt.leaf(), copy.election.latest().roster());
+        let name = describe(receipt.leaf(), copy.election.latest_version().roster());
         match connections.effect_of(&receipt.leaf().text()).await {
             Ok(effect) if effect.recorded => count = count.saturating_add(1),
             Ok(effect) => narrator.warn(&format!(

@@ -26,15 +26,15 @@ pub(super) fn plain_vote_findings(
     let votes = worksheet.total(result_columns);
     let min = rules.min_ballots(worksheet, result_columns);
     let cells = || result_columns.columns().map(Cell::total).collect();
-    if let Some(size) = unit.size().filter(|size| min > *size) {
-        let detail = match rules.method().marks() {
+    if let Some(size) = unit.delegates_or_voters().filter(|size| min > *size) {
+        let detail = match rules.method().marks_per_ballot() {
             1 => format!("{votes} counted, {size} may vote here"),
             _ => format!("{votes} votes need at least {min} ballots, {size} may vote here"),
         };
         let code = FindingCode::MoreVotesThanVoters;
         findings.push(Finding::new(code, cells(), detail));
     }
-    let precinct_columns = rules.form().room();
+    let precinct_columns = rules.form().room_columns();
     // A sheet without numbers of the room cannot show that no voter came.
     if votes == 0 && (precinct_columns.is_empty() || !worksheet.is_zero()) {
         let room_texts = precinct_columns.iter().map(|column| {
@@ -55,7 +55,7 @@ impl Unit {
     /// Whether a finding shows no wrong figure once reviewers have accepted it. A unit for absentee ballots is listed with
     /// 0 voters, and so always has more ballots.
     pub fn is_excused_once_accepted(&self, code: FindingCode) -> bool {
-        code == FindingCode::MoreVotesThanVoters && self.size() == Some(0)
+        code == FindingCode::MoreVotesThanVoters && self.delegates_or_voters() == Some(0)
     }
 }
 
@@ -108,7 +108,7 @@ impl CheckSide {
     ) -> Self {
         let total = worksheet.total(sum);
         let is_split = rules.is_split_in(unit);
-        if rules.method().marks() == 1 && !is_split {
+        if rules.method().marks_per_ballot() == 1 && !is_split {
             return Self::exactly(total);
         }
         let is_vote = |id: &ColumnId| rules.form().result_sum().columns().any(|it| it == *id);
@@ -161,8 +161,8 @@ fn run_check(
     let right = right.describe(!is_larger);
     let detail = format!(
         "{} {left}, {} {right}: {demand}",
-        rules.form().names(&check.left),
-        rules.form().names(&check.right)
+        rules.form().column_names(&check.left),
+        rules.form().column_names(&check.right)
     );
     let cell = |column: ColumnId| Cell {
         column,

@@ -120,7 +120,7 @@ impl SheetFacts<'_> {
             Award::Settled { by_group: awards } => describe(&awards),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
-                describe(&tie.so_far),
+                describe(&tie.awarded_so_far),
                 tie.kind,
                 tie.prizes,
                 tie.groups.len()

@@ -8,7 +8,7 @@ use super::count_checks::CheckSide;
 use crate::column::Cell;
 use crate::finding::{Finding, FindingCode};
 use crate::form::{Check, CheckSeverity};
-use crate::phrases::listed;
+use crate::phrases::list_in_words;
 use crate::roster::Unit;
 use crate::rules::{ContestRules, ElectionRules, SheetRules};
 use crate::worksheet::Worksheet;
@@ -21,7 +21,7 @@ pub(super) fn split_findings(
 ) -> Vec<Finding> {
     let checks = rules.form().checks().iter();
     let checks = checks.filter(|it| it.severity == CheckSeverity::Must);
-    let is_precinct_column = |id| rules.form().room().iter().any(|it| it.id == id);
+    let is_precinct_column = |id| rules.form().room_columns().iter().any(|it| it.id == id);
     let checks = checks.filter(|it| {
         it.right.columns().all(is_precinct_column) && !it.left.columns().any(is_precinct_column)
     });
@@ -42,7 +42,7 @@ fn run_check(
     sheet: &Worksheet,
 ) -> Option<Finding> {
     let min = |part: &&ContestRules| {
-        Some(CheckSide::from_sheet(unit, part, &sheet.part(part)?, &check.left).min)
+        Some(CheckSide::from_sheet(unit, part, &sheet.of_contest(part)?, &check.left).min)
     };
     let minimums: Vec<u64> = parts.iter().filter_map(min).collect();
     let total = minimums.iter().copied().fold(0, u64::saturating_add);
@@ -51,17 +51,17 @@ fn run_check(
     if total <= ballot_limit || minimums.iter().any(|ballots| *ballots > ballot_limit) {
         return None;
     }
-    let contests = parts.iter().filter_map(|it| it.contest());
+    let contests = parts.iter().filter_map(|it| it.contest_heading());
     let names: Vec<String> = contests.map(|it| it.name.clone()).collect();
     let detail = alloc::format!(
         "{} together: {} need at least {total} ballots, {} {ballot_limit}: the first must not be larger",
-        listed(&names, "and"),
-        rules.form().names(&check.left),
-        rules.form().names(&check.right)
+        list_in_words(&names, "and"),
+        rules.form().column_names(&check.left),
+        rules.form().column_names(&check.right)
     );
     let part_cells = parts.iter().flat_map(|part| {
         let totals = check.left.columns().map(Cell::total);
-        totals.map(|cell| part.whole_cell(&cell))
+        totals.map(|cell| part.cell_in_report(&cell))
     });
     let cells = part_cells.chain(check.right.columns().map(Cell::total));
     let code = FindingCode::RequiredSumDiffers;

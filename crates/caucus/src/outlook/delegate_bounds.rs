@@ -21,7 +21,7 @@ pub(super) fn can_change(
     results: &Results,
     open: &[&OpenUnit<'_>],
 ) -> bool {
-    let open: Vec<_> = open.iter().filter(|it| it.has_effect()).collect();
+    let open: Vec<_> = open.iter().filter(|it| it.can_affect_outcome()).collect();
     let Some(mut fixed_votes) = Apportionment::new(rules, results).filter(|_| !open.is_empty())
     else {
         return false;
@@ -111,7 +111,7 @@ fn with_gain(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
 fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: Delegates) -> bool {
     let outcomes = extreme_cases.iter().map(|votes| {
         let allocation = rule.allocate(votes, seats);
-        let qualified_votes = rule.qualified(votes);
+        let qualified_votes = rule.qualified_groups(votes);
         let groups = || qualified_votes.iter().map(|(group, _)| *group);
         let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
         let is_ordered = rule.rounding == DelegateRounding::UpFromTop;

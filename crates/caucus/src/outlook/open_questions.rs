@@ -121,7 +121,7 @@ impl<'a> OpenUnit<'a> {
     }
 
     /// Whether any answer changes a number that decides.
-    pub(super) fn has_effect(&self) -> bool {
+    pub(super) fn can_affect_outcome(&self) -> bool {
         let [least, most] = self.base_range;
         self.ranges.is_none() || self.widest_range() > 0 || least != most
     }
@@ -145,7 +145,8 @@ impl<'a> OpenUnit<'a> {
     /// The most that an answer can take from a group.
     pub(super) fn max_loss(&self, index: usize) -> u64 {
         let current = self.current.get(index).copied().unwrap_or(0);
-        current.saturating_sub(self.range(index).0)
+        let (least, _) = self.range(index);
+        current.saturating_sub(least)
     }
 
     /// What a claim or a game of chance can add to the least that a group has.
@@ -162,7 +163,8 @@ impl<'a> OpenUnit<'a> {
     /// The most that an answer can take from the leader's margin over the rival. 0 if there is no known limit.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> u64 {
         self.max.map_or(0, |max| {
-            let most = max.max(self.range(rival).1);
+            let (_, most_claimed) = self.range(rival);
+            let most = max.max(most_claimed);
             let gain = most.saturating_sub(self.current.get(rival).copied().unwrap_or(0));
             self.max_loss(leader).saturating_add(gain)
         })
@@ -212,7 +214,10 @@ fn tie_ranges(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Option<
         return None;
     };
     let ranges = rules.groups().iter().map(|group| {
-        let so_far = tie.so_far.get(&group.id).map_or(0, |count| count.get());
+        let so_far = tie
+            .awarded_so_far
+            .get(&group.id)
+            .map_or(0, |count| count.get());
         if !tie.groups.contains(&group.id) {
             return (so_far, so_far);
         }

@@ -51,17 +51,17 @@ impl OutlookInput<'_> {
             OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
             OutlookArea::District(id) => {
                 let rows = results.districts.get(id).map(Vec::as_slice);
-                Ranking::of_area(self.rules, rows.unwrap_or_default(), &[])
+                Ranking::of_county_or_district(self.rules, rows.unwrap_or_default(), &[])
             }
         };
         let national = crate::allocate_national(self.rules, results)
             .filter(|_| area == OutlookArea::Statewide);
         let delegates_can_change = national.is_some()
             && delegate_bounds::can_change((self.rules, self.roster), results, &open);
-        let can_end_tie = !outlook.tied().is_empty() && self.can_overtake(&area, &ranking);
+        let can_end_tie = !outlook.tied_leaders().is_empty() && self.can_overtake(&area, &ranking);
         if self.rules.award().is_some() {
             let is_open = |it: &super::Rival| {
-                it.decision != Decision::Decided && it.open_sizes.total() > Score::zero()
+                it.decision != Decision::Decided && it.swing_by_reason.total() > Score::zero()
             };
             let is_decided = outlook.lead_decision == Decision::Decided && !delegates_can_change;
             return Outlook {
@@ -69,7 +69,7 @@ impl OutlookInput<'_> {
                     || can_end_tie
                     || outlook.unbounded_count > 0
                     || outlook.rivals.iter().any(is_open),
-                whole_decision: national
+                decision_with_seats: national
                     .map(|it| Decision::decided_if(is_decided && it.open_seats().get() == 0)),
                 ..outlook
             };
@@ -99,7 +99,7 @@ impl OutlookInput<'_> {
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
         Outlook {
-            whole_decision: (!is_simple_plurality || national.is_some()).then_some(outcome),
+            decision_with_seats: (!is_simple_plurality || national.is_some()).then_some(outcome),
             can_change,
             ..outlook
         }

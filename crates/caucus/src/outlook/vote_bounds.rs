@@ -22,7 +22,7 @@ struct VoteBounds<'b> {
 
 /// It is never too sure, but with several seats it may be too careful.
 pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenUnit<'_>]) -> bool {
-    if !open.iter().any(|unit| unit.has_effect()) {
+    if !open.iter().any(|unit| unit.can_affect_outcome()) {
         return false;
     }
     let mut limits = open.iter().map(|unit| unit.max_votes());
@@ -76,17 +76,22 @@ impl VoteBounds<'_> {
             return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
         // A ballot's marks are shared among these lines, so the first gets them all.
-        let unnamed_lines = self
-            .ranking
-            .unnamed_lines()
-            .zip([method.marks()].into_iter().chain(core::iter::repeat(0)));
+        let unnamed_lines = self.ranking.unnamed_lines().zip(
+            [method.marks_per_ballot()]
+                .into_iter()
+                .chain(core::iter::repeat(0)),
+        );
         let unnamed_lines = unnamed_lines.map(|(line, marks)| self.range(line, marks));
-        let (min_write_ins, max_write_ins) = unnamed_lines.fold((0_u64, 0_u64), |sum, it| {
-            (sum.0.saturating_add(it.0), sum.1.saturating_add(it.1))
-        });
+        let (min_write_ins, max_write_ins) =
+            unnamed_lines.fold((0_u64, 0_u64), |(min_sum, max_sum), (min, max)| {
+                (min_sum.saturating_add(min), max_sum.saturating_add(max))
+            });
         let seats = usize::from(method.seats());
         let count = |is_wanted: &dyn Fn(u64, u64) -> bool| {
-            ranges.iter().filter(|it| is_wanted(it.0, it.1)).count()
+            ranges
+                .iter()
+                .filter(|(min, max)| is_wanted(*min, *max))
+                .count()
         };
         let stays_out = |max: u64| max < least_needed || count(&|other, _| other > max) >= seats;
         let stays_in = |min: u64| {

@@ -48,7 +48,7 @@ crate::words! {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ViabilityStep {
     /// The smallest number of delegates that it applies to.
-    pub from: Delegates,
+    pub min_delegates: Delegates,
     pub rule: ViabilityRule,
 }
 
@@ -90,7 +90,7 @@ crate::words! {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SatelliteStep {
     /// The smallest attendance that it applies to.
-    pub from: People,
+    pub min_attendees: People,
     pub delegates: Delegates,
 }
 
@@ -161,13 +161,17 @@ impl fmt::Display for AwardRules {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for step in &self.viability {
             match step.rule {
-                ViabilityRule::WholeRoom => writeln!(f, "viability {} whole-room", step.from)?,
-                ViabilityRule::Share(share) => writeln!(f, "viability {} {share}", step.from)?,
+                ViabilityRule::WholeRoom => {
+                    writeln!(f, "viability {} whole-room", step.min_delegates)?;
+                }
+                ViabilityRule::Share(share) => {
+                    writeln!(f, "viability {} {share}", step.min_delegates)?;
+                }
             }
         }
         writeln!(f, "rounding {}\nhalf {}", self.rounding, self.half)?;
         for step in &self.satellites {
-            writeln!(f, "satellite {} {}", step.from, step.delegates)?;
+            writeln!(f, "satellite {} {}", step.min_attendees, step.delegates)?;
         }
         for pool in &self.pools {
             let district = pool.district.as_ref().map_or("-", DistrictId::as_str);

@@ -29,7 +29,7 @@ pub struct ContestHeading {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct ContestSettings {
     /// The `each` number that it does not have.
-    pub(super) omitted: Option<ColumnId>,
+    pub(super) omitted_column: Option<ColumnId>,
     pub(super) method: Method,
     pub(super) delegate_rule: Option<DelegateRule>,
     pub(super) line_kinds: LineKinds,
@@ -50,7 +50,7 @@ impl ContestRules {
         self.settings.method
     }
 
-    /// How this contest divides national delegates. An award has [`SheetRules::national`] instead.
+    /// How this contest divides national delegates. An award has [`SheetRules::national_rules`] instead.
     pub const fn delegate_rule_of_count(&self) -> Option<&DelegateRule> {
         self.settings.delegate_rule.as_ref()
     }
@@ -63,12 +63,12 @@ impl ContestRules {
 
     /// The row and the name of the contest, if it is one of several.
     pub(crate) fn contest_row(&self) -> Option<(&GroupId, &String)> {
-        Some((self.row.as_ref()?, &self.contest()?.name))
+        Some((self.row.as_ref()?, &self.contest_heading()?.name))
     }
 
     /// The `each` number that this contest does not have.
     pub const fn omitted_column(&self) -> Option<ColumnId> {
-        self.settings.omitted
+        self.settings.omitted_column
     }
 
     /// Whether only some voters of any precinct have this contest.
@@ -83,6 +83,6 @@ impl ContestRules {
     /// Whether the sum of this number of the room is about this contest. In a split precinct, the numbers that all
     /// contests share also count voters who do not have it.
     pub fn has_total_of(&self, column: ColumnId) -> bool {
-        !self.is_split() || !self.is_shared(&Cell::total(column))
+        !self.is_split() || !self.is_shared_by_contests(&Cell::total(column))
     }
 }

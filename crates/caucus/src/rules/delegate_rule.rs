@@ -10,7 +10,7 @@ use core::fmt;
 
 use super::RequiredShare;
 use crate::id::{DistrictId, GroupId};
-use crate::phrases::{counted, listed, with_full_stops};
+use crate::phrases::{count_with_noun, list_in_words, with_full_stops};
 use crate::quantity::Delegates;
 
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
@@ -109,11 +109,11 @@ impl DelegateRule {
         ];
         let extras = extras.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
         parts.extend(extras.map(|(seats, name)| format!("{seats} {name}")));
-        let total = counted(self.total(), "national delegate");
+        let total = count_with_noun(self.total(), "national delegate");
         let total = if self.total() == self.at_large {
             total
         } else {
-            format!("{total}: {}", listed(&parts, "and"))
+            format!("{total}: {}", list_in_words(&parts, "and"))
         };
         with_full_stops([total].into_iter().chain(self.division_in_words()))
     }

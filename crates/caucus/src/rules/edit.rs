@@ -57,11 +57,11 @@ impl ElectionRules {
         self.with_preamble(|preamble| preamble.telephone = Some(telephone))
     }
 
-    /// The same rules, in which these contests are [partial](super::Method::is_partial) and no others.
+    /// The same rules, in which these contests are [partial](super::Method::is_partial_count) and no others.
     #[must_use]
-    pub fn with_partial(self, is_partial: impl Fn(&ContestRules) -> bool) -> Self {
+    pub fn with_partial_counts(self, is_partial: impl Fn(&ContestRules) -> bool) -> Self {
         self.with_settings(|contest, settings| {
-            settings.method = settings.method.with_partial(is_partial(contest));
+            settings.method = settings.method.with_partial_count(is_partial(contest));
         })
     }
 
@@ -140,7 +140,7 @@ impl ElectionRules {
 
     fn with_settings(&self, change: impl Fn(&ContestRules, &mut ContestSettings)) -> Self {
         let mut outline = self.outline();
-        for (contest, contest_outline) in self.parts().zip(&mut outline.contests) {
+        for (contest, contest_outline) in self.contests_in_order().zip(&mut outline.contests) {
             change(contest, &mut contest_outline.settings);
         }
         outline.build()

@@ -11,7 +11,7 @@ use crate::local_time::LocalTime;
 use crate::telephone::Telephone;
 
 /// An election with all of its contests, or with only some: those [of one precinct](Self::of_unit), or
-/// [the one that a reader has chosen](Self::with_only).
+/// [the one that a reader has chosen](Self::with_only_contest).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ElectionRules(pub(super) Contests);
 
@@ -46,7 +46,7 @@ impl ElectionRules {
         self.preamble.telephone.as_ref()
     }
 
-    pub fn first_results(&self) -> Option<&LocalTime> {
+    pub fn first_results_time(&self) -> Option<&LocalTime> {
         self.preamble.first_results.as_ref()
     }
 
@@ -57,7 +57,7 @@ impl ElectionRules {
 
     /// When the embargo is expected to end, if the election has one and names a time. Only publishers end it.
     pub fn planned_release(&self) -> Option<&LocalTime> {
-        self.first_results().filter(|_| self.has_embargo())
+        self.first_results_time().filter(|_| self.has_embargo())
     }
 
     /// Whether the ledger applies the stricter rules that keep one key from changing a result or lifting a hold.
@@ -66,7 +66,7 @@ impl ElectionRules {
     }
 
     /// The contests, in the order of the paper. There is at least one.
-    pub fn parts(&self) -> impl Iterator<Item = &ContestRules> + Clone {
+    pub fn contests_in_order(&self) -> impl Iterator<Item = &ContestRules> + Clone {
         let all = self.only_contest().into_iter().chain(&self.contests);
         all.map(Arc::as_ref)
     }
@@ -76,7 +76,7 @@ impl ElectionRules {
         reason = "the parser refuses an election or a sheet without a contest"
     )]
     pub fn first_contest(&self) -> &ContestRules {
-        self.parts().next().expect("there is a contest")
+        self.contests_in_order().next().expect("there is a contest")
     }
 
     /// `None` if these rules [list contests](SheetRules::has_contests), whose groups must not be compared.
@@ -88,19 +88,21 @@ impl ElectionRules {
     }
 
     /// The election as if it had only this one of its listed contests.
-    pub fn with_only(&self, id: ContestId) -> Option<Self> {
-        Some(Self(Contests::One(Arc::clone(self.part(id)?))))
+    pub fn with_only_contest(&self, id: ContestId) -> Option<Self> {
+        Some(Self(Contests::One(Arc::clone(self.contest_rules(id)?))))
     }
 
     /// The contest with this id, or else with this name in any case and with any punctuation.
-    pub fn part_named(&self, name: &str) -> Option<&ContestRules> {
+    pub fn contest_named(&self, name: &str) -> Option<&ContestRules> {
         let fold = |text: &str| {
             let words = text.split(|it: char| !it.is_alphanumeric());
             let words = words.filter(|it| !it.is_empty());
             words.map(str::to_lowercase).collect::<Vec<_>>()
         };
         let unique_part = |is_match: &dyn Fn(&ContestHeading) -> bool| {
-            let mut parts = self.parts().filter(|it| it.contest().is_some_and(is_match));
+            let mut parts = self
+                .contests_in_order()
+                .filter(|it| it.contest_heading().is_some_and(is_match));
             parts.next().filter(|_| parts.next().is_none())
         };
         unique_part(&|it| it.id.as_str() == name)
@@ -132,7 +134,7 @@ impl ElectionRules {
     /// The contests in each pair of brackets of this sheet.
     pub(crate) fn split_contest_sets(&self) -> Vec<Vec<&ContestRules>> {
         let parts: Vec<&ContestRules> = self
-            .parts()
+            .contests_in_order()
             .filter(|part| self.is_split_here(part))
             .collect();
         let brackets = parts.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));

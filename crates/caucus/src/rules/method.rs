@@ -79,7 +79,7 @@ impl Method {
     }
 
     /// For how many candidates a voter may vote.
-    pub const fn marks(self) -> u8 {
+    pub const fn marks_per_ballot(self) -> u8 {
         self.marks
     }
 
@@ -89,11 +89,11 @@ impl Method {
 
     /// Whether other votes decide the contest too, as in one county of a state's race or in an observers' count. Such a
     /// count elects nobody.
-    pub const fn is_partial(self) -> bool {
+    pub const fn is_partial_count(self) -> bool {
         self.is_partial
     }
 
-    pub(crate) const fn with_partial(self, is_partial: bool) -> Self {
+    pub(crate) const fn with_partial_count(self, is_partial: bool) -> Self {
         Self { is_partial, ..self }
     }
 

@@ -45,13 +45,15 @@ impl ContestOutline {
 
 impl ElectionRules {
     pub(super) fn outline(&self) -> Outline {
-        let contests = self.parts().map(|contest| ContestOutline {
+        let contests = self.contests_in_order().map(|contest| ContestOutline {
             heading: contest.heading.clone().filter(|_| self.has_contests()),
             settings: contest.settings.clone(),
             groups: contest.groups.clone(),
         });
         let sheets = self.sheets().map(|(id, sheet)| {
-            let contests = sheet.parts().filter_map(|it| Some(it.contest()?.id));
+            let contests = sheet
+                .contests_in_order()
+                .filter_map(|it| Some(it.contest_heading()?.id));
             (id.clone(), contests.collect())
         });
         Outline {
@@ -86,7 +88,9 @@ impl Outline {
         }
         let whole = combined_sheet(&template, contests);
         let sheets = self.sheets.into_iter().map(|(id, contests)| {
-            let contests = contests.into_iter().filter_map(|id| whole.part(id));
+            let contests = contests
+                .into_iter()
+                .filter_map(|id| whole.contest_rules(id));
             let rules = ElectionRules(Contests::Listed {
                 sheet: combined_sheet(&template, contests.cloned().collect()),
                 sheet_id: Some(id.clone()),
@@ -106,7 +110,7 @@ fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules
     ContestRules {
         row: outline.id().map(ContestId::row_id),
         sheet: SheetRules {
-            form: template.form.for_contest(outline.settings.omitted),
+            form: template.form.for_contest(outline.settings.omitted_column),
             groups: outline.groups,
             heading: outline.heading,
             ..template.clone()
@@ -119,9 +123,11 @@ fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules
 fn combined_sheet(template: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRules> {
     let mut groups = Vec::new();
     for contest in &contests {
-        let contest_name = contest.contest().map_or("", |heading| &heading.name);
+        let contest_name = contest
+            .contest_heading()
+            .map_or("", |heading| &heading.name);
         groups.extend(contest.groups.iter().map(|group| Group {
-            id: contest.whole_group(&group.id),
+            id: contest.group_in_report(&group.id),
             name: format!("{contest_name}: {}", group.name),
         }));
     }

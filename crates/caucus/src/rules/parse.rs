@@ -102,7 +102,7 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
     };
     let mut kind_lines = line_numbers("line ").zip(
         rules
-            .parts()
+            .contests_in_order()
             .flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id))),
     );
     if let Some((line, _)) = kind_lines
@@ -114,7 +114,7 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
     // Each count with delegates has one such line.
     let mut delegate_lines = line_numbers("delegates at-large ").zip(
         rules
-            .parts()
+            .contests_in_order()
             .filter(|it| it.delegate_rule_of_count().is_some()),
     );
     let error = delegate_lines
@@ -180,7 +180,7 @@ fn read_contests(
     }
     let first_line = lines.number();
     let groups = read_group_lines(lines)?;
-    if form.is_explicit() {
+    if form.is_in_rule_file() {
         form::check_size(form, first_line, &groups)?;
     }
     let only_contest = ContestOutline {
@@ -274,11 +274,14 @@ fn read_viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError
             "whole-room" => Some(ViabilityRule::WholeRoom),
             share => Share::parse(share).map(ViabilityRule::Share),
         })?;
-        Ok(ViabilityStep { from, rule })
+        Ok(ViabilityStep {
+            min_delegates: from,
+            rule,
+        })
     };
-    let steps = repeated(lines, "viability", parse_step, |step| step.from)?;
+    let steps = repeated(lines, "viability", parse_step, |step| step.min_delegates)?;
     match steps.first() {
-        Some(step) if step.from.get() == 1 => check_whole_room(first_line, steps),
+        Some(step) if step.min_delegates.get() == 1 => check_whole_room(first_line, steps),
         Some(_) | None => Err(LineError::new(first_line, "expected `viability 1 …` first")),
     }
 }
@@ -288,10 +291,12 @@ fn check_whole_room(
     first_line: u32,
     steps: Vec<ViabilityStep>,
 ) -> Result<Vec<ViabilityStep>, LineError> {
-    let mut next_starts = steps.iter().skip(1).map(|step| step.from.get());
+    let mut next_starts = steps.iter().skip(1).map(|step| step.min_delegates.get());
     for (line, step) in (first_line..).zip(&steps) {
         let until = next_starts.next();
-        if step.rule == ViabilityRule::WholeRoom && (step.from.get() > 1 || until != Some(2)) {
+        if step.rule == ViabilityRule::WholeRoom
+            && (step.min_delegates.get() > 1 || until != Some(2))
+        {
             let what = "`viability`: the whole room elects one delegate, so another line must hold from 2 on";
             return Err(LineError::new(line, what));
         }
@@ -305,10 +310,16 @@ fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineErro
         let mut words = rest.splitn(2, ' ');
         let from = field(words.next(), "a number of attendees", People::parse)?;
         let delegates = parse_delegate_count(words.next())?;
-        Ok(SatelliteStep { from, delegates })
+        Ok(SatelliteStep {
+            min_attendees: from,
+            delegates,
+        })
     };
-    let steps = repeated(lines, "satellite", parse_step, |step| step.from)?;
-    if steps.first().is_none_or(|step| step.from.get() != 1) {
+    let steps = repeated(lines, "satellite", parse_step, |step| step.min_attendees)?;
+    if steps
+        .first()
+        .is_none_or(|step| step.min_attendees.get() != 1)
+    {
         return Err(LineError::new(first_line, "expected `satellite 1 …` first"));
     }
     let mut before = Delegates::ZERO;

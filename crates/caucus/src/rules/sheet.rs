@@ -51,12 +51,12 @@ impl SheetRules {
     }
 
     /// The rule level that the file names, or 0.
-    pub fn level(&self) -> u32 {
+    pub fn rule_level(&self) -> u32 {
         self.preamble.level
     }
 
     /// The contest, if this sheet has only one of the election's several.
-    pub const fn contest(&self) -> Option<&ContestHeading> {
+    pub const fn contest_heading(&self) -> Option<&ContestHeading> {
         self.heading.as_ref()
     }
 
@@ -66,9 +66,12 @@ impl SheetRules {
     }
 
     /// One of the contests that this sheet lists.
-    pub fn part(&self, id: ContestId) -> Option<&Arc<ContestRules>> {
+    pub fn contest_rules(&self, id: ContestId) -> Option<&Arc<ContestRules>> {
         let mut parts = self.contests.iter();
-        parts.find(|part| part.contest().is_some_and(|contest| contest.id == id))
+        parts.find(|part| {
+            part.contest_heading()
+                .is_some_and(|contest| contest.id == id)
+        })
     }
 
     /// The groups, ascending by id. With contests their ids and names begin with those of their contest.
@@ -95,7 +98,7 @@ impl SheetRules {
     }
 
     pub fn columns_in_row(&self, row: &GroupId) -> &[Column] {
-        let part = ContestId::parse(row.as_str()).and_then(|id| self.part(id));
+        let part = ContestId::parse(row.as_str()).and_then(|id| self.contest_rules(id));
         part.map_or(&[], |it| it.per_contest_columns())
     }
 
@@ -104,8 +107,8 @@ impl SheetRules {
         if let Some(group) = self.group(row) {
             return Some(&group.name);
         }
-        let part = self.part(ContestId::parse(row.as_str())?)?;
-        part.contest().map(|contest| contest.name.as_str())
+        let part = self.contest_rules(ContestId::parse(row.as_str())?)?;
+        part.contest_heading().map(|contest| contest.name.as_str())
     }
 
     /// Every cell of a sheet, in the order of the paper: the room, then contest by contest and column by column.
@@ -117,7 +120,7 @@ impl SheetRules {
             let numbers = part.per_contest_columns().iter();
             let numbers = numbers.map(|column| Cell::total(column.id));
             let cells = part.cells_of_groups().chain(numbers);
-            cells.map(|cell| part.whole_cell(&cell))
+            cells.map(|cell| part.cell_in_report(&cell))
         });
         room.chain(own_cells.into_iter().flatten())
             .chain(of_contests)
@@ -137,17 +140,17 @@ impl SheetRules {
     }
 
     /// The id that one of this sheet's groups has in reports.
-    pub fn whole_group(&self, group: &GroupId) -> GroupId {
+    pub fn group_in_report(&self, group: &GroupId) -> GroupId {
         // The parser has checked that the ids of this sheet's groups fit.
         let qualified_id = self
-            .contest()
+            .contest_heading()
             .and_then(|contest| contest.id.group_row(group));
         qualified_id.unwrap_or_else(|| group.clone())
     }
 
     /// The id that a group of a report has on this sheet. `None` if it belongs to another contest.
-    pub fn part_group(&self, group: &GroupId) -> Option<GroupId> {
-        let Some(contest) = self.contest() else {
+    pub fn group_in_contest(&self, group: &GroupId) -> Option<GroupId> {
+        let Some(contest) = self.contest_heading() else {
             return Some(group.clone());
         };
         let rest = group.as_str().strip_prefix(contest.id.as_str())?;
@@ -155,27 +158,27 @@ impl SheetRules {
     }
 
     /// The place that a cell of this sheet has in reports. A column's total is in the row of the contest.
-    pub fn whole_cell(&self, cell: &Cell) -> Cell {
-        let group = match (&cell.group, self.contest()) {
-            (Some(group), _) => Some(self.whole_group(group)),
-            (None, Some(contest)) if !self.is_shared(cell) => Some(contest.id.row_id()),
+    pub fn cell_in_report(&self, cell: &Cell) -> Cell {
+        let group = match (&cell.group, self.contest_heading()) {
+            (Some(group), _) => Some(self.group_in_report(group)),
+            (None, Some(contest)) if !self.is_shared_by_contests(cell) => Some(contest.id.row_id()),
             (None, _) => None,
         };
         Cell { group, ..*cell }
     }
 
     /// The place that a cell of a report has on this sheet. `None` if it belongs to another contest.
-    pub fn part_cell(&self, cell: &Cell) -> Option<Cell> {
-        let group = match (&cell.group, self.contest()) {
+    pub fn cell_in_contest(&self, cell: &Cell) -> Option<Cell> {
+        let group = match (&cell.group, self.contest_heading()) {
             (Some(row), Some(contest)) if *row == contest.id.row_id() => None,
-            (Some(group), _) => Some(self.part_group(group)?),
+            (Some(group), _) => Some(self.group_in_contest(group)?),
             (None, _) => None,
         };
         Some(Cell { group, ..*cell })
     }
 
     /// Whether a cell of this sheet is a number of the room that all contests share.
-    pub(super) fn is_shared(&self, cell: &Cell) -> bool {
+    pub(super) fn is_shared_by_contests(&self, cell: &Cell) -> bool {
         let room = self.form.precinct_columns.iter();
         let mut shared_columns = room.take(self.shared_column_count);
         shared_columns.any(|column| column.id == cell.column)
@@ -201,7 +204,7 @@ impl SheetRules {
     }
 
     /// National delegates, if the contest allocates any.
-    pub const fn national(&self) -> Option<&NationalRules> {
+    pub const fn national_rules(&self) -> Option<&NationalRules> {
         self.national.as_ref()
     }
 
@@ -217,7 +220,7 @@ impl SheetRules {
     /// What makes a group viable if `delegates` are elected. With no delegates the first step applies.
     pub fn viability(&self, delegates: Delegates) -> ViabilityRule {
         let steps = self.award.iter().flat_map(|award| &award.viability);
-        let last = steps.clone().rfind(|step| step.from <= delegates);
+        let last = steps.clone().rfind(|step| step.min_delegates <= delegates);
         let step = last.or_else(|| steps.clone().next());
         step.map_or(ViabilityRule::WholeRoom, |step| step.rule)
     }
@@ -225,7 +228,7 @@ impl SheetRules {
     /// Delegates of a satellite with this attendance (R9). 0 if no voter came.
     pub fn satellite_delegates(&self, attendees: People) -> Delegates {
         let mut steps = self.award.iter().flat_map(|award| &award.satellites);
-        let step = steps.rfind(|step| step.from <= attendees);
+        let step = steps.rfind(|step| step.min_attendees <= attendees);
         step.map_or(Delegates::ZERO, |step| step.delegates)
     }
 }

@@ -24,11 +24,11 @@ impl fmt::Display for ElectionRules {
         if self.preamble.level > 0 {
             writeln!(f, "level {}", self.preamble.level)?;
         }
-        if self.form.is_explicit() {
+        if self.form.is_in_rule_file() {
             write!(f, "{}", self.form)?;
         }
         if let Some(award) = &self.award {
-            if self.form.is_explicit() {
+            if self.form.is_in_rule_file() {
                 writeln!(f, "award {}", award.variant)?;
                 writeln!(f, "uses attendees {}", award.inputs.attendees)?;
                 writeln!(f, "uses first {}", award.inputs.first)?;
@@ -52,8 +52,8 @@ impl fmt::Display for ElectionRules {
 impl ElectionRules {
     /// Writes the contests and the `sheet` lines. The rules of one sheet have their own line only if it has brackets.
     fn write_groups(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for part in self.parts() {
-            if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
+        for part in self.contests_in_order() {
+            if let Some(contest) = part.contest_heading().filter(|_| self.has_contests()) {
                 writeln!(f, "contest {} {}", contest.id, contest.name)?;
                 if let Some(id) = part.omitted_column() {
                     writeln!(f, "without {id}")?;
@@ -70,13 +70,15 @@ impl ElectionRules {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }
         }
-        let has_brackets = self.parts().any(|part| self.is_split_here(part));
+        let has_brackets = self
+            .contests_in_order()
+            .any(|part| self.is_split_here(part));
         let own_id = self.sheet_id().filter(|_| has_brackets);
         for (id, sheet) in self.sheets().chain(own_id.map(|id| (id, self))) {
             write!(f, "sheet {id}")?;
             let parts = sheet
-                .parts()
-                .filter_map(|it| Some((sheet.bracket_of(it), it.contest()?.id)));
+                .contests_in_order()
+                .filter_map(|it| Some((sheet.bracket_of(it), it.contest_heading()?.id)));
             let mut parts = parts.peekable();
             while let Some((bracket, id)) = parts.next() {
                 let is_last =

@@ -45,19 +45,19 @@ pub enum NodeFailure {
     UnknownName(String),
     /// Its answer was counted under this other address.
     #[display("the same node as {_0}")]
-    SameNode(NodeAddress),
+    SameNodeAs(NodeAddress),
 }
 
 impl NodeFailure {
     /// How a node of any release begins its answer before it has joined a cluster.
-    pub(crate) const NO_ELECTION: &str = "this node has no election yet";
+    pub(crate) const NO_ELECTION_PREFIX: &str = "this node has no election yet";
 
     /// What the node says, if it has refused a read because the figures are under embargo.
     pub fn embargo_notice(&self) -> Option<&str> {
         let Self::Unavailable(why) = self else {
             return None;
         };
-        why.strip_prefix(proto::embargo::EMBARGOED)
+        why.strip_prefix(proto::embargo::NOTICE_PREFIX)
     }
 
     pub(crate) fn unknown_name(&self) -> Option<&str> {
@@ -77,7 +77,7 @@ impl NodeFailure {
     }
 
     /// Whether the node runs, and may answer the same request in a moment.
-    pub fn may_pass(&self) -> bool {
+    pub fn is_transient(&self) -> bool {
         matches!(self, Self::Unavailable(_))
             && self.embargo_notice().is_none()
             && !self.is_without_election()
@@ -86,6 +86,6 @@ impl NodeFailure {
 
     /// Whether the node runs, but has not joined a cluster.
     pub fn is_without_election(&self) -> bool {
-        matches!(self, Self::Unavailable(why) if why.starts_with(Self::NO_ELECTION))
+        matches!(self, Self::Unavailable(why) if why.starts_with(Self::NO_ELECTION_PREFIX))
     }
 }

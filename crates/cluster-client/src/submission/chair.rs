@@ -10,7 +10,7 @@ use tlog::{LeafHash, NoteError, SignedNote, SignerKey, UnixSeconds};
 
 use crate::random::Random;
 
-pub fn header(election: &Election, random: &mut impl Random, now: UnixSeconds) -> Header {
+pub fn new_header(election: &Election, random: &mut impl Random, now: UnixSeconds) -> Header {
     Header {
         election: election.id().clone(),
         genesis: Some(*election.genesis()),
@@ -33,7 +33,7 @@ pub fn page_url(base_url: &str) -> String {
 }
 
 /// The secret key in an address that [`page_url_with_key`] made, or in a text that is only the key.
-pub fn secret_in(scanned: &str) -> Option<&str> {
+pub fn secret_key_in(scanned: &str) -> Option<&str> {
     let (_, secret) = scanned.split_once('#').unwrap_or(("", scanned));
     let secret = secret.split('&').next().unwrap_or(secret);
     secret.starts_with("PRIVATE+KEY+").then_some(secret)
@@ -112,8 +112,8 @@ mod tests {
             page.starts_with("https://report.example/report#PRIVATE+KEY+"),
             "{page}"
         );
-        assert_eq!(secret_in(&page), Some(secret.as_str()));
-        assert_eq!(secret_in(&secret), Some(secret.as_str()));
-        assert_eq!(secret_in("https://report.example/report"), None);
+        assert_eq!(secret_key_in(&page), Some(secret.as_str()));
+        assert_eq!(secret_key_in(&secret), Some(secret.as_str()));
+        assert_eq!(secret_key_in("https://report.example/report"), None);
     }
 }

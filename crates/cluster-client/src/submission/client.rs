@@ -121,7 +121,7 @@ impl Client {
                 bundle::fetch_newer(&self.connections, &known_election).await
             {
                 let mut newest = self.newest.write();
-                if newer_election.in_force_count() > newest.in_force_count() {
+                if newer_election.versions_in_force() > newest.versions_in_force() {
                     *newest = Arc::new(newer_election);
                 }
             }

@@ -212,7 +212,7 @@ impl Connections {
 
     /// The same connections, which refuse the nodes of any other election than this one.
     #[must_use]
-    pub fn of_election(self, fingerprint: Option<Fingerprint>) -> Connections {
+    pub fn only_for_election(self, fingerprint: Option<Fingerprint>) -> Connections {
         let election = Arc::new(fingerprint.map_or_default(OnceLock::from));
         Connections { election, ..self }
     }
@@ -286,12 +286,13 @@ impl Connections {
     /// Asks one node after the other until one answers. The next node is asked if the previous one failed
     /// or is slow. The first answer counts. While most nodes run but cannot answer yet, they are asked again.
     pub async fn ask_any<R: Request>(&self, request: &R) -> Result<R::Answer, Error> {
-        Ok(self.ask_any_that(request, Ok).await?.1)
+        let (_, answer) = self.ask_until_accepted(request, Ok).await?;
+        Ok(answer)
     }
 
     /// The same as [`ask_any`](Self::ask_any), but only an answer that passes `accept` counts, because a node may
     /// lie or be behind. Once an answer was rejected, unresponsive nodes get less time.
-    pub async fn ask_any_that<R: Request, U>(
+    pub async fn ask_until_accepted<R: Request, U>(
         &self,
         request: &R,
         mut accept: impl FnMut(R::Answer) -> Result<U, NodeFailure>,
@@ -382,8 +383,9 @@ impl Connections {
     pub async fn night_state(&self) -> Result<v1::NightState, Error> {
         let missing = || NodeFailure::Misbehaved("an answer without the state".to_owned());
         let request = v1::GetEffectRequest::default();
-        let answer = self.ask_any_that(&request, |effect| effect.before.ok_or_else(missing));
-        Ok(answer.await?.1)
+        let answer = self.ask_until_accepted(&request, |effect| effect.before.ok_or_else(missing));
+        let (_, night_state) = answer.await?;
+        Ok(night_state)
     }
 
     /// What the act with this text would change, or has changed.

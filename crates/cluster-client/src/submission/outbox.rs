@@ -84,7 +84,7 @@ impl State {
     }
 
     /// Whether sending the note again can still change its state.
-    pub fn is_open(&self) -> bool {
+    pub fn is_unfinished(&self) -> bool {
         match self {
             State::Waiting | State::Recorded(_) => true,
             State::Refused(_) | State::Receipted { .. } => false,
@@ -186,7 +186,7 @@ impl<D: Disk> Outbox<D> {
     }
 
     /// The file names of the note and, if there is one, its receipt.
-    pub fn files(&self, entry: &Entry) -> (String, Option<String>) {
+    pub fn file_names(&self, entry: &Entry) -> (String, Option<String>) {
         let has_receipt = matches!(entry.state, State::Receipted { .. });
         let receipt = has_receipt.then(|| entry.name.file(RECEIPT_SUFFIX));
         (entry.name.file(NOTE_SUFFIX), receipt)

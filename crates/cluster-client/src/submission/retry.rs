@@ -38,8 +38,8 @@ pub trait Courier: Sync {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RetrySchedule {
-    /// How long to try before the delivery ends with [`Delivery::NotYet`].
-    pub budget: Duration,
+    /// How long to try before the delivery ends with [`Delivery::NoReceiptYet`].
+    pub time_limit: Duration,
     /// How long a node may wait for the cosignatures of one note.
     pub cosignature_wait: Duration,
     /// If a node takes longer than this, the next node is asked too.
@@ -53,7 +53,7 @@ impl Default for RetrySchedule {
     /// For a person at a keyboard: twenty seconds.
     fn default() -> RetrySchedule {
         RetrySchedule {
-            budget: Duration::from_secs(20),
+            time_limit: Duration::from_secs(20),
             cosignature_wait: Duration::from_secs(2),
             hedge_delay: Duration::from_millis(700),
             first_pause: Duration::from_millis(20),
@@ -76,7 +76,7 @@ pub enum Delivery<T> {
         node: usize,
     },
     /// The time is over without a receipt. The note may or may not be recorded.
-    NotYet(NotYet),
+    NoReceiptYet(NoReceiptYet),
 }
 
 /// The nodes that were slow recently, over all notes of a client. For a while they are asked last, so
@@ -117,15 +117,15 @@ pub struct DeliveryReceipt<T> {
     pub leaf: LeafRef,
     /// The unit's head, according to the node.
     pub head: Option<Head>,
-    pub node: usize,
+    pub node_index: usize,
     pub attempts: u32,
 }
 
 /// What is known if the time ends without a receipt.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct NotYet {
+pub struct NoReceiptYet {
     /// A node claims that the note is this leaf, without a receipt to prove it.
-    pub recorded: Option<(Effect, LeafRef)>,
+    pub claimed_record: Option<(Effect, LeafRef)>,
     /// The last trouble with each node, by its place in the list.
     pub failures: BTreeMap<usize, NodeFailure>,
     pub attempts: u32,
@@ -146,7 +146,7 @@ pub async fn deliver<T>(
     verify: impl Fn(&[u8]) -> Result<T, String>,
 ) -> Delivery<T> {
     let mut state = DeliveryState::new(note, courier.nodes());
-    let deadline = clock.monotonic().saturating_add(schedule.budget);
+    let deadline = clock.monotonic().saturating_add(schedule.time_limit);
     let mut in_flight = FuturesUnordered::new();
     let mut ask_at = clock.monotonic();
     while state.node_count > 0 {
@@ -183,7 +183,7 @@ pub async fn deliver<T>(
             ask_at = clock.monotonic().saturating_add(pause);
         }
     }
-    Delivery::NotYet(state.not_yet)
+    Delivery::NoReceiptYet(state.not_yet)
 }
 
 /// The next answer, or `None` if the pause ends first.
@@ -205,7 +205,7 @@ async fn answer_within<F: Future>(
 #[derive(Default)]
 struct DeliveryState {
     node_count: usize,
-    not_yet: NotYet,
+    not_yet: NoReceiptYet,
     /// The nodes that claimed that the note is recorded, but sent no receipt.
     recording_nodes: BTreeSet<usize>,
     /// The last refusal of each other node that refused the note.
@@ -264,14 +264,14 @@ impl DeliveryState {
                         effect: self.effect(effect),
                         leaf,
                         head,
-                        node,
+                        node_index: node,
                         attempts: self.not_yet.attempts,
                     }));
                 }
                 Err(why) => NodeFailure::Misbehaved(format!("its receipt does not verify: {why}")),
             },
             Ok((Outcome::Recorded { effect, leaf, .. }, None)) => {
-                self.not_yet.recorded.get_or_insert((effect, leaf));
+                self.not_yet.claimed_record.get_or_insert((effect, leaf));
                 self.recording_nodes.insert(node);
                 self.refusals.remove(&node);
                 NodeFailure::Unavailable("recorded, not yet confirmed by a majority".to_owned())
@@ -290,7 +290,7 @@ impl DeliveryState {
     /// What recording did. The first answer decides, because later answers to the same bytes can only be
     /// "already recorded".
     fn effect(&self, claimed_effect: Effect) -> Effect {
-        match (claimed_effect, self.not_yet.recorded) {
+        match (claimed_effect, self.not_yet.claimed_record) {
             (Effect::AlreadyRecorded, Some((first, _))) => first,
             (claimed_effect, _) => claimed_effect,
         }

@@ -131,7 +131,7 @@ impl Sheet {
             kind: tie.kind.to_string(),
             groups: tie.groups.clone(),
             settled_for: tie.settled_for.clone(),
-            by: tie.by.to_string(),
+            by: tie.chance.to_string(),
         };
         Sheet {
             unit: raw.unit.clone(),
@@ -185,10 +185,10 @@ impl Sheet {
     pub fn blank(unit: &UnitId, rules: &ElectionRules) -> String {
         let form = rules.form();
         let mut text = format!("unit = \"{unit}\"\n");
-        for column in form.room() {
+        for column in form.room_columns() {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
-        for contest_rules in rules.parts() {
+        for contest_rules in rules.contests_in_order() {
             text.push_str(&blank_table(contest_rules));
         }
         if let Some(award) = rules.award() {
@@ -212,7 +212,7 @@ fn blank_table(contest_rules: &ContestRules) -> String {
     let columns = contest_rules.form().group_columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();
-    let heading = match contest_rules.contest() {
+    let heading = match contest_rules.contest_heading() {
         Some(contest) => format!("[groups.{}]  # {}", contest.id, contest.name),
         None => "[groups]".to_owned(),
     };
@@ -236,7 +236,7 @@ fn blank_table(contest_rules: &ContestRules) -> String {
         let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
     }
     for Group { id, name } in clashing_groups {
-        let qualified_id = contest_rules.whole_group(id);
+        let qualified_id = contest_rules.group_in_report(id);
         let zeros = zeros.join("\n");
         let _ = writeln!(text, "\n[groups.\"{qualified_id}\"]  # {name}\n{zeros}");
     }
@@ -272,7 +272,7 @@ impl Game {
             kind,
             groups: self.groups.clone(),
             settled_for: self.settled_for.clone(),
-            by: chance,
+            chance,
         })
     }
 }
@@ -306,7 +306,7 @@ mod tests {
         assert_eq!(read(&json).unwrap(), sheet);
         let raw = sheet.to_raw().unwrap();
         assert_eq!(raw.groups["warren"]["delegates"], 2);
-        assert_eq!(raw.ties[0].by, Chance::Coin);
+        assert_eq!(raw.ties[0].chance, Chance::Coin);
     }
 
     #[test]

@@ -22,13 +22,13 @@ pub struct ContestLeaders {
 impl ContestLeaders {
     /// The leaders of every contest. Empty in an election without contests.
     pub(super) fn all(records: &Records, papers: &Sheets<'_>, reports: &Sheets<'_>) -> Vec<Self> {
-        let contests = records.rules.parts().filter_map(|part| {
-            let contest = part.contest()?;
+        let contests = records.rules.contests_in_order().filter_map(|part| {
+            let contest = part.contest_heading()?;
             Some(Self {
                 contest: contest.id.to_string(),
                 contest_name: contest.name.clone(),
-                true_leaders: records.leaders(part, papers),
-                current_leaders: records.leaders(part, reports),
+                true_leaders: records.leader_names(part, papers),
+                current_leaders: records.leader_names(part, reports),
             })
         });
         contests.collect()
@@ -50,7 +50,7 @@ impl ContestDelegates {
     pub(super) fn all(records: &Records, papers: &Sheets<'_>, reports: &Sheets<'_>) -> Vec<Self> {
         let parts = records
             .rules
-            .parts()
+            .contests_in_order()
             .filter(|it| it.delegate_rule_of_count().is_some());
         let describe = |part, sheets| {
             let ranking = records.ranking(part, sheets);
@@ -58,7 +58,7 @@ impl ContestDelegates {
         };
         let contests = parts.map(|part| Self {
             name: part
-                .contest()
+                .contest_heading()
                 .map_or_else(|| part.title(), |it| &it.name)
                 .to_owned(),
             true_delegates: describe(part, papers),
@@ -70,7 +70,7 @@ impl ContestDelegates {
 
 impl Records {
     /// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
-    pub(super) fn leaders(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Vec<String> {
+    pub(super) fn leader_names(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Vec<String> {
         let ranking = self.ranking(rules, sheets);
         let seated_lines = ranking.iter().flat_map(Ranking::seat_claimants);
         let name = |line: &Line| {
@@ -85,7 +85,7 @@ impl Records {
 
     fn ranking(&self, rules: &ContestRules, sheets: &Sheets<'_>) -> Option<Ranking> {
         let parts = sheets.iter();
-        let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
+        let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.of_contest(rules)?)));
         let parts: Vec<(&Unit, Worksheet)> = parts.collect();
         let entries = parts
             .iter()

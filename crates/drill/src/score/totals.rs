@@ -37,12 +37,14 @@ impl TotalsCheck {
     /// the same size of the log.
     pub fn for_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
         let rules = &records.rules;
-        let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
+        let part = contest
+            .and_then(|id| rules.contest_rules(id))
+            .map(AsRef::as_ref);
         let part = part.unwrap_or_else(|| rules.first_contest());
         let (reports, sums) = sum_reports(records, part);
         let mut differences = compare(sums, export)
             .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);
-        if let Some(contest) = part.contest() {
+        if let Some(contest) = part.contest_heading() {
             for difference in &mut differences {
                 *difference = format!("{}: {difference}", contest.name);
             }
@@ -73,7 +75,7 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
         };
         let is_real = !records.roster.is_test_line(unit);
         reports += usize::from(is_real);
-        let Some(sheet) = sheet.part(part) else {
+        let Some(sheet) = sheet.of_contest(part) else {
             continue;
         };
         let level = match unit.kind {

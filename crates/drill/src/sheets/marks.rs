@@ -6,26 +6,26 @@ use super::true_sheets::Generator;
 
 impl Generator<'_> {
     /// The sheet of one contest, with its further marks and only those voters who have the contest.
-    pub(super) fn apply_marks(
+    pub(super) fn apply_marks_and_split(
         &mut self,
         unit: &Unit,
         part: &ContestRules,
         mut sheet: Worksheet,
     ) -> Worksheet {
         if part.is_split_in(unit) {
-            let parts = self.rules.of_unit(unit).parts();
+            let parts = self.rules.of_unit(unit).contests_in_order();
             let split_count = parts.filter(|it| it.is_split_in(unit)).count();
             let divisor = u64::try_from(split_count).unwrap_or(u64::MAX).max(2);
             let percent = self.random.between(70, 100);
             let mut scaled_cells = sheet.cells().to_vec();
-            scaled_cells.retain(|(cell, _)| part.whole_cell(cell).group.is_some());
+            scaled_cells.retain(|(cell, _)| part.cell_in_report(cell).group.is_some());
             for (_, number) in &mut scaled_cells {
                 *number = *number * percent / 100 / divisor;
             }
             sheet = sheet.with(scaled_cells);
         }
         let column = part.form().result_sum().columns().next();
-        let Some(column) = column.filter(|_| part.method().marks() > 1) else {
+        let Some(column) = column.filter(|_| part.method().marks_per_ballot() > 1) else {
             return sheet;
         };
         let extra = self.extra_marks(part, &sheet);
@@ -51,9 +51,12 @@ impl Generator<'_> {
             for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
                 let mut weights = strengths.clone();
                 let mut marked_count = first_mark;
-                for _ in 1..self.random.between(1, part.method().marks().into()) {
+                for _ in 1..self
+                    .random
+                    .between(1, part.method().marks_per_ballot().into())
+                {
                     weights.get_mut(marked_count).map(std::mem::take);
-                    let Some(next) = self.random.weighted(&weights) else {
+                    let Some(next) = self.random.weighted_index(&weights) else {
                         break;
                     };
                     if let Some(marks) = extra.get_mut(next) {

@@ -15,13 +15,13 @@ impl<'r> SeatRace<'r> {
     /// The race of each contest that has two candidates.
     pub(crate) fn all(rules: &'r ElectionRules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
         let race = |part| Self::for_contest(part, sheets);
-        rules.parts().filter_map(race).collect()
+        rules.contests_in_order().filter_map(race).collect()
     }
 
     fn for_contest(rules: &'r ContestRules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
         let groups = groups.filter(|id| id.can_lead());
-        let mut groups: Vec<GroupId> = groups.map(|id| rules.whole_group(id)).collect();
+        let mut groups: Vec<GroupId> = groups.map(|id| rules.group_in_report(id)).collect();
         groups.sort_by_cached_key(|group| {
             Reverse(votes(rules, sheets.iter().map(|(_, sheet)| sheet), group))
         });
@@ -34,7 +34,7 @@ impl<'r> SeatRace<'r> {
     }
 
     /// How far the first group is ahead on one sheet.
-    pub(crate) fn lead(&self, sheet: &Worksheet) -> i128 {
+    pub(crate) fn margin_on(&self, sheet: &Worksheet) -> i128 {
         votes(self.rules, [sheet], &self.ahead) - votes(self.rules, [sheet], &self.behind)
     }
 
@@ -52,14 +52,14 @@ impl<'r> SeatRace<'r> {
     pub(super) fn narrow_margin(&self, sheets: &mut [(Unit, Worksheet)]) {
         let sheets = sheets.iter_mut().map(|(_, sheet)| sheet);
         let mut uneven: Vec<&mut Worksheet> =
-            sheets.filter(|sheet| self.lead(sheet) != 0).collect();
-        uneven.sort_by_cached_key(|sheet| Reverse(self.lead(sheet).abs()));
+            sheets.filter(|sheet| self.margin_on(sheet) != 0).collect();
+        uneven.sort_by_cached_key(|sheet| Reverse(self.margin_on(sheet).abs()));
         let mut total = 0_i128;
         for sheet in &mut uneven {
-            if self.lead(sheet).signum() == total.signum() {
+            if self.margin_on(sheet).signum() == total.signum() {
                 **sheet = self.swapped(sheet);
             }
-            total += self.lead(sheet);
+            total += self.margin_on(sheet);
         }
         if let Some(smallest) = uneven.pop().filter(|_| total == 0) {
             *smallest = self.swapped(smallest);
@@ -72,22 +72,25 @@ impl<'r> SeatRace<'r> {
         let rules = self.rules;
         let method = self.rules.method();
         let column = rules.form().result_sum().columns().next();
-        let (Some(threshold), 1, Some(column)) = (method.threshold(), method.marks(), column)
+        let (Some(threshold), 1, Some(column)) =
+            (method.threshold(), method.marks_per_ballot(), column)
         else {
             return;
         };
-        let yes_group = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
+        let yes_group = rules
+            .answer_in_favour()
+            .map(|it| rules.group_in_report(&it.id));
         let mut pair = [&self.ahead, &self.behind];
         pair.sort_by_key(|group| Some(*group) != yes_group.as_ref());
         let mut base_votes = 0;
         let mut tested_group_votes = 0_u64;
         let parts = sheets
             .iter_mut()
-            .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
+            .filter_map(|(_, sheet)| Some((sheet.of_contest(rules)?, sheet)));
         for ((part, sheet), bias) in parts.zip([0, 1, 2].into_iter().cycle()) {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             let combined_votes = votes + other;
-            base_votes += rules.base_of(&part);
+            base_votes += rules.threshold_base_of(&part);
             tested_group_votes += sheet.sum_of_group(rules.form().result_sum(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
             let missing_votes = threshold

@@ -103,7 +103,7 @@ impl CaucusRoom {
     fn join(&mut self, random: &mut Random, open_groups: &[GroupId]) {
         let weight = |group: &GroupId| self.preferences.get(group).copied().unwrap_or(1);
         let weights: Vec<u64> = open_groups.iter().map(weight).collect();
-        let index = random.weighted(&weights);
+        let index = random.weighted_index(&weights);
         if let Some(size) = index.and_then(|index| self.sizes.get_mut(open_groups.get(index)?)) {
             *size += 1;
         }

@@ -54,7 +54,7 @@ pub fn plant_slip(
     }
     let weights = FREQUENCIES.map(|(_, weight)| weight);
     for _ in 0..40 {
-        let index = random.weighted(&weights)?;
+        let index = random.weighted_index(&weights)?;
         let (slip, _) = FREQUENCIES.get(index)?;
         let mut cells = worksheet.cells().to_vec();
         apply(*slip, &mut cells, random);
@@ -87,7 +87,7 @@ fn plant_slip_without_alignments(
         let (cell, number) = random.pick(&awards)?.clone();
         (Slip::OneTooMany, cell, number + 1)
     } else {
-        let total_column = rules.form().room().first()?.id;
+        let total_column = rules.form().room_columns().first()?.id;
         let number = worksheet.number(total_column, None) * 100 + random.below(100) + 1;
         (Slip::WrongTotal, Cell::total(total_column), number)
     };

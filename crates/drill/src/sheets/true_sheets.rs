@@ -36,7 +36,7 @@ pub fn generate(
 ) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
     let mut random = Random::fork(seed, "sheets");
     let part_strengths = |part| (contest_of(part), draw_strengths(&mut random, part));
-    let strengths = rules.parts().map(part_strengths).collect();
+    let strengths = rules.contests_in_order().map(part_strengths).collect();
     let mut generator = Generator {
         random,
         rules,
@@ -58,24 +58,25 @@ pub fn generate(
 
 /// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
 /// With contests the rules must be those of the sheet's unit.
-pub fn complete(rules: &ElectionRules, known_cells: &BTreeMap<Cell, u64>) -> Worksheet {
+pub fn complete_sheet(rules: &ElectionRules, known_cells: &BTreeMap<Cell, u64>) -> Worksheet {
     if !rules.has_contests() {
         return complete_part(rules, known_cells);
     }
     let complete_contest = |part: &ContestRules, known_cells: &BTreeMap<Cell, u64>| {
         let cells = known_cells.iter();
-        let part_cells = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
+        let part_cells =
+            cells.filter_map(|(cell, number)| Some((part.cell_in_contest(cell)?, *number)));
         complete_part(part, &part_cells.collect())
     };
     // The room must be large enough for every contest.
     let mut with_shared = known_cells.clone();
-    for part in rules.parts() {
+    for part in rules.contests_in_order() {
         for (cell, number) in shared_cells(part, &complete_contest(part, known_cells)) {
             let largest = with_shared.entry(cell).or_default();
             *largest = number.max(*largest);
         }
     }
-    let parts = rules.parts();
+    let parts = rules.contests_in_order();
     let cells = parts.flat_map(|part| whole_cells(part, &complete_contest(part, &with_shared)));
     Worksheet::new(cells, Vec::new())
 }
@@ -113,7 +114,7 @@ fn draw_strengths(random: &mut Random, rules: &SheetRules) -> CandidateStrengths
 }
 
 fn contest_of(part: &ContestRules) -> Option<ContestId> {
-    part.contest().map(|contest| contest.id)
+    part.contest_heading().map(|contest| contest.id)
 }
 
 pub(super) struct Generator<'r> {
@@ -155,8 +156,11 @@ impl Generator<'_> {
         let first = rules.first_contest();
         let first_sheet = self.draw_part(unit, first, people, &[]);
         let common_cells = shared_cells(first, &first_sheet);
-        let mut cells = whole_cells(first, &self.apply_marks(unit, first, first_sheet.clone()));
-        for part in rules.parts().skip(1) {
+        let mut cells = whole_cells(
+            first,
+            &self.apply_marks_and_split(unit, first, first_sheet.clone()),
+        );
+        for part in rules.contests_in_order().skip(1) {
             // Some people skip a contest, if the form allows that.
             let fewer_people = People::of_sum(people.get() - self.random.below(people.get() / 15));
             let drawn_sheet = [fewer_people, people].into_iter().find_map(|people| {
@@ -166,7 +170,10 @@ impl Generator<'_> {
                     .then_some(sheet)
             });
             let sheet = drawn_sheet.unwrap_or_else(|| derive_sheet(part, &first_sheet));
-            cells.extend(whole_cells(part, &self.apply_marks(unit, part, sheet)));
+            cells.extend(whole_cells(
+                part,
+                &self.apply_marks_and_split(unit, part, sheet),
+            ));
         }
         Worksheet::new(cells, first_sheet.ties)
     }
@@ -202,7 +209,7 @@ impl Generator<'_> {
     }
 
     fn turnout(&mut self, unit: &Unit) -> People {
-        let people = match (unit.size(), self.rules.award()) {
+        let people = match (unit.delegates_or_voters(), self.rules.award()) {
             (Some(delegates), Some(_)) => {
                 let max = delegates.saturating_mul(20).clamp(40, MAX_TURNOUT);
                 self.random.between(max / 4, max)
@@ -239,7 +246,7 @@ impl Generator<'_> {
 fn whole_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let cells = sheet.cells().iter();
     cells
-        .map(|(cell, number)| (part.whole_cell(cell), *number))
+        .map(|(cell, number)| (part.cell_in_report(cell), *number))
         .collect()
 }
 

@@ -60,7 +60,7 @@ impl Passphrase {
 
     /// The passphrase as it was given, then its other forms in Unicode. An accent is part of its letter or a second
     /// character, depending on the keyboard, and a key is encrypted with the form that was given then.
-    pub(crate) fn forms(&self) -> Vec<Zeroizing<String>> {
+    pub(crate) fn unicode_forms(&self) -> Vec<Zeroizing<String>> {
         let composed = ComposingNormalizerBorrowed::new_nfc().normalize(&self.line);
         let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(&self.line);
         let normalized = [composed, decomposed].map(|form| Zeroizing::new(form.into_owned()));
@@ -84,7 +84,7 @@ mod tests {
     /// Each form costs as much as a guess.
     #[test]
     fn forms_has_no_form_twice() {
-        let count = |text| Passphrase::parse(text).unwrap().forms().len();
+        let count = |text| Passphrase::parse(text).unwrap().unicode_forms().len();
         assert_eq!(count("no accent"), 1);
         assert_eq!(count("muy ma\u{f1}ana"), 2);
         assert_eq!(count("muy man\u{303}ana"), 2);

@@ -107,7 +107,7 @@ fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocum
     let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes()).map_err(|_| NOT_PKCS8)?;
     // The cipher's padding detects nearly every wrong passphrase. The structure inside detects the rest.
     passphrase
-        .forms()
+        .unicode_forms()
         .iter()
         .filter_map(|form| info.decrypt(form.as_bytes()).ok())
         .find(|plaintext| PrivateKeyInfoRef::from_der(plaintext.as_bytes()).is_ok())

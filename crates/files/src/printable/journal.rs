@@ -25,7 +25,7 @@ impl Priority {
     }
 
     /// The text with the priority in front of each of its lines.
-    pub fn mark(self, text: &str) -> String {
+    pub fn prefix_lines(self, text: &str) -> String {
         let lines = text.split_inclusive('\n');
         lines.flat_map(|line| [self.prefix(), line]).collect()
     }
@@ -51,9 +51,9 @@ mod tests {
 
     #[test]
     fn every_line_has_its_priority() {
-        let text = Priority::Error.mark("error: no node\n  now: start one\n");
+        let text = Priority::Error.prefix_lines("error: no node\n  now: start one\n");
         assert_eq!(text, "<3>error: no node\n<3>  now: start one\n");
-        assert_eq!(Priority::Warning.mark(""), "");
+        assert_eq!(Priority::Warning.prefix_lines(""), "");
     }
 
     #[test]

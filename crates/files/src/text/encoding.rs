@@ -27,7 +27,7 @@ pub enum NotText {
     #[error(
         "line {line}: a zero byte; the file is damaged or not text in UTF-8, so save it again as UTF-8"
     )]
-    Zero {
+    ZeroByte {
         /// The line number, from 1.
         line: u64,
     },
@@ -46,7 +46,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     if let Some((before, _)) = text.split_once('\0') {
         let line = line_at_end(before);
-        return Err(NotText::Zero { line });
+        return Err(NotText::ZeroByte { line });
     }
     if is_malformed && let Some((valid, _)) = text.split_once(char::REPLACEMENT_CHARACTER) {
         let last = valid.rsplit('\n').next().unwrap_or_default();
@@ -65,7 +65,7 @@ fn line_at_end(text: &str) -> u64 {
 }
 
 /// Encodes a text in Windows-1252, for fonts that have no other letters. None if it contains another letter.
-pub fn windows_1252(text: &str) -> Option<Vec<u8>> {
+pub fn to_windows_1252(text: &str) -> Option<Vec<u8>> {
     let (bytes, _, has_other_letter) = WINDOWS_1252.encode(text);
     (!has_other_letter).then(|| bytes.into_owned())
 }
@@ -112,19 +112,19 @@ mod tests {
     #[test]
     fn decode_names_the_kind_of_a_binary_file() {
         assert_eq!(decode(b"PK\x03\x04\x14\x00"), Err(NotText::Workbook));
-        assert_eq!(decode(b"one\ntwo\0\n"), Err(NotText::Zero { line: 2 }));
+        assert_eq!(decode(b"one\ntwo\0\n"), Err(NotText::ZeroByte { line: 2 }));
         let mut cut = utf16(TEXT, true, u16::to_le_bytes);
         cut.pop();
         let before = "# Julián".to_owned();
         assert_eq!(decode(&cut), Err(NotText::Encoding { line: 2, before }));
         let unmarked = utf16(TEXT, false, u16::to_le_bytes);
-        assert_eq!(decode(&unmarked), Err(NotText::Zero { line: 1 }));
+        assert_eq!(decode(&unmarked), Err(NotText::ZeroByte { line: 1 }));
     }
 
     #[test]
     fn no_letter_is_taken_for_another() {
-        let julian = windows_1252("Julián, O’Brien");
+        let julian = to_windows_1252("Julián, O’Brien");
         assert_eq!(julian.as_deref(), Some(&b"Juli\xe1n, O\x92Brien"[..]));
-        assert_eq!(windows_1252("Dvořák"), None);
+        assert_eq!(to_windows_1252("Dvořák"), None);
     }
 }

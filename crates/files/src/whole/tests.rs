@@ -11,9 +11,9 @@ fn names_in(folder: &Path) -> Vec<String> {
 }
 
 fn folder_with(target: &Path, names: &[&str]) -> Unfinished {
-    let folder = Unfinished::folder(target, Access::Everyone).unwrap();
+    let folder = Unfinished::begin_folder(target, Access::Everyone).unwrap();
     for name in names {
-        write_inside(&folder.path().join(name), "new", Access::Everyone).unwrap();
+        write_in_unfinished(&folder.path().join(name), "new", Access::Everyone).unwrap();
     }
     folder
 }
@@ -47,10 +47,10 @@ fn write_new_takes_neither_bytes_nor_mode_from_a_killed_run() {
 fn empty_folder_clears_what_a_killed_run_left() {
     for leftover in [".out.unfinished/half", "out/.unfinished/half"] {
         let root = tempfile::tempdir().unwrap();
-        write_inside(&root.path().join(leftover), "", Access::Everyone).unwrap();
+        write_in_unfinished(&root.path().join(leftover), "", Access::Everyone).unwrap();
         let target = root.path().join("out");
-        let folder = Unfinished::empty_folder(&target, Access::Everyone).unwrap();
-        write_inside(&folder.path().join("a/b"), "", Access::Everyone).unwrap();
+        let folder = Unfinished::begin_empty_folder(&target, Access::Everyone).unwrap();
+        write_in_unfinished(&folder.path().join("a/b"), "", Access::Everyone).unwrap();
         folder.finish().unwrap();
         assert_eq!(names_in(root.path()), ["out"]);
         assert_eq!(names_in(&target), ["a"]);
@@ -62,11 +62,11 @@ fn empty_folder_keeps_a_mount_point_and_refuses_other_contents() {
     let root = tempfile::tempdir().unwrap();
     fs::create_dir(root.path().join("lost+found")).unwrap();
     let inode = root.path().metadata().unwrap().ino();
-    let folder = Unfinished::empty_folder(root.path(), Access::Everyone).unwrap();
-    write_inside(&folder.path().join("a"), "", Access::Everyone).unwrap();
+    let folder = Unfinished::begin_empty_folder(root.path(), Access::Everyone).unwrap();
+    write_in_unfinished(&folder.path().join("a"), "", Access::Everyone).unwrap();
     folder.finish().unwrap();
     assert_eq!(root.path().metadata().unwrap().ino(), inode);
-    let error = Unfinished::empty_folder(root.path(), Access::Everyone).unwrap_err();
+    let error = Unfinished::begin_empty_folder(root.path(), Access::Everyone).unwrap_err();
     assert_eq!(error.kind(), ErrorKind::DirectoryNotEmpty);
     assert_eq!(names_in(root.path()), ["a", "lost+found"]);
 }
@@ -77,7 +77,7 @@ fn folder_refuses_a_second_writer_and_keeps_the_files_of_the_first() {
     let target = root.path().join("out");
     for name in ["into-new", "into-existing"] {
         let first = folder_with(&target, &[name]);
-        let error = Unfinished::folder(&target, Access::Everyone).unwrap_err();
+        let error = Unfinished::begin_folder(&target, Access::Everyone).unwrap_err();
         assert_eq!(error.kind(), ErrorKind::ResourceBusy);
         first.finish().unwrap();
     }
@@ -103,7 +103,8 @@ fn write_new_of_many_threads_has_one_winner() {
 #[test]
 fn finish_all_names_nothing_if_one_name_is_taken() {
     let root = tempfile::tempdir().unwrap();
-    let file = |name| Unfinished::file(&root.path().join(name), b"new", Access::Owner).unwrap();
+    let file =
+        |name| Unfinished::begin_file(&root.path().join(name), b"new", Access::Owner).unwrap();
     let parts = [
         folder_with(root.path(), &["a", "b/c"]),
         file("d"),
@@ -121,7 +122,7 @@ fn finish_all_names_nothing_if_one_name_is_taken() {
 fn replace_exchanges_inner_folders_and_keeps_other_entries() {
     let root = tempfile::tempdir().unwrap();
     for name in ["results/stale", "index.html", "other"] {
-        write_inside(&root.path().join(name), "old", Access::Everyone).unwrap();
+        write_in_unfinished(&root.path().join(name), "old", Access::Everyone).unwrap();
     }
     let folder = folder_with(root.path(), &["results/fresh", "index.html"]);
     assert_eq!(names_in(&root.path().join("results")), ["stale"]);

@@ -25,7 +25,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
-        let item_waits = item_waits && self.rows.has_rule(RuleLevel::SETTLED_READINGS)?;
+        let item_waits = item_waits && self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
         check_cells(&empty_cells.collect())?;
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
@@ -38,7 +38,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let is_review_question = item_waits
             && item.queue() == Queue::Review
-            && self.rows.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
+            && self.rows.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
         item.questioned_report =
             is_review_question.then_some(self.rows.current_report_leaf(&item)?);
         // A new report does not answer a question about a photograph.
@@ -108,7 +108,7 @@ impl<T: Tables> Rows<'_, T> {
     /// call.
     fn new_question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
         let ended_items = if is_only_questions {
-            self.mentioning(ENDED_ITEMS, &unit)?
+            self.items_mentioning(ENDED_ITEMS, &unit)?
         } else {
             Vec::new()
         };

@@ -22,7 +22,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls
     /// become one, which keeps everything that was typed.
-    pub(crate) fn identify(
+    pub(crate) fn identify_caller(
         &mut self,
         id: ItemId,
         unit: &str,

@@ -54,7 +54,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let Some((unit, code, hash)) = pairs.find(|(_, _, hash)| hashes.contains(hash)) else {
             return Ok(Ok(None));
         };
-        let listed_unit = self.rows.ledger().listed_unit(unit)?;
+        let listed_unit = self.rows.ledger().unit_on_roster(unit)?;
         let mut matching = vouchers.iter().filter(|voucher| voucher.hash == hash);
         Ok(Ok(Some(FoundCode {
             unit: unit.to_string(),

@@ -87,13 +87,17 @@ pub struct Messages {
     /// In the order in which they were sent.
     pub sent: Vec<SentMessage>,
     /// The number of the last message that a precinct's chair has read.
-    pub(crate) last_read: BTreeMap<String, u64>,
+    pub(crate) last_read_by_unit: BTreeMap<String, u64>,
 }
 
 impl Messages {
     /// The messages that the chair of a precinct has not read yet.
     pub fn unread_by(&self, unit: &str) -> impl Iterator<Item = &SentMessage> {
-        let last_read = self.last_read.get(unit).copied().unwrap_or_default();
+        let last_read = self
+            .last_read_by_unit
+            .get(unit)
+            .copied()
+            .unwrap_or_default();
         let sent_messages = self.sent.iter();
         sent_messages.filter(move |it| it.number > last_read && it.to.contains(unit))
     }
@@ -127,7 +131,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let sent_messages = self.rows.all(MESSAGES)?;
         Ok(Messages {
             sent: sent_messages,
-            last_read,
+            last_read_by_unit: last_read,
         })
     }
 
@@ -219,7 +223,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let ledger = self.rows.ledger();
         let mut refusal = Refusal::BadSignature;
         for key in &self.person.keys {
-            if !ledger.is_key_of(self.person.role.signs_as(), key)? {
+            if !ledger.is_key_of_role(self.person.role.signs_as(), key)? {
                 continue;
             }
             match CommandError::split_refusal(
@@ -263,7 +267,7 @@ impl<T: Tables> Rows<'_, T> {
                 "headquarters has not answered your other questions yet; ask to be called instead";
             return Err(Refusal::malformed(what).into());
         }
-        if item.holder.is_some() && self.has_rule(RuleLevel::QUESTIONS_STAY)? {
+        if item.holder.is_some() && self.has_rule_level(RuleLevel::QUESTIONS_STAY)? {
             item.seen_questions
                 .get_or_insert(item.chair_questions.len());
         }
@@ -276,13 +280,13 @@ impl<T: Tables> Rows<'_, T> {
         let ledger = self.ledger();
         if let Addressees::Unit(id) = to
             && let Ok(unit) = caucus::UnitId::parse(id)
-            && ledger.listed_unit(&unit)?.is_some()
+            && ledger.unit_on_roster(&unit)?.is_some()
         {
             return Ok(BTreeSet::from([unit.to_string()]));
         }
         let no_chair = || Refusal::malformed("no chair would get this message");
         let roster = ledger.shared_roster()?.ok_or_else(no_chair)?;
-        let is_by_county = self.has_rule(RuleLevel::WHOLE_COUNTIES)?;
+        let is_by_county = self.has_rule_level(RuleLevel::WHOLE_COUNTIES)?;
         let mut units = BTreeSet::new();
         for unit in roster.units() {
             let is_addressed = match to {

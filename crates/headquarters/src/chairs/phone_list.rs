@@ -152,7 +152,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 continue;
             }
             let mut item = self.rows.new_call(id.to_string())?;
-            if self.rows.has_rule(RuleLevel::NEEDLESS_CALLS_END)?
+            if self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
                 && self.rows.ledger().head(&id)?.is_none()
             {
                 // It only asks for her report, so the report ends it.
@@ -216,7 +216,7 @@ impl<T: Tables> Rows<'_, T> {
         let mut chair = old_chair.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
-        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             chair.last_opened = Some(now);
         }
         if has_practised {

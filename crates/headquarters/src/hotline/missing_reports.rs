@@ -9,10 +9,10 @@ const MIN_REPORTS: u64 = 5;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MissingReports {
     /// Precincts that have not reported.
-    pub missing: u64,
+    pub missing_count: u64,
     pub recent_reports: u64,
     /// The period in which they came.
-    pub period: Duration,
+    pub recent_period: Duration,
     pub call_length: Duration,
 }
 
@@ -20,10 +20,10 @@ impl MissingReports {
     /// How long it takes until the last report arrives, if `more_people` additional people take waiting calls. None if
     /// too few reports came recently to estimate it.
     pub fn time_to_last_report(&self, more_people: u32) -> Option<Duration> {
-        if self.missing == 0 {
+        if self.missing_count == 0 {
             return Some(Duration::ZERO);
         }
-        let period_ms = self.period.as_millis();
+        let period_ms = self.recent_period.as_millis();
         let call_ms = self.call_length.as_millis();
         if self.recent_reports < MIN_REPORTS || period_ms == 0 || call_ms == 0 {
             return None;
@@ -33,7 +33,7 @@ impl MissingReports {
         let pace = u128::from(self.recent_reports)
             .checked_mul(call_ms)?
             .checked_add(extra_pace)?;
-        let scaled_reports = u128::from(self.missing)
+        let scaled_reports = u128::from(self.missing_count)
             .checked_mul(period_ms)?
             .checked_mul(call_ms)?;
         let millis = u64::try_from(scaled_reports.checked_div(pace)?).ok()?;
@@ -48,9 +48,9 @@ mod tests {
     /// 561 reports are missing and 130 came in half an hour: 561 / 130 × 30 min. Six more people complete 6 × 30 / 8 =
     /// 22.5 calls in that time.
     const EVENING: MissingReports = MissingReports {
-        missing: 561,
+        missing_count: 561,
         recent_reports: 130,
-        period: Duration::from_mins(30),
+        recent_period: Duration::from_mins(30),
         call_length: Duration::from_mins(8),
     };
 
@@ -69,7 +69,7 @@ mod tests {
         assert_eq!(quiet_evening.time_to_last_report(0), None);
         assert_eq!(quiet_evening.time_to_last_report(50), None);
         let all_reported = MissingReports {
-            missing: 0,
+            missing_count: 0,
             ..quiet_evening
         };
         assert_eq!(all_reported.time_to_last_report(0), Some(Duration::ZERO));
@@ -78,9 +78,9 @@ mod tests {
     #[test]
     fn no_figure_is_too_large() {
         let vast = MissingReports {
-            missing: u64::MAX,
+            missing_count: u64::MAX,
             recent_reports: u64::MAX,
-            period: Duration::MAX,
+            recent_period: Duration::MAX,
             call_length: Duration::MAX,
         };
         assert_eq!(vast.time_to_last_report(u32::MAX), None);

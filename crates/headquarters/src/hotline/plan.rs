@@ -11,7 +11,7 @@ const MAX_STATIONS: u32 = 10_000;
 /// The expected calls, and the stations that answer them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Plan {
-    pub calls: u32,
+    pub call_count: u32,
     /// The period in which they come. Most come in its middle.
     pub period: Duration,
     pub call_length: Duration,
@@ -65,14 +65,14 @@ impl Plan {
     /// The calls of the plan. Their rate rises until the middle of the period and falls after it.
     fn arrivals(&self) -> Vec<Call> {
         let period_ms = self.period.as_millis();
-        let call_count = u128::from(self.calls).max(1);
+        let call_count = u128::from(self.call_count).max(1);
         let offset_from_edge = |number: u128| {
             // Half of them come before the middle, and their number grows with the square of the time.
             let square = period_ms.saturating_mul(period_ms).saturating_mul(number)
                 / call_count.saturating_mul(2);
             Duration::from_millis(u64::try_from(square.isqrt()).unwrap_or(u64::MAX))
         };
-        let calls = (0..self.calls).map(u128::from).map(|number| {
+        let calls = (0..self.call_count).map(u128::from).map(|number| {
             let at = if number.saturating_mul(2) < call_count {
                 offset_from_edge(number)
             } else {
@@ -119,7 +119,7 @@ impl Staffing {
     pub fn for_precincts(precincts: usize) -> Self {
         let precincts = u32::try_from(precincts).unwrap_or(u32::MAX);
         let plan = Plan {
-            calls: precincts.div_ceil(CHAIRS_PER_CALL),
+            call_count: precincts.div_ceil(CHAIRS_PER_CALL),
             period: CALL_PERIOD,
             call_length: CALL_LENGTH,
             stations: NonZeroU32::MIN,
@@ -143,7 +143,7 @@ mod tests {
 
     fn plan(stations: u32) -> Plan {
         Plan {
-            calls: 1_765,
+            call_count: 1_765,
             period: Duration::from_hours(1),
             call_length: Duration::from_mins(8),
             stations: NonZeroU32::new(stations).unwrap(),
@@ -156,7 +156,7 @@ mod tests {
     fn the_queue_clears_as_fast_as_people_can_talk() {
         for stations in [24, 50, 90] {
             let plan = plan(stations);
-            let talk_time = plan.call_length * plan.calls / stations;
+            let talk_time = plan.call_length * plan.call_count / stations;
             let cleared = plan.forecast().last_call_end;
             assert!(
                 talk_time <= cleared && cleared < talk_time + talk_time / 10,
@@ -183,7 +183,10 @@ mod tests {
         let middle_calls = arrivals.iter().filter(|call| middle.contains(&call.at));
         // Three quarters of the area under the triangle.
         assert!(middle_calls.count().abs_diff(1_324) < 5);
-        let no_calls = Plan { calls: 0, ..plan };
+        let no_calls = Plan {
+            call_count: 0,
+            ..plan
+        };
         assert_eq!(no_calls.forecast().last_call_end, Duration::ZERO);
     }
 }

@@ -114,20 +114,20 @@ impl CallQueue {
     }
 
     /// Takes the next call for a free station. No other station gets it.
-    pub fn take(&mut self, at: Duration) -> Option<ItemId> {
+    pub fn take_next(&mut self, at: Duration) -> Option<ItemId> {
         let is_others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
         let lanes = if is_others_turn {
             [Caller::Other, Caller::Chair]
         } else {
             [Caller::Chair, Caller::Other]
         };
-        let (lane, position) = lanes
+        let (lane, (_, call)) = lanes
             .into_iter()
             .find_map(|lane| Some((lane, self.lane(lane).first_due(at)?)))?;
-        self.remove(position.1);
+        self.remove(call);
         self.turns = self.turns.wrapping_add(1);
-        self.add_taken(position.1, lane, at);
-        Some(position.1)
+        self.add_taken(call, lane, at);
+        Some(call)
     }
 
     /// Ends a call that is settled.
@@ -143,7 +143,8 @@ impl CallQueue {
     pub fn remove(&mut self, call: ItemId) -> Option<Duration> {
         let (lane, position) = self.waiting.remove(&call)?;
         self.lane_mut(lane).calls.remove(&position);
-        Some(position.0)
+        let (requested_at, _) = position;
+        Some(requested_at)
     }
 
     /// The waiting calls of a lane, in their order.
@@ -153,7 +154,7 @@ impl CallQueue {
 
     /// The expected wait of a chair, by the number of chairs ahead of her, if the number of busy stations stays the
     /// same.
-    pub fn chair_wait(
+    pub fn chair_wait_by_place(
         &self,
         at: Duration,
         planned_length: Duration,
@@ -246,7 +247,7 @@ mod tests {
     #[test]
     fn a_call_is_given_to_one_station() {
         let mut queue = queue((0..5).map(|number| (number, Caller::Chair)));
-        let taken_calls: Vec<_> = (0..7).map(|_| queue.take(at(9))).collect();
+        let taken_calls: Vec<_> = (0..7).map(|_| queue.take_next(at(9))).collect();
         let each = (0..5).map(|number| Some(ItemId(number)));
         assert_eq!(taken_calls, each.chain([None, None]).collect::<Vec<_>>());
     }
@@ -257,9 +258,9 @@ mod tests {
         let first = ItemId(0);
         queue.add_waiting(first, Caller::Chair, at(0), at(60));
         queue.add_waiting(ItemId(1), Caller::Chair, at(1), at(1));
-        assert_eq!(queue.take(at(20)), Some(ItemId(1)));
+        assert_eq!(queue.take_next(at(20)), Some(ItemId(1)));
         assert_eq!(calls_ahead(&queue, Caller::Chair, first), Some(0));
-        assert_eq!(queue.take(at(60)), Some(first));
+        assert_eq!(queue.take_next(at(60)), Some(first));
     }
 
     /// A chair who has lost her code waits longer, but not forever. With her code, she gets the place of her first
@@ -269,7 +270,7 @@ mod tests {
         let chairs = (0..40).map(|number| (number, Caller::Chair));
         let others = (100..140).map(|number| (number, Caller::Other));
         let mut queue = queue(chairs.chain(others));
-        let taken_calls = (0..20).filter_map(|_| queue.take(at(200)));
+        let taken_calls = (0..20).filter_map(|_| queue.take_next(at(200)));
         let others: Vec<_> = taken_calls.filter(|call| call.0 >= 100).collect();
         assert_eq!(others, [ItemId(100), ItemId(101)]);
 
@@ -292,7 +293,9 @@ mod tests {
         let lanes = [Caller::Other, Caller::Chair, Caller::Chair];
         let calls = (0..30).zip(lanes.into_iter().cycle());
         let mut original = queue(calls.clone());
-        let taken_calls: Vec<_> = (0..12).map(|_| original.take(at(50)).unwrap()).collect();
+        let taken_calls: Vec<_> = (0..12)
+            .map(|_| original.take_next(at(50)).unwrap())
+            .collect();
         let counts = ItemCounts {
             turns: 12,
             ..ItemCounts::default()
@@ -307,12 +310,12 @@ mod tests {
         }
         let wait_of_last = |queue: &CallQueue| {
             let ahead_count = calls_ahead(queue, Caller::Chair, ItemId(29));
-            ahead_count.and_then(queue.chair_wait(at(60), Duration::from_mins(8)))
+            ahead_count.and_then(queue.chair_wait_by_place(at(60), Duration::from_mins(8)))
         };
         assert!(wait_of_last(&original).is_some());
         assert_eq!(wait_of_last(&original), wait_of_last(&after));
         for _ in 0..18 {
-            assert_eq!(original.take(at(60)), after.take(at(60)));
+            assert_eq!(original.take_next(at(60)), after.take_next(at(60)));
         }
     }
 
@@ -320,9 +323,9 @@ mod tests {
     fn a_caller_who_hangs_up_is_not_called() {
         let mut queue = queue([(0, Caller::Chair), (1, Caller::Chair)]);
         assert_eq!(queue.remove(ItemId(0)), Some(at(0)));
-        assert_eq!(queue.take(at(5)), Some(ItemId(1)));
+        assert_eq!(queue.take_next(at(5)), Some(ItemId(1)));
         assert_eq!(queue.remove(ItemId(1)), None);
         queue.finish(ItemId(1), at(6));
-        assert_eq!(queue.take(at(7)), None);
+        assert_eq!(queue.take_next(at(7)), None);
     }
 }

@@ -58,7 +58,7 @@ pub fn simulate(
             arrived_calls.push(id);
         }
         while active_calls.len() < stations
-            && let Some(id) = queue.take(now)
+            && let Some(id) = queue.take_next(now)
             && let Some(call) = waiting_calls.remove(&id)
         {
             active_calls.insert((now.saturating_add(call.length), id));
@@ -121,7 +121,7 @@ mod tests {
             let mut told_wait = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
                 let position = queue.waiting_calls(Caller::Chair).position(|it| it == id);
-                let wait = position.and_then(queue.chair_wait(at, minutes(8)));
+                let wait = position.and_then(queue.chair_wait_by_place(at, minutes(8)));
                 told_wait.insert(id, wait.unwrap());
             });
             assert_eq!(served.len(), 1_765);

@@ -17,7 +17,7 @@ impl<T: Tables> Rows<'_, T> {
 
     pub(crate) fn open_items_mentioning(&self, text: &str) -> Result<Vec<Item>, Fault> {
         let mut open_items = Vec::new();
-        for item in self.mentioning(OPEN_ITEMS, text)? {
+        for item in self.items_mentioning(OPEN_ITEMS, text)? {
             if !self.is_ended_by_report(&item)? {
                 open_items.push(item);
             }

@@ -105,7 +105,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             ChairRequestKind::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps_readings = self.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
+                let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
@@ -113,7 +113,9 @@ impl<T: Tables> Rows<'_, T> {
                     return Ok(DeskReply::DONE);
                 };
                 let id = item.id;
-                if !item.chair_questions.is_empty() && self.has_rule(RuleLevel::QUESTIONS_STAY)? {
+                if !item.chair_questions.is_empty()
+                    && self.has_rule_level(RuleLevel::QUESTIONS_STAY)?
+                {
                     item.content = ItemContent::call(String::new(), String::new(), Caller::Chair);
                     self.put_item(&item);
                 } else {
@@ -160,7 +162,7 @@ impl<T: Tables> Rows<'_, T> {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
-        let quota_owner = if self.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)? {
+        let quota_owner = if self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)? {
             let owner = limits::quota_owner(mail.as_ref(), unit.as_deref());
             self.check_quotas(&owner, &images)?;
             Some(owner)
@@ -177,7 +179,7 @@ impl<T: Tables> Rows<'_, T> {
                 return Err(Refusal::malformed(what).into());
             }
             new_images.push(Image {
-                stored: self.is_stored(&image.hash)?,
+                stored: self.is_image_stored(&image.hash)?,
                 hash: image.hash,
                 media_type: image.media_type,
                 bytes: image.bytes,
@@ -198,7 +200,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Marks an image as stored, in every open photo item that displays it.
-    pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<DeskReply, CommandError> {
+    pub(crate) fn mark_image_stored(&mut self, hash: &str) -> Result<DeskReply, CommandError> {
         let mut known_image = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
         if known_image.stored {
             return Ok(DeskReply::DONE);

@@ -27,8 +27,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let queue = queue.unwrap_or_else(|| actor.assigned_queue());
         let now = self.rows.now;
         let present = self.rows.present_people()?;
-        let has_separate_entries = self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
-        let has_settled_readings = self.rows.has_rule(RuleLevel::SETTLED_READINGS)?;
+        let has_separate_entries = self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
+        let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
         let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
         let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
         let left_to_others = self
@@ -82,7 +82,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         mut eligible: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
         let is_listen_item = |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
-        let prefers_signing = self.rows.has_rule(RuleLevel::SIGNATURES_FIRST)?;
+        let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
         let needs_signature =
             |item: &&Item| prefers_signing && item.reading_of(self.person.number).is_some();
         let listen_item = eligible.clone().find(is_listen_item);
@@ -128,11 +128,14 @@ impl<T: Tables> Actor<'_, '_, T> {
             .present_holder(&present)
             .filter(|holder| *holder != person_number)
         {
-            return Err(self.rows.taken_refusal(other)?.into());
+            return Err(self.rows.refusal_taken_by(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
-            let mut earlier_images = std::mem::replace(images, self.rows.evidence_of(&id)?);
-            if self.rows.has_rule(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)? {
+            let mut earlier_images = std::mem::replace(images, self.rows.evidence_images_of(&id)?);
+            if self
+                .rows
+                .has_rule_level(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)?
+            {
                 let own_item = self.rows.current_item(person_number)?;
                 if let Some(mut own_item) =
                     own_item.filter(|own| own.unit_id().as_ref() == Some(&id))
@@ -156,7 +159,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Reopens an item for the person who has just ended it or left it for others.
     pub(crate) fn reopen(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let person_number = self.person.number;
-        if self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)?
+        if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?
             && let Some(item) = self.rows.find_open_item(id)?
         {
             return self.take_back(item);
@@ -173,9 +176,9 @@ impl<T: Tables> Actor<'_, '_, T> {
             Some(_) | None => return Err(Refusal::NotYours.into()),
         };
         let mut counts = self.rows.item_counts()?;
-        if let Some(totals) = counts.totals_for(&item.content) {
+        if let Some(totals) = counts.ended_of_kind_mut(&item.content) {
             totals.items = totals.items.saturating_sub(1);
-            totals.worked_ms = totals.worked_ms.saturating_sub(item.time_worked(ended_at));
+            totals.worked_ms = totals.worked_ms.saturating_sub(item.worked_ms(ended_at));
         }
         self.rows.put_item_counts(&counts);
         self.rows.requeue_item_of(person_number)?;
@@ -190,7 +193,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     fn take_back(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
         let person_number = self.person.number;
         if let Some(holder) = item.present_holder(&self.rows.present_people()?) {
-            return Err(self.rows.taken_refusal(holder)?.into());
+            return Err(self.rows.refusal_taken_by(holder)?.into());
         }
         if item.left_by != Some(person_number) {
             return Err(Refusal::NotYours.into());
@@ -241,12 +244,12 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
-        if self.has_rule(RuleLevel::SECOND_READINGS_FIRST)?
+        if self.has_rule_level(RuleLevel::SECOND_READINGS_FIRST)?
             && let Some(half_read_item) = items.clone().find(|item| !item.readings.is_empty())
         {
             return Ok(Some(half_read_item.id));
         }
-        let prefers_known = self.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)?;
+        let prefers_known = self.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?;
         let mut oldest = None;
         for item in items {
             let ItemContent::Photo { mail, .. } = &item.content else {
@@ -272,7 +275,7 @@ impl<T: Tables> Rows<'_, T> {
             .iter()
             .filter(|item| item.is_being_worked_on(present) || is_eligible(item));
         let mut queue = CallQueue::of_items(callable, &counts, present);
-        let Some(id) = queue.take(Duration::from_millis(self.now)) else {
+        let Some(id) = queue.take_next(Duration::from_millis(self.now)) else {
             return Ok(None);
         };
         counts.turns = counts.turns.wrapping_add(1);
@@ -291,7 +294,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), CommandError> {
-        let keeps_readings = self.has_rule(RuleLevel::SEPARATE_ENTRIES)?;
+        let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
         let holder = item.holder.take();
         if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);
@@ -312,7 +315,7 @@ impl<T: Tables> Rows<'_, T> {
                 self.mark_ended(listen_item, None, Ending::Settled);
             }
         }
-        if item.is_blank_call() && self.has_rule(RuleLevel::NEEDLESS_CALLS_END)? {
+        if item.is_blank_call() && self.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)? {
             self.mark_ended(item, None, Ending::Settled);
         } else {
             self.put_item(&item);

@@ -17,7 +17,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
-            Some(holder) => Err(self.rows.taken_refusal(holder.person)?.into()),
+            Some(holder) => Err(self.rows.refusal_taken_by(holder.person)?.into()),
             None => Err(Refusal::NoItem.into()),
         }
     }
@@ -49,7 +49,7 @@ impl<T: Tables> Rows<'_, T> {
             by: person,
             at,
         });
-        self.put_ended(&item);
+        self.put_ended_item(&item);
     }
 
     pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, CommandError> {
@@ -66,7 +66,7 @@ impl<T: Tables> Rows<'_, T> {
         Ok(items.find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
     }
 
-    pub(crate) fn taken_refusal(&self, person: PersonNumber) -> Result<Refusal, Fault> {
+    pub(crate) fn refusal_taken_by(&self, person: PersonNumber) -> Result<Refusal, Fault> {
         let person = self.name_of(Some(person))?.unwrap_or_default();
         Ok(Refusal::Taken { by: person })
     }

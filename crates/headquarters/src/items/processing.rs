@@ -75,7 +75,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         // What another operator had begun is this reading now. She must not find it in the second call.
         if sheet_item.id == id
             && matches!(sheet_item.content, ItemContent::Call { .. })
-            && self.rows.has_rule(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
+            && self
+                .rows
+                .has_rule_level(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
             && let Some(typed_entry) = sheet_item
                 .typed
                 .take_if(|typed_entry| typed_entry.by != person_number)
@@ -111,7 +113,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait_ms);
         // An item that a supervisor has looked at and put back is available to everybody again.
-        if self.person.role == Role::Supervisor && self.rows.has_rule(RuleLevel::SUPERVISION)? {
+        if self.person.role == Role::Supervisor
+            && self.rows.has_rule_level(RuleLevel::SUPERVISION)?
+        {
             item.for_supervisor = false;
         }
         self.rows.requeue(item)?;
@@ -148,7 +152,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if let ItemContent::Photo { mail, .. } = &item.content
             && let Some(mail) = mail
             && is_recorded
-            && self.rows.has_rule(RuleLevel::PHOTOGRAPH_LIMITS)?
+            && self.rows.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?
         {
             self.rows
                 .put(KNOWN_SENDERS, &limits::sender_address(&mail.sender), &true);
@@ -157,7 +161,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut credited_people = BTreeSet::from([person_number]);
         for mut ended_item in [Some(item), partner_item].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
-            if is_recorded && self.rows.has_rule(RuleLevel::SEPARATE_ENTRIES)? {
+            if is_recorded && self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)? {
                 credited_people.extend(ended_item.readings.iter().map(|reading| reading.by));
             }
             let unit = ended_item.unit.clone().unwrap_or_default();
@@ -207,8 +211,8 @@ impl<T: Tables> Rows<'_, T> {
         ending: Ending,
     ) -> Result<(), Fault> {
         let mut counts = self.item_counts()?;
-        let worked_ms = item.time_worked(self.now);
-        if let Some(totals) = counts.totals_for(&item.content) {
+        let worked_ms = item.worked_ms(self.now);
+        if let Some(totals) = counts.ended_of_kind_mut(&item.content) {
             totals.items = totals.items.saturating_add(1);
             totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }

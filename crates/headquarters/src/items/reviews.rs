@@ -70,10 +70,10 @@ impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let units_with_item = units_with_review_item(items);
-        let uncounted_units = self.ledger().uncounted_units()?;
-        let includes_disputes = self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)?;
+        let uncounted_units = self.ledger().units_after_certification()?;
+        let includes_disputes = self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
         let waiting_units = self.ledger().open_units()?.into_iter().filter(|open_unit| {
-            let is_disputed = includes_disputes && open_unit.disputes > 0;
+            let is_disputed = includes_disputes && open_unit.open_dispute_count > 0;
             (open_unit.standing == Standing::UnderReview
                 || is_disputed
                 || uncounted_units.contains(&open_unit.unit.id))
@@ -82,7 +82,7 @@ impl<T: Tables> Rows<'_, T> {
         let priority = |open_unit: &OpenUnit| {
             let is_undecided = open_unit.review_codes.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
-            (is_undecided, Reverse(open_unit.unit.size()))
+            (is_undecided, Reverse(open_unit.unit.delegates_or_voters()))
         };
         let next = waiting_units.min_by_key(priority);
         let mut recount_units = self.units_with_open_recounts()?.into_iter();
@@ -93,22 +93,22 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     pub(crate) fn units_with_open_recounts(&self) -> Result<Vec<UnitId>, Fault> {
-        if !self.has_rule(RuleLevel::RECOUNTS_ARE_TASKS)? {
+        if !self.has_rule_level(RuleLevel::RECOUNTS_ARE_TASKS)? {
             return Ok(Vec::new());
         }
         self.ledger().units_with_open_recounts()
     }
 
     /// How many units wait for reviewers and have no item yet.
-    pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
-        if !self.has_rule(RuleLevel::SETTLED_READINGS)? {
+    pub(crate) fn unassigned_review_count(&self, items: &[Item]) -> Result<u64, Fault> {
+        if !self.has_rule_level(RuleLevel::SETTLED_READINGS)? {
             return Ok(0);
         }
         let ledger = self.ledger();
         let units_with_item = units_with_review_item(items);
-        let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
+        let mut other_units = BTreeSet::from_iter(ledger.units_after_certification()?);
         let mut contested_units = self.units_with_open_recounts()?;
-        if self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             contested_units.extend(ledger.disputed_units()?.into_iter().map(|unit| unit.id));
         }
         for unit in contested_units {
@@ -129,14 +129,17 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// The photographs that a unit's reports and second entries refer to.
-    pub(crate) fn evidence_of(&self, unit: &UnitId) -> Result<Vec<Image>, Fault> {
+    pub(crate) fn evidence_images_of(&self, unit: &UnitId) -> Result<Vec<Image>, Fault> {
         let ledger = self.ledger();
         let Some(unit_view) = ledger.unit(unit)? else {
             return Ok(Vec::new());
         };
         let attests = unit_view.attests.iter().map(|attest| attest.leaf);
         let rivals = unit_view.other_records.iter().map(|rival| rival.leaf.index);
-        let current_leaf = unit_view.source.iter().map(|source| source.figures_leaf);
+        let current_leaf = unit_view
+            .head_source
+            .iter()
+            .map(|source| source.figures_leaf);
         let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(current_leaf).collect();
         let mut images: Vec<Image> = Vec::new();
         for index in leaves {

@@ -58,7 +58,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         queue: Queue,
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
-        let has_supervision = self.rows.has_rule(RuleLevel::SUPERVISION)?;
+        let has_supervision = self.rows.has_rule_level(RuleLevel::SUPERVISION)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
         if has_supervision && people.len() > 1 {
             self.check_queues_staffed(people, queue)?;
@@ -106,7 +106,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         let holder = item.present_holder(&self.rows.present_people()?);
         if let Some(other) = holder.filter(|holder| *holder != self.person.number) {
-            return Err(self.rows.taken_refusal(other)?.into());
+            return Err(self.rows.refusal_taken_by(other)?.into());
         }
         Ok(item)
     }

@@ -28,7 +28,9 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let has_limits = self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        let has_limits = self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         if has_limits {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -88,7 +90,10 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -106,7 +111,7 @@ impl<T: Tables> Rows<'_, T> {
     fn cardless_person_named(&mut self, name: String, role: Role) -> Result<Person, CommandError> {
         let people = self.all(PEOPLE)?;
         let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
-        let may_return = self.has_rule(RuleLevel::READMISSION_KEEPS_PERSON)?;
+        let may_return = self.has_rule_level(RuleLevel::READMISSION_KEEPS_PERSON)?;
         let name_key = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
         let is_guest = |person: &Person| person.number.0 >= FIRST_GUEST_NUMBER;
         let mut guests = people.into_iter().filter(is_guest);
@@ -136,13 +141,13 @@ impl<T: Tables> Rows<'_, T> {
         mut request: AdmissionRequest,
     ) -> Result<DeskReply, CommandError> {
         if let Some(key) = &request.key
-            && self.has_rule(RuleLevel::PROVEN_ACTS)?
+            && self.has_rule_level(RuleLevel::PROVEN_DESK_ACTIONS)?
         {
             parse_key(key)?;
         } else {
             request.key = None;
         }
-        let has_limits = self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        let has_limits = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         request.source = request.source.filter(|_| has_limits);
         let mut waiting_count = 0_usize;
         let mut same_source = 0_usize;

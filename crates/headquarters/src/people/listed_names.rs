@@ -30,7 +30,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// Whether the reason of a leaf has the telephone number of a listed person, two parts of her name side by side,
     /// or one after a title such as "Mr". In an act about a precinct, one capitalised part of its chair's name is enough.
     /// Names that the election itself makes public do not count.
-    pub fn is_listed_person_in(&self, leaf: &Leaf) -> Result<bool, Fault> {
+    pub fn reason_names_person(&self, leaf: &Leaf) -> Result<bool, Fault> {
         let Some(reason) = leaf.free_text() else {
             return Ok(false);
         };
@@ -111,7 +111,7 @@ impl<T: Tables> Headquarters<'_, T> {
         names.extend(roster.units().map(|it| it.name.clone()));
         names.extend(roster.counties().map(|it| it.name.clone()));
         for role in Role::of_rules(&rules) {
-            for key in ledger.keys_of(role)? {
+            for key in ledger.keys_of_role(role)? {
                 names.extend(key.split_once('+').map(|(name, _)| name.to_owned()));
             }
         }

@@ -22,7 +22,10 @@ impl<T: Tables> Actor<'_, '_, T> {
         vkey: String,
         endorsement: Option<String>,
     ) -> Result<DeskReply, CommandError> {
-        if self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -37,7 +40,10 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         credential: String,
     ) -> Result<DeskReply, CommandError> {
-        if self.rows.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -82,7 +88,7 @@ impl<T: Tables> Rows<'_, T> {
         let number = parts.next();
         // Under a name of another form, the key would count as another person's.
         let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
-            || !self.has_rule(RuleLevel::ONE_PERSON_ONE_SIGNER)?;
+            || !self.has_rule_level(RuleLevel::ONE_PERSON_ONE_SIGNER)?;
         let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
         if manifests.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";

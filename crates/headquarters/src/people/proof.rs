@@ -16,7 +16,7 @@
 //! signing key is named after its owner, `<election>/person/<number>`. The code is hashed as it is printed, with its
 //! hyphens. `tests/headquarters/vectors.json` has examples for other languages.
 //!
-//! Nodes require these proofs from the rule change [`ProvenActs`](ledger::RuleLevel::PROVEN_ACTS) on. People whose card
+//! Nodes require these proofs from the rule change [`ProvenActs`](ledger::RuleLevel::PROVEN_DESK_ACTIONS) on. People whose card
 //! was listed only by its hash continue without them. Any node could act for these people, so they are displayed as
 //! unproven.
 

@@ -23,7 +23,10 @@ impl<T: Tables> Actor<'_, '_, T> {
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
                 self.rows.remove(SESSIONS, session.as_str());
                 // A reload or a lock has left earlier sessions at this desk.
-                if self.rows.has_rule(RuleLevel::SIGN_OUT_ENDS_SESSIONS)? {
+                if self
+                    .rows
+                    .has_rule_level(RuleLevel::SIGN_OUT_ENDS_SESSIONS)?
+                {
                     let desk = (self.person.number, &self.session.station);
                     self.rows
                         .remove_sessions(|_, it| Ok((it.person, &it.station) == desk))?;
@@ -74,7 +77,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        } else if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             pin::try_pin(person, pin, self.now)
         } else {
             old_rules::try_pin(person, pin)
@@ -112,7 +115,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         if old_session.is_some_and(|old| old.key.is_some()) {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)? {
+        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -136,7 +139,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Actor<'_, 'a, T>, CommandError> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.has_rule(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
             && has_expired(&person, &session, self.now)
         {
             return Err(Refusal::SignedOut.into());

@@ -50,7 +50,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<DeskReply, CommandError> {
-        let checks_proofs = self.has_rule(RuleLevel::PROVEN_ACTS)?;
+        let checks_proofs = self.has_rule_level(RuleLevel::PROVEN_DESK_ACTIONS)?;
         let time = staff.time.filter(|_| checks_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for entry in staff.people {

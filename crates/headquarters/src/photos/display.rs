@@ -49,10 +49,10 @@ impl<T: Tables> Actor<'_, '_, T> {
         let new_id = self.rows.new_item(item.content, None)?.id;
         sheet_items.push(new_id);
         for sheet_id in &sheet_items {
-            if let Some(mut item) = self.rows.any_item(*sheet_id)? {
+            if let Some(mut item) = self.rows.open_or_ended_item(*sheet_id)? {
                 item.sheets.clone_from(&sheet_items);
                 if item.end.is_some() {
-                    self.rows.put_ended(&item);
+                    self.rows.put_ended_item(&item);
                 } else {
                     self.rows.put_item(&item);
                 }
@@ -63,7 +63,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    pub(crate) fn any_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
+    pub(crate) fn open_or_ended_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
         match self.find_open_item(id)? {
             Some(item) => Ok(Some(item)),
             None => self.get(ENDED_ITEMS, &item_key(id)),

@@ -167,8 +167,8 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
     pub(crate) fn apply_scan_note(&mut self, note: &str) -> Result<DeskReply, CommandError> {
-        let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
-        keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
+        let mut keys = self.ledger().keys_of_role(KeyRole::Publisher)?;
+        keys.extend(self.ledger().keys_of_role(KeyRole::Reviewer)?);
         let (release, signer_count) = self.verify_signers::<ScanRelease>(note, 1, |_| Ok(keys))?;
         let unit = self.known_unit(&release.unit)?.to_string();
         let key = format!("{unit}/{}", release.original);
@@ -275,7 +275,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut scans = Vec::new();
         for scan in self.rows.with_prefix(SCANS, &format!("{unit}/"))? {
             if let Some(release) = &scan.released
-                && self.rows.is_stored(&release.copy.hash)?
+                && self.rows.is_image_stored(&release.copy.hash)?
             {
                 scans.push(scan);
             }
@@ -286,7 +286,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The scan whose released copy has this hash, in base64.
     pub fn scan_of_copy(&self, copy: &str) -> Result<Option<Scan>, Fault> {
         match self.rows.get(SCAN_COPIES, copy)? {
-            Some(key) if self.rows.is_stored(copy)? => self.rows.get(SCANS, &key),
+            Some(key) if self.rows.is_image_stored(copy)? => self.rows.get(SCANS, &key),
             Some(_) | None => Ok(None),
         }
     }

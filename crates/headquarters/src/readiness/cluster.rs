@@ -23,9 +23,9 @@ pub struct ClusterFacts {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CanaryReports {
     /// The roster has no unit for a canary.
-    NoUnit,
+    NoTestLine,
     /// The ages in seconds of its last reports that have receipts, the newest first.
-    Ages(Vec<u64>),
+    AgesInSeconds(Vec<u64>),
 }
 
 impl ClusterFacts {
@@ -88,7 +88,7 @@ impl ClusterFacts {
 
 impl CanaryReports {
     fn check(&self) -> Check {
-        let Self::Ages(ages) = self else {
+        let Self::AgesInSeconds(ages) = self else {
             return Check::missing(
                 Topic::Canary,
                 "the roster has no unit `canary`",

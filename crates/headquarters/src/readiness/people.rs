@@ -91,7 +91,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn role_cards(&self, holders: &[Person], role: Role, needed: u64) -> Result<RoleCards, Fault> {
-        let in_force = self.rows.ledger().keys_of(role.signs_as())?;
+        let in_force = self.rows.ledger().keys_of_role(role.signs_as())?;
         let mut cards = RoleCards {
             role,
             people: 0,

@@ -36,7 +36,7 @@ impl ItemCounts {
     }
 
     /// The statistics for items of this kind. Listening to a call is not counted.
-    pub(crate) fn totals_for(&mut self, content: &ItemContent) -> Option<&mut EndedItems> {
+    pub(crate) fn ended_of_kind_mut(&mut self, content: &ItemContent) -> Option<&mut EndedItems> {
         let [chair_calls, other_calls, photos, reviews] = &mut self.ended;
         match content {
             ItemContent::Call { lane, .. } => match lane {

@@ -391,7 +391,7 @@ impl Item {
     }
 
     /// How long the current person has worked on it at `now`, in milliseconds.
-    pub(crate) fn time_worked(&self, now: u64) -> u64 {
+    pub(crate) fn worked_ms(&self, now: u64) -> u64 {
         self.holder
             .map_or(0, |holder| now.saturating_sub(holder.since))
     }
@@ -483,7 +483,7 @@ impl Item {
     }
 
     /// The other person's reading that is closest to this person's, if both have one.
-    pub(crate) fn other_reading(&self, person: PersonNumber) -> Option<&Reading> {
+    pub(crate) fn closest_other_reading(&self, person: PersonNumber) -> Option<&Reading> {
         let own_reading = self.reading_of(person)?;
         let other_readings = self.readings.iter().filter(|other| other.by != person);
         other_readings.min_by_key(|other| own_reading.differing_cells(other).len())

@@ -107,7 +107,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         View::new(&self.overlay)
     }
 
-    pub(crate) fn has_rule(&self, level: RuleLevel) -> Result<bool, Fault> {
+    pub(crate) fn has_rule_level(&self, level: RuleLevel) -> Result<bool, Fault> {
         level.is_active(&self.overlay)
     }
 
@@ -162,7 +162,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     /// Whether a majority of the nodes has stored an image.
-    pub(crate) fn is_stored(&self, image: &str) -> Result<bool, Fault> {
+    pub(crate) fn is_image_stored(&self, image: &str) -> Result<bool, Fault> {
         Ok(self
             .get(IMAGES, image)?
             .is_some_and(|known_image| known_image.stored))
@@ -216,7 +216,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         id.map_or(Ok(None), |id| self.find_open_item(id))
     }
 
-    pub(crate) fn put_ended(&mut self, item: &Item) {
+    pub(crate) fn put_ended_item(&mut self, item: &Item) {
         let key = item_key(item.id);
         self.remove(OPEN_ITEMS, &key);
         self.put(ENDED_ITEMS, &key, item);
@@ -229,7 +229,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         let is_session = |row: &Row| row.key.starts_with(sessions.as_bytes());
         let is_visible_change = !changes.rows.iter().all(is_session);
         self.overlay.absorb(changes);
-        if is_visible_change && self.has_rule(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if is_visible_change && self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGE_COUNT, "", &change_count.wrapping_add(1));
         }
         Ok(())
@@ -279,7 +279,11 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// The items that have `text` anywhere in their JSON. The others are not decoded, and so not checked: that would be
     /// most of the work of a search.
-    pub(crate) fn mentioning(&self, kind: RowKind<Item>, text: &str) -> Result<Vec<Item>, Fault> {
+    pub(crate) fn items_mentioning(
+        &self,
+        kind: RowKind<Item>,
+        text: &str,
+    ) -> Result<Vec<Item>, Fault> {
         let quoted = serde_json::Value::from(text).to_string();
         let escaped = quoted.trim_matches('"');
         self.scan(kind.0, |_, value| match str::from_utf8(value) {

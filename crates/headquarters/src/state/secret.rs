@@ -24,7 +24,7 @@ impl SecretHash {
     }
 
     /// Hashes the address that a request comes from.
-    pub fn of_source(address: &str) -> Self {
+    pub fn of_source_address(address: &str) -> Self {
         Self::hash_secret("source", address)
     }
 

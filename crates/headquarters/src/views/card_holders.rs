@@ -45,7 +45,7 @@ impl<T: Tables> Headquarters<'_, T> {
             .collect();
         let mut numbers: Vec<PersonNumber> = holders.iter().map(|it| it.number).collect();
         for role in [KeyRole::Operator, KeyRole::Reviewer, KeyRole::Publisher] {
-            for key in self.rows.ledger().keys_of(role)? {
+            for key in self.rows.ledger().keys_of_role(role)? {
                 let key = VerifierKey::parse_unchecked(&key).ok();
                 numbers.extend(key.and_then(|key| PersonNumber::of_key(key.name())));
             }

@@ -65,13 +65,13 @@ impl<T: Tables> Headquarters<'_, T> {
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
         let calls = self.rows.item_counts()?.ended_in(Queue::Calls);
         let missing_reports = MissingReports {
-            missing: pace.expected_reports.saturating_sub(pace.reported),
+            missing_count: pace.expected_reports.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() {
                 0
             } else {
                 pace.recent_reports
             },
-            period: pace.recent_period,
+            recent_period: pace.recent_period,
             call_length: calls.average_time(),
         };
         let free_people = self.usable_idle_operators()?;

@@ -129,7 +129,7 @@ pub struct QuestionView {
 }
 
 impl<T: Tables> Headquarters<'_, T> {
-    pub fn item_of(&self, person: PersonNumber) -> Result<Option<ItemView>, Fault> {
+    pub fn current_item_of(&self, person: PersonNumber) -> Result<Option<ItemView>, Fault> {
         let item = self.rows.current_item(person)?;
         item.map(|item| self.item_view(item, person)).transpose()
     }
@@ -189,7 +189,7 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// Another sheet in the same picture.
     fn sheet_view(&self, id: ItemId) -> Result<SheetView, Fault> {
-        let sheet_item = self.rows.any_item(id)?;
+        let sheet_item = self.rows.open_or_ended_item(id)?;
         Ok(SheetView {
             id,
             has_ended: sheet_item.as_ref().is_none_or(|it| it.end.is_some()),
@@ -198,7 +198,7 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn question_view(&self, question: &Question) -> Result<QuestionView, Fault> {
-        let subject = self.rows.any_item(question.about)?;
+        let subject = self.rows.open_or_ended_item(question.about)?;
         let mut images =
             subject.map_or_else(Vec::new, |mut item| item.content.images_mut().to_vec());
         self.rows.apply_saved_display_settings(&mut images)?;
@@ -211,7 +211,9 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// The figures in which this person's reading differs from the other one.
     fn differences(&self, item: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
-        let Some((own_reading, other)) = item.reading_of(person).zip(item.other_reading(person))
+        let Some((own_reading, other)) = item
+            .reading_of(person)
+            .zip(item.closest_other_reading(person))
         else {
             return Ok(Vec::new());
         };

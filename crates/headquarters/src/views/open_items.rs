@@ -94,7 +94,9 @@ impl<T: Tables> Headquarters<'_, T> {
     }
 
     fn summarize(&self, item: Item) -> Result<OpenItem, Fault> {
-        let unit = item.unit_id().map(|id| self.rows.ledger().listed_unit(&id));
+        let unit = item
+            .unit_id()
+            .map(|id| self.rows.ledger().unit_on_roster(&id));
         let name = unit.transpose()?.flatten().map(|unit| unit.name);
         let last_remark = item.remarks.iter().rfind(|remark| !remark.is_question);
         let handed_over = last_remark.filter(|_| item.for_supervisor);

@@ -128,7 +128,8 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
     let mut room = room();
     let unit = room.unit(0);
     let report = &room.fixture.night.reports[0];
-    let Ok(Leaf::Submission(submission)) = Leaf::parse(&room.fixture.submission(report)) else {
+    let Ok(Leaf::Submission(submission)) = Leaf::parse(&room.fixture.first_report_note(report))
+    else {
         panic!("no report");
     };
     let head = room.record(

@@ -53,7 +53,7 @@ fn is_listed_person_in_reads_lists_again_only_after_a_change() {
             reason: StatedReason::parse("Zoltan Quibble has asked").unwrap(),
         });
         let is_listed = |tables: &ScanCounter<'_>| {
-            let answer = Headquarters::new(tables, 0).is_listed_person_in(&leaf);
+            let answer = Headquarters::new(tables, 0).reason_names_person(&leaf);
             (answer.unwrap(), tables.rows.take())
         };
         let tables = ScanCounter::new(&room.state, Cache::default());

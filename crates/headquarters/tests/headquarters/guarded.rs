@@ -19,7 +19,7 @@ fn ask_admission(person: u32, name: &str, address: &str) -> Command {
         name: name.to_owned(),
         code: format!("{:04}", 1000 + person),
         key: None,
-        source: Some(SecretHash::of_source(address)),
+        source: Some(SecretHash::of_source_address(address)),
     }
 }
 
@@ -163,7 +163,7 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
         Refusal::SignedOut
     );
     assert_eq!(room.act(3, DeskAction::Stay), DONE, "a program");
-    assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
+    assert_eq!(room.view().signed_in_person(&session(1)).unwrap(), None);
     room.sign_in(2);
     let next_item = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(next_item.id, item);
@@ -306,6 +306,6 @@ fn somebody_without_a_card_comes_back_with_the_one_that_the_browser_has_drawn() 
     assert_eq!(refusal_of(room.act(3, card)), Refusal::NotYours, "once");
     let holder = room.view();
     let other = SecretHash::of_card("another");
-    let holder = holder.holder_of(Some(&key), &other).unwrap().unwrap();
+    let holder = holder.card_holder(Some(&key), &other).unwrap().unwrap();
     assert_eq!((holder.name.as_str(), holder.has_pin()), ("Zoë", true));
 }

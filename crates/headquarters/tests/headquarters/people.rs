@@ -92,7 +92,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
     assert_eq!(refusal_of(room.act(1, admit("483"))), Refusal::NoDoor);
     assert_eq!(room.act(1, admit("482")), DONE);
     assert_eq!(room.act(3, DeskAction::Stay), DONE);
-    let (person, guest_session) = room.view().signed_in(&session(3)).unwrap().unwrap();
+    let (person, guest_session) = room.view().signed_in_person(&session(3)).unwrap().unwrap();
     assert_eq!(
         (person.name.as_str(), guest_session.station.as_str()),
         ("Zoë", "desk 3")

@@ -151,7 +151,7 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
     let note = signed(&new_session(&room, 1, method), &card_key_of(2));
     let by_another = Command::ProvenSignIn { note };
     assert_eq!(refusal_of(room.apply(&by_another)), Refusal::BadSignature);
-    assert_eq!(room.view().signed_in(&session(9)).unwrap(), None);
+    assert_eq!(room.view().signed_in_person(&session(9)).unwrap(), None);
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
         matches!(late_refusal, Refusal::Malformed { .. }),
         "{late_refusal}"
     );
-    assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
+    assert_eq!(room.view().signed_in_person(&session(1)).unwrap(), None);
 }
 
 #[test]

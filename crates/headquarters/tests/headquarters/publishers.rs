@@ -91,7 +91,9 @@ fn only_publishers_propose_and_only_with_their_own_keys() {
     let own_note = signed_publish_note(&room, 3);
     let refusal = refusal_of(room.act(3, DeskAction::Propose { note: own_note }));
     assert_eq!(refusal, Refusal::NotYours);
-    let report = room.fixture.submission(&room.fixture.night.reports[0]);
+    let report = room
+        .fixture
+        .first_report_note(&room.fixture.night.reports[0]);
     let note = String::from_utf8(report.bytes().to_vec()).unwrap();
     let refusal = refusal_of(room.act(1, DeskAction::Propose { note }));
     assert!(matches!(refusal, Refusal::Malformed { .. }), "{refusal}");

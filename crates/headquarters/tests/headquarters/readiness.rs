@@ -22,7 +22,7 @@ fn healthy_cluster() -> ClusterFacts {
         faults: Vec::new(),
         allowed_builds: vec!["1.0".to_owned()],
         other_build_members: Vec::new(),
-        canary: CanaryReports::Ages(vec![240, 300]),
+        canary: CanaryReports::AgesInSeconds(vec![240, 300]),
     }
 }
 
@@ -86,11 +86,17 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
             |it| it.other_build_members.push("n2".to_owned()),
             Topic::Build,
         ),
-        (|it| it.canary = CanaryReports::NoUnit, Topic::Canary),
-        (|it| it.canary = CanaryReports::Ages(vec![]), Topic::Canary),
-        (|it| it.canary = CanaryReports::Ages(vec![1]), Topic::Canary),
+        (|it| it.canary = CanaryReports::NoTestLine, Topic::Canary),
         (
-            |it| it.canary = CanaryReports::Ages(vec![1, 301]),
+            |it| it.canary = CanaryReports::AgesInSeconds(vec![]),
+            Topic::Canary,
+        ),
+        (
+            |it| it.canary = CanaryReports::AgesInSeconds(vec![1]),
+            Topic::Canary,
+        ),
+        (
+            |it| it.canary = CanaryReports::AgesInSeconds(vec![1, 301]),
             Topic::Canary,
         ),
     ];

@@ -20,7 +20,7 @@ fn room() -> Room {
 /// A precinct reports, and a reviewer puts it under review.
 fn report_and_hold(room: &mut Room) -> String {
     let report = room.fixture.night.reports[0].clone();
-    let report_leaf = Leaf::parse(&room.fixture.submission(&report)).unwrap();
+    let report_leaf = Leaf::parse(&room.fixture.first_report_note(&report)).unwrap();
     let chair = Person::Unit(report.unit.clone(), caucus::Slot::A);
     let report_hash = room.record(&report_leaf, &[chair]);
     let review = Review {
@@ -84,7 +84,7 @@ fn correct_report(room: &mut Room) {
     let head = View::new(&room.state).head(&report.unit).unwrap().unwrap();
     let note = room
         .fixture
-        .report(&report.unit, report.worksheet, 2, Some(head.hash));
+        .report_note(&report.unit, report.worksheet, 2, Some(head.hash));
     let chair = Person::Unit(report.unit, caucus::Slot::A);
     room.record(&Leaf::parse(&note).unwrap(), &[chair]);
 }

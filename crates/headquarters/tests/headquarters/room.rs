@@ -53,7 +53,7 @@ impl Room {
             state: Memory::new(),
             now: START_MS,
         };
-        let note = room.fixture.manifest.bytes().to_vec();
+        let note = room.fixture.manifest_note.bytes().to_vec();
         let files = room.fixture.files.clone();
         let manifest = ledger::Command::manifest(UnixMillis::new(START_MS), note, files);
         let (_, changes) = ledger::apply(&room.state, &manifest).unwrap();
@@ -136,7 +136,7 @@ impl Room {
     pub(crate) fn record_report(&mut self, unit_index: usize) -> String {
         let note = self
             .fixture
-            .submission(&self.fixture.night.reports[unit_index].clone());
+            .first_report_note(&self.fixture.night.reports[unit_index].clone());
         let leaf = tlog::leaf_hash(note.bytes()).to_hex();
         let entry = ledger::Command::note(UnixMillis::new(self.now), note.bytes().to_vec());
         let (_, changes) = ledger::apply(&self.state, &entry).unwrap();
@@ -223,7 +223,7 @@ impl Room {
     }
 
     pub(crate) fn item_of(&self, person: u32) -> Option<ItemView> {
-        self.view().item_of(PersonNumber(person)).unwrap()
+        self.view().current_item_of(PersonNumber(person)).unwrap()
     }
 
     pub(crate) fn unit(&self, index: usize) -> UnitId {

@@ -19,7 +19,8 @@ const PHOTOGRAPH: &[u8] = b"a sheet with names";
 fn room() -> Room {
     let mut room = Room::at_newest_rule_level(&[(1, Role::Operator)]);
     let report = room.fixture.night.reports[0].clone();
-    let Ok(Leaf::Submission(mut submission)) = Leaf::parse(&room.fixture.submission(&report))
+    let Ok(Leaf::Submission(mut submission)) =
+        Leaf::parse(&room.fixture.first_report_note(&report))
     else {
         panic!("no report");
     };

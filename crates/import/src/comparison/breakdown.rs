@@ -47,7 +47,7 @@ impl BreakdownColumns {
         let mut splits = Self::default();
         for index in columns {
             let name = words(table.header().get(index).map_or("", String::as_str));
-            let cells = table.column(index).filter_map(breakdown_label);
+            let cells = table.column_values(index).filter_map(breakdown_label);
             let values: Vec<Vec<String>> = cells.take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));

@@ -86,7 +86,7 @@ impl RowLabels<'_> {
         let headings = self.contest_headings()?;
         let name = layout.table.header().get(index);
         let heading = name.and_then(|name| headings.find(name)).ok_or_else(|| {
-            let label = layout.label(index);
+            let label = layout.column_label(index);
             CellError::new(format!("`{label}` does not belong to the row's contest"))
         })?;
         self.resolve_cell(headings, heading)
@@ -151,7 +151,7 @@ impl RowLabels<'_> {
 
     fn find_group<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, CellError> {
         let name = self.group;
-        headings.group(name).ok_or_else(|| {
+        headings.find_group(name).ok_or_else(|| {
             let is_unnamed = is_blank(name);
             match non_candidate_reason(if is_unnamed { self.office } else { name }) {
                 Some(why) => CellError::new(why),

@@ -80,21 +80,22 @@ impl ClaimedFigures {
     /// The figures of one contest of `rules`, as cells of that part. The room's numbers are compared once: with the first
     /// contest of a unit that has figures, or else with the first on its sheet. `is_only_contest` gives them to this contest.
     #[must_use]
-    pub fn part(
+    pub fn for_contest(
         &self,
         rules: &ElectionRules,
         roster: &Roster,
         contest: &ContestRules,
         is_only_contest: bool,
     ) -> Self {
-        let cell_pairs = contest.cells().map(|it| (contest.whole_cell(&it), it));
+        let cell_pairs = contest.cells().map(|it| (contest.cell_in_report(&it), it));
         let cell_pairs: Vec<(Cell, Cell)> = cell_pairs.collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
-            let contests = rules.of_unit(roster.unit(id)?).parts();
-            let is_this_contest = |part: &ContestRules| part.contest() == contest.contest();
+            let contests = rules.of_unit(roster.unit(id)?).contests_in_order();
+            let is_this_contest =
+                |part: &ContestRules| part.contest_heading() == contest.contest_heading();
             contests.clone().find(|it| is_this_contest(it))?;
             let has_figures = |contest: &&ContestRules| {
-                let mut contest_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
+                let mut contest_cells = contest.cells().map(|cell| contest.cell_in_report(&cell));
                 contest_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
             let first = contests.clone().find(has_figures);
@@ -143,7 +144,7 @@ impl<'a> FiguresReader<'a> {
                     self.leave_out(row, &why);
                 }
                 (Ok(_), Err(error)) => {
-                    let label = self.layout.label(index);
+                    let label = self.layout.column_label(index);
                     let why = format!("under `{label}`: {error}; write a whole number, or nothing");
                     self.leave_out(row, &why);
                 }
@@ -349,7 +350,7 @@ impl<'a> FiguresReader<'a> {
         left_out.sort_by_key(|it| it.lines.first().copied());
         let added_rows = self.remarks.added_rows.into_iter();
         let added = added_rows.map(|(index, rows)| AddedRows {
-            column: self.layout.label(index),
+            column: self.layout.column_label(index),
             ..rows
         });
         (ClaimedFigures { units, left_out }, added.collect())

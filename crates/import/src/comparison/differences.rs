@@ -14,11 +14,11 @@ pub struct Comparison<'a> {
     pub unit_count: usize,
     pub cell_count: usize,
     /// The units that differ: the largest effect first, then the largest difference.
-    pub differing: Vec<DifferingUnit<'a>>,
+    pub differing_units: Vec<DifferingUnit<'a>>,
     /// The campaign's units that have reported and are not published.
-    pub withheld: Vec<&'a Unit>,
+    pub withheld_units: Vec<&'a Unit>,
     /// The campaign's units that have no current report.
-    pub unreported: Vec<&'a Unit>,
+    pub unreported_units: Vec<&'a Unit>,
     /// The ranking of the published sheets, and the one if all of the campaign's differing figures counted.
     pub rankings: [Option<Ranking>; 2],
 }
@@ -48,15 +48,17 @@ impl<'a> Comparison<'a> {
                     comparison.unit_count += 1;
                     comparison.cell_count += cells.len();
                     let differing_unit = DifferingUnit::new(published, unit, sheet, cells)?;
-                    comparison.differing.extend(differing_unit);
+                    comparison.differing_units.extend(differing_unit);
                 }
-                None if published.withheld.contains(&unit.id) => comparison.withheld.push(unit),
-                None => comparison.unreported.push(unit),
+                None if published.withheld.contains(&unit.id) => {
+                    comparison.withheld_units.push(unit);
+                }
+                None => comparison.unreported_units.push(unit),
             }
         }
-        let rankings = rankings(published, &comparison.differing)?;
+        let rankings = rankings(published, &comparison.differing_units)?;
         let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
-        comparison.differing.sort_by_cached_key(|it| {
+        comparison.differing_units.sort_by_cached_key(|it| {
             let at_last_seat = last_seat_pair.map(|pair| it.effect.total_shift_of(pair));
             let largest_difference = it.cells.iter().map(difference_size).max();
             let margin_change = it.effect.margin_change.clone();
@@ -67,7 +69,7 @@ impl<'a> Comparison<'a> {
     }
 
     /// The national delegates that the campaign's figures would move, as a sentence.
-    pub(crate) fn delegate_moves(&self) -> Option<String> {
+    pub(crate) fn delegate_moves_text(&self) -> Option<String> {
         let [Some(before), Some(after)] = &self.rankings else {
             return None;
         };

@@ -68,9 +68,10 @@ impl UnitImpact {
         }
         let result_columns = published.rules.form().result_sum();
         let claimed_sum = sheet.total(result_columns).saturating_add(undecided_count);
-        let sums = (current.total(result_columns), claimed_sum);
+        let published_sum = current.total(result_columns);
+        let sums_differ = published.rules.award().is_some() && published_sum != claimed_sum;
         Ok(Self {
-            delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
+            delegate_sums: sums_differ.then_some((published_sum, claimed_sum)),
             shifts,
             margin_change: gain.plus(&loss),
             undecided_delegates: undecided_count,
@@ -98,17 +99,18 @@ fn apply_award(
         let cells = groups.map(|it| (Cell::of(column, &it.id), award.by_group.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
-    let rule_award = award(&claimed_sheet);
+    let (rule_cells, undecided_count) = award(&claimed_sheet);
     let mut stated_cells = claimed_sheet.column(column).to_vec();
     stated_cells.retain(|it| !current.column(column).contains(it));
     let uses_rule_award = if stated_cells.is_empty() {
-        rule_award != award(current)
+        let (current_cells, current_undecided_count) = award(current);
+        rule_cells != current_cells || undecided_count != current_undecided_count
     } else {
-        stated_cells.iter().all(|it| rule_award.0.contains(it))
+        stated_cells.iter().all(|it| rule_cells.contains(it))
             && claimed_sheet.total(result_columns) != current.total(result_columns)
     };
     if uses_rule_award {
-        (claimed_sheet.with(rule_award.0), rule_award.1)
+        (claimed_sheet.with(rule_cells), undecided_count)
     } else {
         (claimed_sheet, 0)
     }

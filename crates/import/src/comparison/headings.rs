@@ -93,7 +93,10 @@ impl Headings {
         }
         let mut headings = Self::default();
         let mut contests = Vec::new();
-        for (contest_rules, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
+        for (contest_rules, contest) in rules
+            .contests_in_order()
+            .filter_map(|it| Some((it, it.contest_heading()?)))
+        {
             let keys = [heading_key(contest.id.as_str()), heading_key(&contest.name)];
             let contest_headings = Self::for_contest(contest_rules, &keys);
             if default_contest == Some(contest.id) {
@@ -126,13 +129,13 @@ impl Headings {
         let mut headings = Self::for_single_count(rules);
         for heading in headings.names.values_mut().flatten() {
             if let Heading::Cell(cell) = heading {
-                *cell = rules.whole_cell(cell);
+                *cell = rules.cell_in_report(cell);
             } else if let Heading::Group(group) = heading {
-                *group = rules.whole_group(group);
+                *group = rules.group_in_report(group);
             }
         }
         for candidate in &mut headings.candidates {
-            candidate.qualified_id = rules.whole_group(&candidate.id);
+            candidate.qualified_id = rules.group_in_report(&candidate.id);
         }
         let names = headings.names.clone().into_iter();
         let names = names
@@ -150,7 +153,7 @@ impl Headings {
         let cell_heading =
             |cell: Cell| (heading_key(&cell_name(rules, &cell)), Heading::Cell(cell));
         headings.add(rules.cells().map(cell_heading));
-        let room = form.room().iter();
+        let room = form.room_columns().iter();
         let room = room.map(|it| (it, Heading::Cell(Cell::total(it.id))));
         let columns = form.group_columns().iter();
         let columns = room.chain(columns.map(|it| (it, Heading::Column(it.id))));
@@ -206,7 +209,7 @@ impl Headings {
     }
 
     /// The one candidate that a value names. Unlike a heading, it may have more words than the candidate's name.
-    pub(super) fn group(&self, name: &str) -> Option<&GroupId> {
+    pub(super) fn find_group(&self, name: &str) -> Option<&GroupId> {
         let meaning = self.names.get(&heading_key(name));
         if let Some(Some(Heading::Group(group))) = meaning {
             return Some(group);
@@ -259,7 +262,7 @@ impl Headings {
     ) -> Result<Table, TableError> {
         let table = Table::read_any(file, tab, |cell| match self.find(cell) {
             Some(_) => Some(HeaderMatch::Exact),
-            None => Columns::likeness(PLACE_KINDS, cell, choices),
+            None => Columns::header_match(PLACE_KINDS, cell, choices),
         })?;
         if self.has_figure_headings(&table) {
             return Ok(table);

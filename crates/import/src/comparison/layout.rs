@@ -22,7 +22,7 @@ const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distr
 
 /// What a person has said about the columns.
 #[derive(Debug, Default)]
-pub struct Choices {
+pub struct LayoutChoices {
     /// The columns that name a precinct.
     pub precinct_choices: Vec<ColumnChoice>,
     /// The sheet's column for figures that have only a candidate's name.
@@ -59,7 +59,7 @@ impl<'a> Layout<'a> {
         table: &'a Table,
         headings: &'a Headings,
         rules: &SheetRules,
-        choices: &Choices,
+        choices: &LayoutChoices,
     ) -> Result<Self, String> {
         let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
         let mut layouts = EXPORT_LAYOUTS.iter();
@@ -169,7 +169,7 @@ impl<'a> Layout<'a> {
         if has_only_shared
             && let Some((index, _)) = column_headings.iter().find(|(_, it)| lacks_column(it))
         {
-            let label = self.label(*index);
+            let label = self.column_label(*index);
             return Err(format!(
                 "`{label}` does not say which column of the sheet it has; {}",
                 figures_advice(rules)
@@ -192,7 +192,7 @@ impl<'a> Layout<'a> {
                 || row.text("set") == ColumnId::SDE.as_str())
     }
 
-    pub(super) fn label(&self, index: usize) -> String {
+    pub(super) fn column_label(&self, index: usize) -> String {
         self.labels.get(index).cloned().unwrap_or_default()
     }
 
@@ -200,13 +200,15 @@ impl<'a> Layout<'a> {
     pub fn precinct_column_labels(&self) -> Vec<String> {
         let kinds = PLACE_KINDS.iter();
         let indexes = kinds.flat_map(|kind| self.precinct_columns.indexes_of(*kind));
-        indexes.map(|index| self.label(*index)).collect()
+        indexes.map(|index| self.column_label(*index)).collect()
     }
 
     /// The names of the columns that have values and no known meaning.
     pub fn unread_columns(&self) -> Vec<String> {
         let unread_indexes = self.other_columns().into_iter();
-        unread_indexes.map(|index| self.label(index)).collect()
+        unread_indexes
+            .map(|index| self.column_label(index))
+            .collect()
     }
 }
 
@@ -232,7 +234,7 @@ fn is_district_heading(name: &str) -> bool {
     DISTRICT_NAMES.contains(&text::words(name).join(" ").as_str())
 }
 
-/// [`Columns::label`] of each column, without comparing each name with all before it.
+/// [`Columns::column_label`] of each column, without comparing each name with all before it.
 fn labels(table: &Table) -> Vec<String> {
     let mut names_seen = BTreeSet::new();
     let mut labels = Vec::new();
@@ -276,7 +278,7 @@ fn guess_precinct_columns(
 fn default_sheet_column(
     headings: &Headings,
     rules: &SheetRules,
-    choices: &Choices,
+    choices: &LayoutChoices,
 ) -> Result<Option<ColumnId>, String> {
     match (&choices.sheet_column, rules.form().group_columns()) {
         (Some(name), _) => match headings.find(name) {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{Difference, ElectionRules, GroupId, Ranking, Score, Unit, UnitId, counted};
+use caucus::{Difference, ElectionRules, GroupId, Ranking, Score, Unit, UnitId, count_with_noun};
 use files::text::joined;
 use results::page::area_name;
 use serde::{Serialize, Serializer};
@@ -25,7 +25,7 @@ pub struct Listing<'a> {
     /// How the campaign's table was read.
     pub layout: &'a Layout<'a>,
     pub left_out: &'a [LeftOut],
-    pub added: &'a [AddedRows],
+    pub added_rows: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
     pub contests: Vec<ContestListing<'a>>,
 }
@@ -97,7 +97,7 @@ struct CellJson<'a> {
 impl Serialize for Listing<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let contests = || self.contests.iter().map(ContestListing::to_json);
-        let is_contest = |it: &ContestListing<'_>| it.rules().contest().is_some();
+        let is_contest = |it: &ContestListing<'_>| it.rules().contest_heading().is_some();
         let has_contests = self.contests.iter().any(is_contest);
         let json = ListingJson {
             tree_size: self.tree_size,
@@ -105,7 +105,7 @@ impl Serialize for Listing<'_> {
             contests: has_contests.then(|| contests().collect()),
             unread_columns: self.layout.unread_columns(),
             left_out: self.left_out,
-            added: self.added,
+            added: self.added_rows,
         };
         json.serialize(serializer)
     }
@@ -119,7 +119,7 @@ impl<'a> Listing<'a> {
         for contest in &self.contests {
             for DifferingUnit { unit, cells, .. } in contest.listed_units {
                 let cells = cells.iter().map(|it| Difference {
-                    cell: contest.rules().whole_cell(&it.cell),
+                    cell: contest.rules().cell_in_report(&it.cell),
                     ..*it
                 });
                 let index = *indexes.entry(&unit.id).or_insert(units.len());
@@ -156,8 +156,8 @@ impl<'a> Listing<'a> {
     }
 
     fn added_lines(&self) -> Vec<String> {
-        let mut lines = Vec::from_iter(self.added.first().map(|_| "Added up:".to_owned()));
-        for added_rows in self.added {
+        let mut lines = Vec::from_iter(self.added_rows.first().map(|_| "Added up:".to_owned()));
+        for added_rows in self.added_rows {
             let numbers = line_numbers(&added_rows.lines);
             let column = &added_rows.column;
             lines.push(format!("  {numbers}: rows that differ in `{column}`"));
@@ -172,19 +172,19 @@ impl<'a> Listing<'a> {
     fn not_compared_lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for (state, units) in [
-            ("not published", self.units(|it| &it.withheld)),
-            ("not reported", self.units(|it| &it.unreported)),
+            ("not published", self.units(|it| &it.withheld_units)),
+            ("not reported", self.units(|it| &it.unreported_units)),
         ] {
             if !units.is_empty() {
                 let names = units.iter().map(|it| format!("{} ({})", it.name, it.id));
                 let names = truncate_list(names, MAX_LISTED).join(", ");
-                let count = counted(units.len(), "precinct");
+                let count = count_with_noun(units.len(), "precinct");
                 lines.push(format!("{count} {state}: {names}"));
             }
         }
         let columns = self.layout.unread_columns();
         if !columns.is_empty() {
-            let count = counted(columns.len(), "column");
+            let count = count_with_noun(columns.len(), "column");
             let names = columns.join("`, `");
             lines.push(format!("{count} that no cell of the sheet fits: `{names}`"));
         }
@@ -210,16 +210,16 @@ impl<'a> ContestListing<'a> {
         comparison: &'a Comparison<'a>,
         top: Option<NonZeroUsize>,
     ) -> Self {
-        let top = top.and_then(|top| comparison.differing.get(..top.get()));
+        let top = top.and_then(|top| comparison.differing_units.get(..top.get()));
         Self {
             published,
             comparison,
-            listed_units: top.unwrap_or(&comparison.differing),
+            listed_units: top.unwrap_or(&comparison.differing_units),
         }
     }
 
     fn to_json(&self) -> ContestJson<'_> {
-        let contest = self.rules().contest();
+        let contest = self.rules().contest_heading();
         let comparison = self.comparison;
         let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
             let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first_place);
@@ -229,18 +229,18 @@ impl<'a> ContestListing<'a> {
             }
         });
         let differences = self.listed_units.iter().map(|it| self.unit_json(it));
-        let withheld = comparison.withheld.iter().map(|it| it.id.as_str());
-        let unreported_ids = comparison.unreported.iter().map(|it| it.id.as_str());
+        let withheld = comparison.withheld_units.iter().map(|it| it.id.as_str());
+        let unreported_ids = comparison.unreported_units.iter().map(|it| it.id.as_str());
         ContestJson {
             contest: contest.map(|it| it.id.as_str()),
             contest_name: contest.map(|it| it.name.as_str()),
             units_compared: comparison.unit_count,
             cells_compared: comparison.cell_count,
-            units_differing: comparison.differing.len(),
+            units_differing: comparison.differing_units.len(),
             measure: self.measure_name(),
             lead,
             claimed_lead,
-            delegate_moves: comparison.delegate_moves(),
+            delegate_moves: comparison.delegate_moves_text(),
             differences: differences.collect(),
             withheld: withheld.collect(),
             unreported: unreported_ids.collect(),
@@ -275,7 +275,10 @@ impl<'a> ContestListing<'a> {
         let effect = &differing_unit.effect;
         let area = area_name(&self.published.roster, self.rules(), unit);
         let area = (area != unit.name).then(|| format!(", {area}"));
-        let contest = self.rules().contest().map(|it| format!(": {}", it.name));
+        let contest = self
+            .rules()
+            .contest_heading()
+            .map(|it| format!(": {}", it.name));
         let title = format!("{}{} ({})", unit.name, area.unwrap_or_default(), unit.id);
         let mut lines = vec![title + &contest.unwrap_or_default()];
         for difference in &differing_unit.cells {
@@ -300,7 +303,8 @@ impl<'a> ContestListing<'a> {
             format!("{name} {}", self.shift_text(shift))
         });
         let undecided_text = (effect.undecided_delegates > 0).then(|| {
-            counted(effect.undecided_delegates, "delegate") + " left to chance or to the room"
+            count_with_noun(effect.undecided_delegates, "delegate")
+                + " left to chance or to the room"
         });
         let phrases: Vec<String> = shifts.chain(undecided_text).collect();
         if phrases.is_empty() {
@@ -312,16 +316,16 @@ impl<'a> ContestListing<'a> {
 
     /// `key_columns` names the columns by which precincts were found.
     fn summary(&self, key_columns: &str) -> Vec<String> {
-        let contest = self.rules().contest();
+        let contest = self.rules().contest_heading();
         let mut lines = Vec::from_iter(contest.map(|it| format!("{} ({})", it.name, it.id)));
         let comparison = self.comparison;
-        let differing_units = &self.comparison.differing;
+        let differing_units = &self.comparison.differing_units;
         if comparison.unit_count == 0 {
             lines.push("Nothing was compared: none of your precincts is published.".to_owned());
             return lines;
         }
         let figures_text = |cells: usize, units: usize| {
-            counted(cells, "figure") + " in " + &counted(units, "precinct")
+            count_with_noun(cells, "figure") + " in " + &count_with_noun(units, "precinct")
         };
         let scope_text = figures_text(comparison.cell_count, comparison.unit_count);
         lines.push(format!("Compared: {scope_text}, found by `{key_columns}`."));
@@ -342,7 +346,7 @@ impl<'a> ContestListing<'a> {
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ]);
-        let moves = comparison.delegate_moves();
+        let moves = comparison.delegate_moves_text();
         lines.extend(moves.map(|it| format!("With them, {it}.")));
         lines
     }

@@ -19,7 +19,8 @@ struct Person {
 
 impl Name {
     pub(super) fn parse(name: &str) -> Self {
-        let plain_name = split_brackets(name).0.to_lowercase().replace(" and ", "/");
+        let (outside_brackets, _) = split_brackets(name);
+        let plain_name = outside_brackets.to_lowercase().replace(" and ", "/");
         Self(
             plain_name
                 .split(['/', '&'])

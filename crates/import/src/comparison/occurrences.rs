@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{MAX_WRITTEN, UnitId};
+use caucus::{MAX_WRITTEN_COUNT, UnitId};
 use files::text::words;
 use serde::Serialize;
 use spreadsheet::Row;
@@ -76,7 +76,7 @@ impl FigureResolver<'_> {
             self.leave_out_unclear(occurrences, column);
             return None;
         }
-        if figure > MAX_WRITTEN {
+        if figure > MAX_WRITTEN_COUNT {
             let why = "the sum of these rows is too large; look for a digit too many";
             self.remarks.leave_out(line_numbers(occurrences), why);
             return None;
@@ -126,7 +126,7 @@ impl FigureResolver<'_> {
             let why = format!(
                 "the row with a total or nothing under `{}` is not the sum of the others, so they are not compared; \
                  correct it, or name its part",
-                self.layout.label(column)
+                self.layout.column_label(column)
             );
             self.remarks.leave_out(line_numbers(occurrences), &why);
             return None;
@@ -150,7 +150,8 @@ impl FigureResolver<'_> {
         };
         for other in repeats {
             let why = if first.row.line() == other.row.line() {
-                let [one, other] = [first, other].map(|it| self.layout.label(it.column_index));
+                let [one, other] =
+                    [first, other].map(|it| self.layout.column_label(it.column_index));
                 format!("`{other}` repeats `{one}`; {outcome}")
             } else {
                 format!("`{}` is listed more than once; {outcome}", self.unit)
@@ -164,7 +165,10 @@ impl FigureResolver<'_> {
     /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
     fn possible_split_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
-        let bracket_words = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
+        let bracket_words = |row: Row<'_>, index: usize| {
+            let (_, in_brackets) = split_brackets(row.cell(index));
+            words(&in_brackets)
+        };
         let mut unclassified_columns = self.layout.breakdown.unclassified.iter().copied();
         let name_column = self.layout.group_column;
         unclassified_columns.find(differs).or_else(|| {
@@ -192,7 +196,7 @@ impl FigureResolver<'_> {
         let why = format!(
             "rows for one figure differ in `{}`, and are not compared; if they are its parts, name each in a column \
              `mode`, or else keep one",
-            self.layout.label(column)
+            self.layout.column_label(column)
         );
         self.remarks.leave_out(line_numbers(occurrences), &why);
     }

@@ -90,20 +90,25 @@ impl PublishedSheets {
     }
 
     #[must_use]
-    pub fn part(&self, contest: &ContestRules) -> Self {
-        let roster = self.roster.part(&self.rules, contest);
+    pub fn for_contest(&self, contest: &ContestRules) -> Self {
+        let roster = self.roster.of_contest(&self.rules, contest);
         let sheets = self.sheets.iter();
-        let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(contest)?)));
+        let sheets =
+            sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.of_contest(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
         let withdrawn = self.withdrawn.iter();
-        let contest_rules = contest.contest().and_then(|it| self.rules.with_only(it.id));
+        let contest_rules = contest
+            .contest_heading()
+            .and_then(|it| self.rules.with_only_contest(it.id));
         Self {
             rules: contest_rules.unwrap_or_else(|| self.rules.clone()),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
             under_review: self.under_review.clone(),
-            withdrawn: withdrawn.filter_map(|id| contest.part_group(id)).collect(),
+            withdrawn: withdrawn
+                .filter_map(|id| contest.group_in_contest(id))
+                .collect(),
             roster,
         }
     }

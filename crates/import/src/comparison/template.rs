@@ -18,8 +18,11 @@ pub fn contest_template(
     roster: &Roster,
     contest: &ContestRules,
 ) -> csv::Result<Vec<u8>> {
-    let cells: Vec<Cell> = contest.cells().map(|it| contest.whole_cell(&it)).collect();
-    write_csv(rules, &roster.part(rules, contest), &cells)
+    let cells: Vec<Cell> = contest
+        .cells()
+        .map(|it| contest.cell_in_report(&it))
+        .collect();
+    write_csv(rules, &roster.of_contest(rules, contest), &cells)
 }
 
 /// A cell that is not on a unit's sheet has `n/a`.

@@ -23,7 +23,7 @@ pub fn candidate_heading_rank(cell: &str) -> Option<usize> {
 
 /// The groups of these candidates. An id is the last name, or the whole name if two candidates have the
 /// same last name. A name without Latin letters gets its position: `name-02`.
-pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
+pub fn groups_from_names(names: &[String]) -> Result<Vec<Group>, String> {
     let id_makers: [fn(&str) -> String; 3] =
         [last_name, |it| latin_id(&without_remarks(it)), latin_id];
     let ids = id_makers.map(|make_id| names.iter().map(|name| make_id(name)).collect::<Vec<_>>());
@@ -161,7 +161,7 @@ pub fn truncated_id(contest: ContestId, id: &GroupId) -> GroupId {
 
 /// Makes the ids ascend in the given order, because rules and sheets list groups by id. If they do not already, each
 /// candidate's id gets a number in front: `01-ruiz`. Groups that exports know by their ids keep them, and come last.
-pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
+pub(super) fn make_ids_ascend(groups: &mut [Group]) -> Result<(), String> {
     if groups.is_sorted_by_key(|group| &group.id) {
         return Ok(());
     }
@@ -196,7 +196,7 @@ pub fn new_candidate_id(name: &str, existing: &[Group]) -> Option<GroupId> {
     Some(id)
 }
 
-/// Makes an id continue the numbers of [`keep_order`], and come before the write-ins.
+/// Makes an id continue the numbers of [`make_ids_ascend`], and come before the write-ins.
 fn continue_order(id: GroupId, existing: &[Group]) -> Option<GroupId> {
     if !takes_order_number(&id) {
         return Some(id);
@@ -257,7 +257,7 @@ mod tests {
 
     fn ids(names: &[&str]) -> Result<Vec<String>, String> {
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-        Ok(groups(&names)?
+        Ok(groups_from_names(&names)?
             .iter()
             .map(|group| group.id.to_string())
             .collect())

@@ -33,9 +33,9 @@ pub struct EndTimeReader {
 pub struct ParsedChairs {
     pub chairs: Vec<ListedChair>,
     /// People without a number, who were left out. The text is their precinct's id, because their names are private.
-    pub without_number: Vec<NamedLine>,
+    pub without_phone: Vec<NamedLine>,
     /// The line numbers of headings and notes.
-    pub left_out: Vec<u64>,
+    pub left_out_lines: Vec<u64>,
 }
 
 /// Reads every row. Several rows for one precinct are several people. A row without a number means that no chair can be
@@ -57,7 +57,7 @@ pub fn read_chairs(
         .iter()
         .map(|it| reader.read_classified(it))
         .collect();
-    let sums = sums::split_off_sums(&precincts).0;
+    let (sums, _) = sums::split_off_sums(&precincts);
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (classified_row, precinct) in classified_rows.iter().zip(&precincts) {
         let row = classified_row.row;
@@ -65,7 +65,7 @@ pub fn read_chairs(
         let unit = unit_index.find(precinct);
         let unit = unit.map_err(|why| reader.find_mangled_cell(row).unwrap_or(why));
         if unit.is_err() && classified_row.is_left_out() {
-            parsed.left_out.push(line);
+            parsed.left_out_lines.push(line);
             continue;
         }
         let people = read_contacts(row, columns, &other_phones, time_reader);
@@ -81,7 +81,7 @@ pub fn read_chairs(
             Ok((unit, (contacts, ends))) => {
                 if has_no_number && (has_person || has_value(ColumnKind::Phone)) {
                     let text = unit.to_string();
-                    parsed.without_number.push(NamedLine { line, text });
+                    parsed.without_phone.push(NamedLine { line, text });
                 }
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
@@ -115,10 +115,10 @@ fn read_contacts(
     };
     let cell = cell_text(ColumnKind::Phone);
     let numbers = if cell.contains(char::is_numeric) {
-        phone::numbers(cell)?
+        phone::parse_numbers(cell)?
     } else {
         let mut others = other_phones.iter().map(|index| row.cell(*index).trim());
-        let numbers = others.find_map(|cell| phone::numbers(cell).ok());
+        let numbers = others.find_map(|cell| phone::parse_numbers(cell).ok());
         numbers.unwrap_or_default()
     };
     let contact = |phone| ChairContact {
@@ -346,7 +346,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         let parsed = read_chairs(&table, &columns, &roster, &time_reader()).unwrap();
         let people: Vec<usize> = parsed.chairs.iter().map(|it| it.people.len()).collect();
         assert_eq!(people, [0, 1, 0]);
-        let lines: Vec<u64> = parsed.without_number.iter().map(|it| it.line).collect();
+        let lines: Vec<u64> = parsed.without_phone.iter().map(|it| it.line).collect();
         assert_eq!(lines, [2, 4]);
     }
 

@@ -80,12 +80,12 @@ impl Columns {
             let sizes = precincts.filter_map(|it| it.delegates_or_voters);
             return format!("{} in all", sizes.fold(0, u64::saturating_add));
         }
-        let first = table.column(index).next().unwrap_or_default();
+        let first = table.column_values(index).next().unwrap_or_default();
         format!("`{first}` in the first row")
     }
 
     /// The names of all columns that could have the congressional districts, if there are several.
-    pub(crate) fn ambiguous_districts(table: &Table) -> Vec<String> {
+    pub(crate) fn rival_district_columns(table: &Table) -> Vec<String> {
         let columns = table.header().iter().zip(ColumnProfile::all(table));
         let rivals = columns.filter(|(name, it)| {
             let has_heading =

@@ -149,7 +149,7 @@ impl ColumnKind {
     }
 
     /// How much a header looks like the name of such a column.
-    pub(super) fn likeness(self, header: &[String]) -> Option<HeaderMatch> {
+    pub(super) fn header_match(self, header: &[String]) -> Option<HeaderMatch> {
         Some(match self.match_rank(header)? {
             ..EXTRA_WORDS_PENALTY => HeaderMatch::Exact,
             _ => HeaderMatch::Partial,

@@ -96,7 +96,7 @@ impl ColumnChoice {
 /// The index of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
 pub(super) fn tab_name_column(table: &Table) -> Option<usize> {
     let index = table.header().iter().rposition(|name| name == "Sheet")?;
-    (!table.column(index).any(str::is_empty)).then_some(index)
+    (!table.column_values(index).any(str::is_empty)).then_some(index)
 }
 
 fn is_same_heading(one: &str, other: &str) -> bool {
@@ -111,7 +111,7 @@ fn letter_label(index: usize) -> String {
 
 impl Columns {
     /// How much a cell looks like the name of a column of one of these kinds.
-    pub fn likeness(
+    pub fn header_match(
         kinds: &[ColumnKind],
         cell: &str,
         overrides: &[ColumnChoice],
@@ -120,7 +120,7 @@ impl Columns {
         let has_likeness = |likeness| {
             kinds
                 .iter()
-                .any(|it| it.likeness(&header) == Some(likeness))
+                .any(|it| it.header_match(&header) == Some(likeness))
         };
         if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(HeaderMatch::Exact) {
             return Some(HeaderMatch::Exact);
@@ -177,12 +177,12 @@ impl Columns {
     }
 
     /// Whether it was decided that no column has this kind.
-    pub(super) fn is_disabled(&self, kind: ColumnKind) -> bool {
+    pub(super) fn is_declared_absent(&self, kind: ColumnKind) -> bool {
         self.0.get(&kind).is_some_and(Vec::is_empty)
     }
 
     /// How many rows have the county and the key of an earlier row.
-    pub fn repeat_count(&self, table: &Table) -> usize {
+    pub fn repeated_row_count(&self, table: &Table) -> usize {
         let mut keys_seen = BTreeSet::new();
         let keys = table.rows().filter_map(|row| self.row_key(row));
         keys.filter(|key| !keys_seen.insert(key.clone())).count()
@@ -190,7 +190,7 @@ impl Columns {
 
     /// Whether so many rows repeat that the columns must be wrong, not the rows: several, and more than one in twenty.
     pub fn repeats_too_often(&self, table: &Table) -> bool {
-        self.repeat_count(table) > (table.rows().count() / 20).max(1)
+        self.repeated_row_count(table) > (table.rows().count() / 20).max(1)
     }
 
     /// Says which column this kind of night needs, if the list lacks it.

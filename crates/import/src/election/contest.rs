@@ -20,7 +20,7 @@ pub struct Contest {
     pub winning_rule: WinningRule,
     pub delegate_settings: DelegateSettings,
     /// Whether it has a line for blank ballots. `None` leaves that to the options.
-    pub has_blank: Option<bool>,
+    pub has_blank_line: Option<bool>,
     /// The counties that hold it, as keys. Empty if the table names none.
     pub(super) counties: BTreeSet<Vec<String>>,
     /// The sheets on which only some voters have it.
@@ -43,14 +43,14 @@ impl Contest {
     }
 
     /// Whether the table gives it to some counties only.
-    pub fn locates_contest(&self) -> bool {
+    pub fn is_limited_to_counties(&self) -> bool {
         !self.counties.is_empty()
     }
 
     /// The contests and the sheets of existing rules, without the lines for write-ins.
     pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, ContestsBySheet) {
-        let contests = rules.parts().filter_map(|part| {
-            let heading = part.contest()?;
+        let contests = rules.contests_in_order().filter_map(|part| {
+            let heading = part.contest_heading()?;
             let split_on = rules.sheets().filter(|(_, it)| it.is_split_here(part));
             Some(Self {
                 line: 0,
@@ -61,13 +61,15 @@ impl Contest {
                 winning_rule: WinningRule::of_method(part.method()),
                 delegate_settings: DelegateSettings::default(),
                 // The only column that imported rules omit is that of blank ballots.
-                has_blank: part.omitted_column().map(|_| false),
+                has_blank_line: part.omitted_column().map(|_| false),
                 counties: BTreeSet::new(),
                 split_sheets: split_on.map(|(id, _)| id.clone()).collect(),
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {
-            let ids = sheet.parts().filter_map(|part| Some(part.contest()?.id));
+            let ids = sheet
+                .contests_in_order()
+                .filter_map(|part| Some(part.contest_heading()?.id));
             (id.clone(), ids.collect())
         });
         (contests.collect(), sheets.collect())

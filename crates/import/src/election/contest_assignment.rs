@@ -30,7 +30,7 @@ impl ContestAssignment {
         let name_columns = kinds.map(|kind| columns.indexes_of(kind)).concat();
         let headings = table.header().iter().enumerate();
         let found_columns = headings.filter_map(|(index, heading)| {
-            let cells: Vec<&str> = table.column(index).collect();
+            let cells: Vec<&str> = table.column_values(index).collect();
             let district_column = || {
                 district_column(heading, &cells, contests)
                     .filter(|_| !name_columns.contains(&index))
@@ -41,7 +41,8 @@ impl ContestAssignment {
         let (indexes, mark_columns): (Vec<usize>, Vec<AssigningColumn>) = found_columns.unzip();
         let mut chosen_columns = columns.indexes_of(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
-        let has_separator = |index: &usize| table.column(*index).any(|cell| cell.contains(';'));
+        let has_separator =
+            |index: &usize| table.column_values(*index).any(|cell| cell.contains(';'));
         let is_unclear = indexes.len() > 1 && indexes.iter().any(has_separator);
         if indexes.is_empty() || is_unclear || chosen_columns.any(|index| !indexes.contains(index))
         {
@@ -98,7 +99,9 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
     let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
     let mut matches: Vec<_> = districts.collect();
     matches.retain(|(_, district)| district.fits_heading(heading));
-    let statewide = matches.iter().filter(|(it, _)| !it.locates_contest());
+    let statewide = matches
+        .iter()
+        .filter(|(it, _)| !it.is_limited_to_counties());
     let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.shared_words).collect();
     let numbers = matches
         .iter()

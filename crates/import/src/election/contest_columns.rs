@@ -7,7 +7,7 @@ use spreadsheet::{HeaderMatch, Row, Table};
 
 use super::column_kind::header_words;
 use super::contest_ids::name_key;
-use super::contest_row::{ContestRow, column_locates_contests, county_key, split_by_county};
+use super::contest_row::{ContestRow, counties_limit_contests, county_key, split_by_county};
 use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
 use super::{
     CandidateColumns, Columns, Contest, DelegateSettings, WinningRule, unsupported_method_warning,
@@ -60,14 +60,14 @@ pub struct ContestColumns {
 #[derive(Debug)]
 pub struct TableDoubts {
     /// Why a contest without a stated number of seats may have several. One seat must not be assumed then.
-    pub seats: Option<String>,
+    pub seats_doubt: Option<String>,
     pub warnings: Vec<String>,
 }
 
 impl ContestColumns {
     /// How much a cell looks like the name of such a column. A list of precincts in the same workbook also has `Name`
     /// and `Id`, so they do not count.
-    pub fn likeness(cell: &str) -> Option<HeaderMatch> {
+    pub fn header_match(cell: &str) -> Option<HeaderMatch> {
         if is_contest_heading(cell) || heading_rank(CANDIDATE_HEADINGS, cell).is_some() {
             return Some(HeaderMatch::Exact);
         }
@@ -78,7 +78,7 @@ impl ContestColumns {
     pub fn find_dividing_column(table: &Table) -> Option<String> {
         let mut headings = table.header().iter().enumerate();
         let (index, _) = headings.find(|(index, heading)| {
-            let cells = table.column(*index).map(name_key);
+            let cells = table.column_values(*index).map(name_key);
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
             (is_contest_heading(heading) || may_be_contest(heading)) && contests.len() > 1
         })?;
@@ -98,7 +98,7 @@ impl ContestColumns {
         // A column `id` that differs in every row numbers the candidates.
         let row_count = table.rows().count();
         let has_repeats =
-            |index: usize| table.column(index).collect::<BTreeSet<_>>().len() < row_count;
+            |index: usize| table.column_values(index).collect::<BTreeSet<_>>().len() < row_count;
         let office = column(OFFICE_HEADINGS).or_else(|| column(NAME_HEADINGS));
         let code =
             column(CODE_HEADINGS).filter(|it| has_repeats(*it) || !office.is_some_and(has_repeats));
@@ -119,7 +119,7 @@ impl ContestColumns {
             blank_ballots: column(BLANK_HEADINGS),
             ..Self::of_one_contest(table, candidate)
         };
-        if !column_locates_contests(&columns.raw_rows(table)) {
+        if !counties_limit_contests(&columns.raw_rows(table)) {
             columns.county = None;
         }
         Ok(columns)
@@ -147,7 +147,7 @@ impl ContestColumns {
         let mut winning_rule = WinningRule::default();
         let mut delegates = DelegateSettings::default();
         for row in &rows {
-            winning_rule = winning_rule.merge(row.parse_winning()?)?;
+            winning_rule = winning_rule.merge(row.parse_winning_rule()?)?;
             winning_rule = winning_rule.merge(WinningRule::of_name(&row.name))?;
             delegates = delegates.merge(row.parse_delegates()?)?;
         }
@@ -173,8 +173,10 @@ impl ContestColumns {
         let names = races.clone().map(|(name, _)| name);
         let mut warnings: Vec<String> = names.filter_map(unsupported_method_warning).collect();
         warnings.extend(seats_warning(races));
-        let later_contests = contests.iter().skip_while(|it| !it.locates_contest());
-        warnings.extend(later_contests.filter(|it| !it.locates_contest()).map(|Contest { name, .. }| {
+        let later_contests = contests
+            .iter()
+            .skip_while(|it| !it.is_limited_to_counties());
+        warnings.extend(later_contests.filter(|it| !it.is_limited_to_counties()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
         self.with_column_doubts(warnings, table, &rows, |row| {
@@ -199,7 +201,7 @@ impl ContestColumns {
             let (contest, winning_rule) = contest_of(row);
             ParsedRow {
                 contest,
-                winning: winning_rule,
+                winning_rule,
                 candidate: &row.candidate,
             }
         });
@@ -209,13 +211,13 @@ impl ContestColumns {
             warnings.extend(column_warnings(table, *index, &rows));
         }
         TableDoubts {
-            seats: seats_doubt(table, &unused_columns, &rows),
+            seats_doubt: seats_doubt(table, &unused_columns, &rows),
             warnings,
         }
     }
 
     /// The names of the columns that have values and are not read.
-    pub fn unused(&self, table: &Table) -> String {
+    pub fn unused_column_names(&self, table: &Table) -> String {
         let indexes = self.unused_indexes(table).into_iter();
         joined(indexes.map(|index| Columns::label(table, index)), ", ")
     }
@@ -267,7 +269,7 @@ impl ContestColumns {
                 county: county.clone(),
                 winning_cells: self.winning.map(cell),
                 delegate_cells: self.delegates.map(cell),
-                has_blank_cell: cell(self.blank_ballots),
+                blank_line_cell: cell(self.blank_ballots),
                 candidate: self.candidate.name(row),
             }
         };

@@ -24,12 +24,12 @@ pub(super) struct ContestRow {
     /// Delegates, their threshold, the share that takes all, and the rounding.
     pub(super) delegate_cells: [String; 4],
     /// Whether the contest has a line for blank ballots.
-    pub(super) has_blank_cell: String,
+    pub(super) blank_line_cell: String,
     pub(super) candidate: String,
 }
 
 impl ContestRow {
-    pub(super) fn parse_winning(&self) -> Result<WinningRule, String> {
+    pub(super) fn parse_winning_rule(&self) -> Result<WinningRule, String> {
         WinningRule::from_cells(self.winning_cells.each_ref().map(String::as_str))
     }
 
@@ -57,7 +57,7 @@ pub(super) fn county_key(name: &str) -> Vec<String> {
 }
 
 /// Whether the column says where contests are held: some have no county, or a county's office or own field.
-pub(super) fn column_locates_contests(rows: &[ContestRow]) -> bool {
+pub(super) fn counties_limit_contests(rows: &[ContestRow]) -> bool {
     let contests = group_by_contest(rows);
     let has_county = |counties: &CandidatesByCounty| counties.keys().any(|it| !it.is_empty());
     let is_local = |(name, counties): (&Vec<String>, &CandidatesByCounty)| {

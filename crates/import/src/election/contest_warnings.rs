@@ -10,7 +10,7 @@ use super::candidates::{is_blank_or_sum, is_electable_name, is_question, is_writ
 use super::column_kind::header_words;
 use super::contest_assignment::parse_yes_no;
 use super::contest_ids::name_key;
-use super::winning::small_number;
+use super::winning::parse_small_number;
 use super::{Columns, WinningRule, unsupported_method_warning};
 
 /// The beginnings of words about seats and marks.
@@ -55,8 +55,8 @@ fn has_unused_number(name: &str, winning_rule: WinningRule) -> bool {
     };
     let mut remarks = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
     name_words.iter().enumerate().any(|(index, word)| {
-        small_number(word).is_some_and(|it| !is_used(it)) && is_near_seat_word(index)
-    }) || remarks.any(|it| small_number(it.trim()).is_some_and(|it| !is_used(it)))
+        parse_small_number(word).is_some_and(|it| !is_used(it)) && is_near_seat_word(index)
+    }) || remarks.any(|it| parse_small_number(it.trim()).is_some_and(|it| !is_used(it)))
 }
 
 fn is_seat_word(word: &str) -> bool {
@@ -66,7 +66,7 @@ fn is_seat_word(word: &str) -> bool {
 /// One row of a table, as the import has read it.
 pub(super) struct ParsedRow<'r> {
     pub(super) contest: &'r str,
-    pub(super) winning: WinningRule,
+    pub(super) winning_rule: WinningRule,
     pub(super) candidate: &'r str,
 }
 
@@ -80,11 +80,13 @@ pub(super) fn seats_doubt(
     unused_columns: &[usize],
     rows: &[ParsedRow<'_>],
 ) -> Option<String> {
-    let names = rows.iter().filter(|row| !row.winning.has_seats_or_marks());
-    seats_warning(names.map(|row| (row.contest, row.winning))).or_else(|| {
+    let names = rows
+        .iter()
+        .filter(|row| !row.winning_rule.has_seats_or_marks());
+    seats_warning(names.map(|row| (row.contest, row.winning_rule))).or_else(|| {
         let index = unused_columns.iter().find(|index| {
             let (heading, mut cells) = column_values(table, **index, rows);
-            cells.retain(|(_, row)| !row.winning.has_seats_or_marks());
+            cells.retain(|(_, row)| !row.winning_rule.has_seats_or_marks());
             may_have_seats(&heading, &cells)
         })?;
         let column = Columns::label(table, *index);
@@ -98,7 +100,7 @@ fn column_values<'r>(
     index: usize,
     rows: &'r [ParsedRow<'r>],
 ) -> (Vec<String>, Vec<(&'r str, &'r ParsedRow<'r>)>) {
-    let mut cells: Vec<_> = table.column(index).zip(rows).collect();
+    let mut cells: Vec<_> = table.column_values(index).zip(rows).collect();
     cells.retain(|(cell, _)| (1..=MAX_VALUE_WORDS).contains(&words(cell).len()));
     let heading = header_words(table.header().get(index).map_or("", String::as_str));
     (heading, cells)
@@ -137,10 +139,10 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool 
     let mut values: BTreeMap<&str, BTreeSet<Option<u8>>> = BTreeMap::new();
     let mut differs = false;
     for (cell, row) in cells {
-        let count = small_number(cell.trim_end_matches(".0"));
-        let seats = row.winning.seats.or(row.winning.marks);
+        let count = parse_small_number(cell.trim_end_matches(".0"));
+        let seats = row.winning_rule.seats.or(row.winning_rule.marks);
         if count.is_none()
-            && has_unused_number(&format!("{} {cell}", heading.join(" ")), row.winning)
+            && has_unused_number(&format!("{} {cell}", heading.join(" ")), row.winning_rule)
         {
             return true;
         }
@@ -158,7 +160,11 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
     for (cell, row) in cells.iter().filter(|(cell, row)| {
         is_electable_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
-        let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
+        let seats = row
+            .winning_rule
+            .seats
+            .or(row.winning_rule.marks)
+            .unwrap_or(1);
         let subgroup = (row.contest, name_key(cell));
         let (people, _) = subgroups.entry(subgroup).or_insert((0, seats));
         *people = people.saturating_add(1);
@@ -215,5 +221,5 @@ fn quote_names<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
     let listed_names = names.iter().take(MAX_LISTED);
     let mut labels: Vec<String> = listed_names.map(|it| format!("`{it}`")).collect();
     labels.extend((names.len() > MAX_LISTED).then(|| format!("{} more", names.len() - MAX_LISTED)));
-    (!labels.is_empty()).then(|| caucus::listed(&labels, "and"))
+    (!labels.is_empty()).then(|| caucus::list_in_words(&labels, "and"))
 }

@@ -19,8 +19,8 @@ use super::contest_row::{ContestRow, county_key};
 use super::list::invalid_name_reason;
 use super::mangled_cells::describe_mangling;
 use super::{
-    Contest, ContestColumns, DelegateSettings, Problem, WinningRule, groups, is_blank_or_sum,
-    is_question, is_write_ins,
+    Contest, ContestColumns, DelegateSettings, Problem, WinningRule, groups_from_names,
+    is_blank_or_sum, is_question, is_write_ins,
 };
 use crate::names::find_fault;
 
@@ -71,7 +71,7 @@ pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>,
         candidates: it.candidates.into_iter().map(|(_, name)| name).collect(),
         winning_rule: it.winning,
         delegate_settings: it.delegates,
-        has_blank: it.has_blank,
+        has_blank_line: it.has_blank,
         split_sheets: BTreeSet::new(),
         counties: if it.counties.contains(&Vec::new()) {
             BTreeSet::new()
@@ -111,15 +111,15 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
         let candidates = candidates.into_iter().map(|name| (row.line, name));
         contest.candidates.extend(candidates);
         contest.counties.insert(county_key(&row.county));
-        let stated = row.parse_winning()?;
+        let stated = row.parse_winning_rule()?;
         let in_contest = |what| format!("in `{}`, {what}", contest.name);
         contest.winning = contest.winning.merge(stated).map_err(in_contest)?;
         let stated = row.parse_delegates()?;
         let merged = contest.delegates.clone().merge(stated);
         contest.delegates = merged.map_err(in_contest)?;
-        if !row.has_blank_cell.is_empty() {
+        if !row.blank_line_cell.is_empty() {
             let stated =
-                parse_yes_no(&row.has_blank_cell).filter(|it| contest.has_blank != Some(!it));
+                parse_yes_no(&row.blank_line_cell).filter(|it| contest.has_blank != Some(!it));
             let what = "write either `yes` or `no` under `blank ballots`, or rename that column";
             contest.has_blank = Some(stated.ok_or_else(|| in_contest(what.to_owned()))?);
         }
@@ -130,7 +130,11 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 /// Adds what the contest's name says about how it is won.
 fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
-    let names: Vec<String> = contest.candidates.iter().map(|it| it.1.clone()).collect();
+    let names: Vec<String> = contest
+        .candidates
+        .iter()
+        .map(|(_, name)| name.clone())
+        .collect();
     let mut from_name = WinningRule::of_name(&contest.name);
     let stated = contest.winning;
     if is_question(&names) {
@@ -227,7 +231,7 @@ fn check_candidates(contest: &DraftContest) -> Option<Problem> {
         Some(Problem::new(*line, what))
     });
     duplicate.or_else(|| {
-        let what = groups(&real_names).err()?;
+        let what = groups_from_names(&real_names).err()?;
         Some(Problem::new(contest.line, format!("in `{name}`, {what}")))
     })
 }

@@ -14,7 +14,7 @@ pub struct DelegateSettings {
     pub allocation: Option<String>,
     /// The share that a candidate needs for any delegate.
     pub threshold: Option<Threshold>,
-    pub takes_all: Option<Threshold>,
+    pub takes_all_threshold: Option<Threshold>,
     /// How shares become whole delegates.
     pub rounding: Option<DelegateRounding>,
 }
@@ -28,7 +28,7 @@ impl DelegateSettings {
             allocation: allocation
                 .map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
             threshold: threshold.map(Self::parse_share).transpose()?,
-            takes_all: None,
+            takes_all_threshold: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
         };
         let from_takes_all = takes_all.map(Self::parse_takes_all).transpose()?;
@@ -65,7 +65,7 @@ impl DelegateSettings {
             }
         };
         Ok(Self {
-            takes_all: Some(takes_all),
+            takes_all_threshold: Some(takes_all),
             rounding,
             ..Self::default()
         })
@@ -101,7 +101,7 @@ impl DelegateSettings {
         Self {
             allocation: self.allocation.or(other.allocation),
             threshold: self.threshold.or(other.threshold),
-            takes_all: self.takes_all.or(other.takes_all),
+            takes_all_threshold: self.takes_all_threshold.or(other.takes_all_threshold),
             rounding: self.rounding.or(other.rounding),
         }
     }
@@ -149,10 +149,10 @@ impl DelegateSettings {
         };
         let share = |new: Option<Threshold>, old| new.map_or(old, Threshold::required_share);
         rule.threshold = share(self.threshold, rule.threshold);
-        rule.takes_all_share = share(self.takes_all, rule.takes_all_share);
+        rule.takes_all_share = share(self.takes_all_threshold, rule.takes_all_share);
         // Another answer about who takes all replaces `most votes`.
-        let old_rounding =
-            Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());
+        let old_rounding = Some(rule.rounding)
+            .filter(|it| it.is_proportional() || self.takes_all_threshold.is_none());
         rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
         if rule.rounding == DelegateRounding::MostVotesByPart
             && rule.districts.iter().all(|(id, _)| id.is_statewide())

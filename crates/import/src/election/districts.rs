@@ -101,18 +101,19 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     let prefixes: BTreeSet<_> = counts
         .keys()
         .filter_map(|it| numbered_district(it))
-        .filter(|it| !it.1.is_empty() && !CHAMBERS.contains(&it.1.as_str()))
+        .filter(|(_, prefix)| !prefix.is_empty() && !CHAMBERS.contains(&prefix.as_str()))
         .collect();
     // `Senate 7` among plain numbers is a district of another kind.
     let is_other_kind = |prefix: &str| {
-        let has_prefix = |cell: &str| numbered_district(cell).is_some_and(|it| it.1 == prefix);
+        let has_prefix = |cell: &str| {
+            numbered_district(cell).is_some_and(|(_, cell_prefix)| cell_prefix == prefix)
+        };
         CHAMBERS.contains(&prefix) && !most_cells_are(&has_prefix)
     };
+    let prefix_count = |number: &str| prefixes.iter().filter(|(it, _)| it == number).count();
     let key = |cell: &str| match numbered_district(cell) {
         Some((_, prefix)) if is_other_kind(&prefix) => None,
-        Some(district) if prefixes.iter().filter(|it| it.0 == district.0).count() > 1 => {
-            Some(district)
-        }
+        Some((number, prefix)) if prefix_count(&number) > 1 => Some((number, prefix)),
         Some((number, _)) => Some((number, String::new())),
         None if counts.len() > 1 && (is_numbered || names_no_single_district(cell)) => None,
         None => Some((String::new(), name_key(cell).concat())),

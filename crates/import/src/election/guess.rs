@@ -16,7 +16,7 @@ impl Columns {
         night_kind: NightTemplate,
         overrides: &[ColumnChoice],
     ) -> Result<Self, String> {
-        let kinds = [night_kind.columns(), &[Contests]].concat();
+        let kinds = [night_kind.column_kinds(), &[Contests]].concat();
         if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
             let kind = choice.kind;
             return Err(format!(
@@ -115,7 +115,7 @@ impl<'a> ColumnGuesser<'a> {
     /// A column with the numbers of wards names no precincts if they repeat, and another column has names.
     fn prefer_name_to_ward(&mut self) {
         let is_ward = |it: &ColumnProfile<'_>| {
-            it.is_area()
+            it.is_about_area()
                 && !it.has_wordlike_values()
                 && it.distinct_count < self.table.rows().count()
         };
@@ -191,7 +191,7 @@ impl<'a> ColumnGuesser<'a> {
         let column = self.unused_columns().find(is_county);
         if self.lacks(County)
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
-            && columns.repeat_count(self.table) < self.columns.repeat_count(self.table)
+            && columns.repeated_row_count(self.table) < self.columns.repeated_row_count(self.table)
         {
             self.columns = columns;
         }
@@ -199,14 +199,14 @@ impl<'a> ColumnGuesser<'a> {
 
     /// Takes the first revision that leaves no repeats, or else the one that leaves a few for people to correct.
     fn resolve_repeats(&mut self, has_one_row_each: bool) {
-        let repeats = self.columns.repeat_count(self.table);
+        let repeats = self.columns.repeated_row_count(self.table);
         if repeats == 0 {
             return;
         }
         // Several wards may meet in one building.
-        let ward = self
-            .unused_columns()
-            .find(|it| it.is_area() && it.match_rank(Name).is_some() && it.has_wordlike_values());
+        let ward = self.unused_columns().find(|it| {
+            it.is_about_area() && it.match_rank(Name).is_some() && it.has_wordlike_values()
+        });
         let mut revisions =
             Vec::from_iter(ward.and_then(|ward| self.try_columns(Name, vec![ward.index])));
         revisions.extend(self.with_first_column());
@@ -217,7 +217,7 @@ impl<'a> ColumnGuesser<'a> {
         }
         let scored_revisions = revisions
             .into_iter()
-            .map(|it| (it.repeat_count(self.table), it));
+            .map(|it| (it.repeated_row_count(self.table), it));
         if let Some((repeats_left, columns)) =
             scored_revisions.min_by_key(|(repeats_left, _)| *repeats_left)
             && (repeats_left.saturating_mul(2) < repeats
@@ -243,12 +243,12 @@ impl<'a> ColumnGuesser<'a> {
         let Some(key_index) = self.columns.index_of(kind) else {
             return Vec::new();
         };
-        let areas = self.unused_columns().filter(|it| it.is_area());
+        let areas = self.unused_columns().filter(|it| it.is_about_area());
         let areas = areas.filter(|it| it.index < key_index || it.header_has("ward"));
         // `Ward` passes for the name if the precinct has only a number.
         let ward = self
             .column_for(Name)
-            .filter(|it| kind == Id && it.is_area());
+            .filter(|it| kind == Id && it.is_about_area());
         let areas = areas.take(MAX_TRIED_COLUMNS).chain(ward);
         let areas: Vec<usize> = areas.map(|area| area.index).collect();
         let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, key_index]).collect();
@@ -267,7 +267,8 @@ impl<'a> ColumnGuesser<'a> {
         let county = self.column_for(County)?;
         let counties = self.try_columns(Id, vec![county.index])?;
         let is_of_county = !id.header_has("precinct pct")
-            && counties.repeat_count(self.table) == self.columns.repeat_count(self.table);
+            && counties.repeated_row_count(self.table)
+                == self.columns.repeated_row_count(self.table);
         self.try_columns(Id, Vec::new())
             .filter(|_| is_of_county && self.column_for(Name).is_some())
     }

@@ -51,7 +51,7 @@ pub(super) fn precinct_ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Pr
 }
 
 /// The first row whose code cannot be an id, if the list has codes. One such row changes the ids of all precincts.
-pub fn unusable_code(precincts: &[Precinct]) -> Option<Problem> {
+pub fn first_unusable_code(precincts: &[Precinct]) -> Option<Problem> {
     precincts.iter().find(|it| !it.code.is_empty())?;
     let mut lines = BTreeMap::new();
     precincts.iter().find_map(|Precinct { line, code, .. }| {

@@ -45,7 +45,8 @@ impl DetailColumns {
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
             let header_has = |keywords| text::has_listed_word(&header, keywords);
-            let is_candidate = header_has(CANDIDATE_WORDS) && table.column(index).any(is_wordlike);
+            let is_candidate =
+                header_has(CANDIDATE_WORDS) && table.column_values(index).any(is_wordlike);
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
             if header_has("split") {
@@ -141,7 +142,9 @@ impl<'a> RowsByPrecinct<'a> {
                 },
             }
             for part in row_set.iter().skip(1) {
-                precinct.contests.extend([";", part.contests.as_str()]);
+                precinct
+                    .contests_text
+                    .extend([";", part.contests_text.as_str()]);
                 precinct.convention_delegates =
                     precinct.convention_delegates.or(part.convention_delegates);
                 precinct.state_delegates = precinct.state_delegates.or(part.state_delegates);

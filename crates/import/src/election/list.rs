@@ -22,9 +22,9 @@ pub struct ParsedPrecincts {
     /// How many lines are further parts of a precinct in an earlier line.
     pub joined_line_count: usize,
     /// Headings and notes.
-    pub left_out: Vec<NamedLine>,
+    pub left_out_lines: Vec<NamedLine>,
     /// Precincts that may be headings or notes, because their lines have only a name.
-    pub doubtful: Vec<NamedLine>,
+    pub doubtful_lines: Vec<NamedLine>,
     pub use_of_headings: HeadingUse,
     /// How the rows of one precinct were joined; `None` if each row is a precinct.
     pub join_mode: Option<JoinRows>,
@@ -33,7 +33,7 @@ pub struct ParsedPrecincts {
     /// The cells of precincts that have no single district. Such a precinct is in none.
     pub unclear_districts: Vec<NamedLine>,
     /// The columns among which that of the districts was guessed, if there were several.
-    pub ambiguous_districts: Vec<String>,
+    pub rival_district_columns: Vec<String>,
 }
 
 /// What the headings of a list were used for.
@@ -92,11 +92,11 @@ pub fn read_precincts(
         precincts,
         sum_lines: sums,
         joined_line_count: joined_count,
-        left_out: left_out.map(named_line).collect(),
-        doubtful: doubtful.map(named_line).collect(),
+        left_out_lines: left_out.map(named_line).collect(),
+        doubtful_lines: doubtful.map(named_line).collect(),
         use_of_headings: heading_use(&classified_rows, columns),
         join_mode: join.filter(|_| joined_count > 0),
-        ambiguous_districts: Vec::new(),
+        rival_district_columns: Vec::new(),
         has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
         unclear_districts,
     })
@@ -199,7 +199,7 @@ fn read_numbers(
     let contests = columns.indexes_of(ColumnKind::Contests).iter();
     let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
-        contests: contests.join(";"),
+        contests_text: contests.join(";"),
         delegates_or_voters: read_number(row, columns, size_column)?,
         convention_delegates: read_number(row, columns, ColumnKind::Convention)?,
         state_delegates: read_number(row, columns, ColumnKind::StateDelegates)?,
@@ -222,7 +222,7 @@ fn read_number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Opti
         return Err(Problem::new(row.line(), what));
     }
     let number = digits.and_then(|digits| digits.parse().ok());
-    let number = number.filter(|number| *number <= caucus::MAX_WRITTEN);
+    let number = number.filter(|number| *number <= caucus::MAX_WRITTEN_COUNT);
     number.map(Some).ok_or_else(|| {
         let what = "is not a number; write plain digits, or `-` if it is not known";
         let what = format!("`{text}` in the column `{kind}` {what}");

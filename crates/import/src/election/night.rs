@@ -5,7 +5,8 @@ use files::text::joined;
 use setup::size::check_size;
 
 use super::candidates::{
-    groups, is_blank_ballots, is_blank_or_sum, is_question, is_write_ins, keep_order, shorten_ids,
+    groups_from_names, is_blank_ballots, is_blank_or_sum, is_question, is_write_ins,
+    make_ids_ascend, shorten_ids,
 };
 use super::districts::District;
 use super::{ColumnKind, Contest, ContestsBySheet, WinningRule};
@@ -31,8 +32,8 @@ caucus::words! {
 pub struct BallotOptions {
     /// The title of pages and guides, in place of the template's.
     pub title: Option<String>,
-    pub blank: bool,
-    pub write_ins: bool,
+    pub has_blank_line: bool,
+    pub has_write_ins: bool,
     /// Whether candidates stay in the given order. Otherwise they are sorted by last name.
     pub keeps_order: bool,
     /// Whether a count leaves out the numbers of ballots, and the checks that need them.
@@ -43,7 +44,7 @@ impl BallotOptions {
     /// A list with a line such as `Under Votes` gets the line for blank ballots in its place.
     fn with_blank_from<'n>(&self, mut names: impl Iterator<Item = &'n String>) -> Self {
         Self {
-            blank: self.blank || names.any(|name| is_blank_ballots(name)),
+            has_blank_line: self.has_blank_line || names.any(|name| is_blank_ballots(name)),
             ..self.clone()
         }
     }
@@ -75,7 +76,7 @@ impl NightTemplate {
     }
 
     /// The columns of a list of precincts that it can use.
-    pub const fn columns(self) -> &'static [ColumnKind] {
+    pub const fn column_kinds(self) -> &'static [ColumnKind] {
         use ColumnKind::{
             Convention, County, Delegates, District, Id, Name, StateDelegates, Voters,
         };
@@ -107,14 +108,14 @@ impl NightTemplate {
     /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
     pub fn detect(rules: &ElectionRules) -> Option<(Self, BallotOptions)> {
         let form = rules.form();
-        let mut total_columns = form.room().iter().chain(form.each());
-        let mut groups = rules.parts().flat_map(|it| it.groups());
+        let mut total_columns = form.room_columns().iter().chain(form.per_contest_columns());
+        let mut groups = rules.contests_in_order().flat_map(|it| it.groups());
         let ballot = BallotOptions {
             title: Some(rules.title().to_owned()),
-            blank: total_columns.any(|it| it.id.as_str() == "rejected"),
-            write_ins: groups.any(|it| it.id.is_write_ins()),
+            has_blank_line: total_columns.any(|it| it.id.as_str() == "rejected"),
+            has_write_ins: groups.any(|it| it.id.is_write_ins()),
             keeps_order: true,
-            has_votes_only: form.room().is_empty(),
+            has_votes_only: form.room_columns().is_empty(),
         };
         let makes_same_rules = |night_kind: &Self| {
             let text = if rules.has_contests() {
@@ -132,7 +133,7 @@ impl NightTemplate {
 
     /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
     fn form_text(self, ballot: &BallotOptions) -> String {
-        let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
+        let adds_blank = ballot.has_blank_line && matches!(self, Self::Vote | Self::EarlyVote);
         let line = |line: &str| match (line.split_once(' '), &ballot.title) {
             (Some(("title", _)), Some(title)) => format!("title {title}\n"),
             (Some(("room" | "must" | "should", _)), _) if ballot.has_votes_only => String::new(),
@@ -172,7 +173,7 @@ impl NightTemplate {
     ) -> Result<ElectionRules, String> {
         let takes_write_ins =
             !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
-        let write_ins = ballot.write_ins && takes_write_ins;
+        let write_ins = ballot.has_write_ins && takes_write_ins;
         let groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
         let form = self.form_text(&ballot.with_blank_from(candidates.iter()));
         let method = winning_rule.method(&form)?;
@@ -194,10 +195,10 @@ impl NightTemplate {
         ballot: &BallotOptions,
     ) -> Result<ElectionRules, String> {
         let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
-        let blank_by_default = default_ballot.blank || self == Self::Observers;
-        let has_blank = |it: &Contest| it.has_blank.unwrap_or(blank_by_default);
+        let blank_by_default = default_ballot.has_blank_line || self == Self::Observers;
+        let has_blank = |it: &Contest| it.has_blank_line.unwrap_or(blank_by_default);
         let form = self.contests_form_text(&BallotOptions {
-            blank: contests.iter().any(has_blank),
+            has_blank_line: contests.iter().any(has_blank),
             ..default_ballot
         });
         let mut lines = vec![form.clone()];
@@ -210,7 +211,7 @@ impl NightTemplate {
                 ("", form.clone())
             };
             let write_ins = candidates.iter().any(|name| is_write_ins(name))
-                || ballot.write_ins && !is_question(candidates);
+                || ballot.has_write_ins && !is_question(candidates);
             let mut groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
             if groups.len() > MAX_GROUPS {
                 return Err(format!(
@@ -246,7 +247,7 @@ impl NightTemplate {
         let names = candidates.iter().filter(|it| !is_blank_or_sum(it)).cloned();
         let (write_ins, people): (Vec<_>, Vec<_>) =
             names.partition(|name| has_write_ins && is_write_ins(name));
-        let mut groups = groups(&people)?;
+        let mut groups = groups_from_names(&people)?;
         if self.elects_delegates() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
             groups.push(new_group(UNCOMMITTED, "Uncommitted")?);
         }
@@ -255,7 +256,7 @@ impl NightTemplate {
             groups.push(new_group("write-ins", name)?);
         }
         if keeps_order {
-            keep_order(&mut groups)?;
+            make_ids_ascend(&mut groups)?;
         }
         groups.sort_by(|one, other| one.id.cmp(&other.id));
         Ok(groups)

@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 const DIGIT_COUNTS: RangeInclusive<usize> = 7..=15;
 
 /// The numbers in one cell. The error never repeats a number, because it may be printed or logged.
-pub fn numbers(cell: &str) -> Result<Vec<String>, &'static str> {
+pub fn parse_numbers(cell: &str) -> Result<Vec<String>, &'static str> {
     let lowercase = cell.to_lowercase();
     let is_decimal = |text: &str| {
         text.chars()
@@ -54,7 +54,7 @@ fn count_digits(text: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
-    use super::numbers;
+    use super::parse_numbers;
 
     #[test]
     fn numbers_reads_ordinary_forms() {
@@ -70,7 +70,7 @@ mod tests {
             ),
             ("cell 555-0105 or 555-0106", &["cell 555-0105", "555-0106"]),
         ] {
-            assert_eq!(numbers(cell).unwrap(), expected, "{cell}");
+            assert_eq!(parse_numbers(cell).unwrap(), expected, "{cell}");
         }
     }
 
@@ -83,7 +83,7 @@ mod tests {
             "#N/A",
             "5155550105 5155550106",
         ] {
-            assert!(numbers(cell).is_err(), "{cell}");
+            assert!(parse_numbers(cell).is_err(), "{cell}");
         }
     }
 }

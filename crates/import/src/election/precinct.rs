@@ -23,7 +23,7 @@ pub struct Precinct {
     /// Its congressional district; empty if it has none.
     pub(crate) district: String,
     /// Its contests as the list names them; empty if it names none.
-    pub(crate) contests: String,
+    pub(crate) contests_text: String,
     /// Its sheet, once the contests are known and if not all precincts have the same.
     pub(crate) sheet: Option<SheetId>,
 }

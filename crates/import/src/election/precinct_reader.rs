@@ -21,7 +21,7 @@ pub(super) struct PrecinctReader<'a> {
 impl<'a> PrecinctReader<'a> {
     pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
         let has_no_fraction = |index: &usize| {
-            let mut numbers = table.column(*index).filter_map(split_decimal);
+            let mut numbers = table.column_values(*index).filter_map(split_decimal);
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
         let indexes = NAME_KINDS.iter().flat_map(|kind| columns.indexes_of(*kind));

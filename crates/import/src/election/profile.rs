@@ -32,7 +32,10 @@ pub(super) struct ColumnProfile<'a> {
 impl<'a> ColumnProfile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
         let profile = |(index, name): (usize, &String)| {
-            let mut values: Vec<&str> = table.column(index).filter(|it| !it.is_empty()).collect();
+            let mut values: Vec<&str> = table
+                .column_values(index)
+                .filter(|it| !it.is_empty())
+                .collect();
             if values.iter().all(|it| is_placeholder(it)) {
                 values.clear();
             }
@@ -49,7 +52,7 @@ impl<'a> ColumnProfile<'a> {
 
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn match_rank(&self, kind: ColumnKind) -> Option<usize> {
-        let is_exact = kind.likeness(&self.header)? == HeaderMatch::Exact;
+        let is_exact = kind.header_match(&self.header)? == HeaderMatch::Exact;
         let is_filled = self.row_count == 0 || !self.values.is_empty();
         let may_be_names = (is_exact || !self.header_has(DETAIL_WORDS)) && is_filled;
         let is_possible = match kind {
@@ -119,7 +122,7 @@ impl<'a> ColumnProfile<'a> {
             && self.header_has_only("poll polling voting caucus place location site name")
     }
 
-    pub(super) fn is_area(&self) -> bool {
+    pub(super) fn is_about_area(&self) -> bool {
         self.header_has(AREA_WORDS) && !self.header_has("code id")
     }
 
@@ -153,13 +156,13 @@ impl<'a> ColumnProfile<'a> {
                 value.chars().filter(char::is_ascii_digit).count() >= 10
                     && value.contains(['-', '(', '+'])
                     && !value.contains(':')
-                    && phone::numbers(value).is_ok()
+                    && phone::parse_numbers(value).is_ok()
             })
     }
 
     /// Whether each row has a name of its own, as in a list of counties or towns.
     pub(super) fn has_one_row_for_each_area(&self) -> bool {
-        ColumnKind::County.likeness(&self.header) == Some(HeaderMatch::Exact)
+        ColumnKind::County.header_match(&self.header) == Some(HeaderMatch::Exact)
             && self.has_wordlike_values()
             && self.distinct_count == self.values.len()
     }

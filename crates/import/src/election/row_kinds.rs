@@ -214,7 +214,7 @@ fn assign_counties(rows: &mut [ClassifiedRow<'_>], columns: &Columns) {
             }
     };
     let first_row = rows.iter().find(|it| names_county(it) || !it.is_left_out());
-    if columns.is_disabled(County) || !first_row.is_some_and(names_county) {
+    if columns.is_declared_absent(County) || !first_row.is_some_and(names_county) {
         return;
     }
     let mut county = "";

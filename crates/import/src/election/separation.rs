@@ -20,7 +20,7 @@ const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone ema
 
 /// A choice of columns under which the precincts differ.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Separation {
+pub struct SeparatingColumns {
     pub kind: ColumnKind,
     /// Their names, joined by `+`. Empty if no column should be read as this kind.
     pub column_names: String,
@@ -29,7 +29,11 @@ pub struct Separation {
 }
 
 /// The likeliest choices under which only copies of a whole row repeat. Empty if nothing else repeats now.
-pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> Vec<Separation> {
+pub fn separating_columns(
+    table: &Table,
+    columns: &Columns,
+    precincts: &[Precinct],
+) -> Vec<SeparatingColumns> {
     let detail_columns = DetailColumns::new(table);
     let rows: Vec<Row<'_>> = table.rows().collect();
     let separates = |columns: &Columns| {
@@ -68,7 +72,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         let header = names.collect::<Vec<_>>().join("+");
         let mut revised_columns = columns.clone();
         revised_columns.set(kind, indexes);
-        separates(&revised_columns).then_some(Separation {
+        separates(&revised_columns).then_some(SeparatingColumns {
             kind,
             column_names: header,
             is_certain,
@@ -131,5 +135,5 @@ fn other_choices(
 }
 
 fn is_local_area(column: &ColumnProfile<'_>) -> bool {
-    column.is_area() || column.header_has("muni twp")
+    column.is_about_area() || column.header_has("muni twp")
 }

@@ -30,7 +30,7 @@ pub fn assign_sheets(
     contests: &mut [Contest],
 ) -> Result<ContestsBySheet, SheetProblems> {
     let has_column = columns.index_of(ColumnKind::Contests).is_some();
-    if !has_column && !contests.iter().any(Contest::locates_contest) {
+    if !has_column && !contests.iter().any(Contest::is_limited_to_counties) {
         return Ok(ContestsBySheet::new());
     }
     let mut contest_lists = contests_of(precincts, has_column.then_some(marks), contests)
@@ -42,7 +42,7 @@ pub fn assign_sheets(
         let Contest { line, name, id, .. } = contest;
         let remedy =
             match District::from_name(name).filter(|_| *marks != ContestAssignment::default()) {
-                _ if contest.locates_contest() => {
+                _ if contest.is_limited_to_counties() => {
                     "write its county as the list of precincts does".to_owned()
                 }
                 Some(district) => format!("give a precinct the district {}", district.number),
@@ -134,10 +134,11 @@ fn contests_of(
     let mut problems = Vec::new();
     let names = ContestNames::new(contests);
     for precinct in precincts {
-        let by_marks = marks.and_then(|it| it.read(&precinct.contests, contests));
-        let by_name = || names.read(marks.map_or("all", |_| &precinct.contests));
+        let by_marks = marks.and_then(|it| it.read(&precinct.contests_text, contests));
+        let by_name = || names.read(marks.map_or("all", |_| &precinct.contests_text));
         let county = county_key(&precinct.county);
-        let is_elsewhere = |it: &Contest| it.locates_contest() && !it.counties.contains(&county);
+        let is_elsewhere =
+            |it: &Contest| it.is_limited_to_counties() && !it.counties.contains(&county);
         let is_here = |id| !contests.iter().any(|it| it.id == id && is_elsewhere(it));
         let mut entries: Result<Vec<SheetContest>, String> = by_marks.map_or_else(by_name, Ok);
         if let Ok(list) = &mut entries {
@@ -194,7 +195,7 @@ fn sheet_ids<'k>(
 }
 
 /// The name of a column that seems to say which contests a precinct has, and is not read as that.
-pub fn overlooked_contests(
+pub fn overlooked_contest_column(
     table: &Table,
     columns: &Columns,
     contests: &[Contest],
@@ -205,7 +206,7 @@ pub fn overlooked_contests(
     };
     let mut headings = table.header().iter().enumerate();
     let (index, _) = headings.find(|(index, heading)| {
-        let values = table.column(*index).filter(|cell| !cell.is_empty());
+        let values = table.column_values(*index).filter(|cell| !cell.is_empty());
         let (contest_cells, others): (Vec<_>, Vec<_>) = values.partition(|it| names_contest(it));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
         let is_read = match columns.index_of(ColumnKind::Contests) {

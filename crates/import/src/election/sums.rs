@@ -19,7 +19,7 @@ const MIN_SUMMED_PRECINCTS: u64 = 3;
 pub struct SumLine {
     pub line: u64,
     pub label: String,
-    pub size: Option<u64>,
+    pub delegates_or_voters: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -84,7 +84,7 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
         SumLine {
             line: row.line,
             label: label.cloned().unwrap_or_default(),
-            size: row.delegates_or_voters,
+            delegates_or_voters: row.delegates_or_voters,
         }
     });
     (lines.collect(), precincts.into_iter().cloned().collect())
@@ -92,7 +92,8 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
 
 /// Whether a row is a sum, judged without the other rows.
 pub(super) fn is_sum(row: &Precinct) -> bool {
-    !split_off_sums(std::slice::from_ref(row)).0.is_empty()
+    let (sum_lines, _) = split_off_sums(std::slice::from_ref(row));
+    !sum_lines.is_empty()
 }
 
 fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {

@@ -67,7 +67,10 @@ impl WinningRule {
             let number = plain_number.as_deref().unwrap_or(cell);
             let integer = number.trim_end_matches(".0").trim_end_matches(",0");
             let parts = words(integer);
-            let counts: Vec<u8> = parts.iter().filter_map(|it| small_number(it)).collect();
+            let counts: Vec<u8> = parts
+                .iter()
+                .filter_map(|it| parse_small_number(it))
+                .collect();
             match counts[..] {
                 _ if words(cell).is_empty() => Ok(None),
                 [count] => Ok(Some(count)),
@@ -104,7 +107,7 @@ impl WinningRule {
             if let Some((count, rest)) = remark_words.split_first()
                 && is_listed_word(&rest.concat(), seat_words)
             {
-                rule.seats = small_number(count);
+                rule.seats = parse_small_number(count);
             }
             let requirement_stems = ["need", "requir", "majority"];
             let has_stem =
@@ -149,7 +152,7 @@ impl WinningRule {
         let threshold = method.threshold().map(Threshold::Share);
         Self {
             seats: Some(method.seats()),
-            marks: Some(method.marks()),
+            marks: Some(method.marks_per_ballot()),
             threshold: Some(threshold.unwrap_or(Threshold::Plurality)),
         }
     }
@@ -194,7 +197,7 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
     let rest = words.iter().skip(start).skip(verb.len());
     let mut rest = rest
         .filter(|word| !is_listed_word(word, FILLER_WORDS))
-        .map(|word| small_number(word));
+        .map(|word| parse_small_number(word));
     // `1-3` and `1 to 3` allow three marks.
     match (rest.next()??, rest.next().flatten()) {
         (1, Some(max)) if rest.next().is_none() => Some(max),
@@ -202,7 +205,7 @@ fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
     }
 }
 
-pub(super) fn small_number(word: &str) -> Option<u8> {
+pub(super) fn parse_small_number(word: &str) -> Option<u8> {
     let mut spellings = (1..).zip(NUMBER_WORDS.split(' '));
     let spelled_number = spellings.find_map(|(number, name)| (name == word).then_some(number));
     let number = spelled_number.or_else(|| word.parse().ok());

@@ -43,7 +43,9 @@ impl<'a> CountedHead<'a> {
 
     /// As [`CountedHead::contribution`] for any basis. A contest's figures are taken from the sheet only once.
     fn contributions(self, rules: &SheetRules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
-        let sheet_part = rules.contest().map(|_| self.worksheet.part(rules));
+        let sheet_part = rules
+            .contest_heading()
+            .map(|_| self.worksheet.of_contest(rules));
         move |basis| {
             let sheet_for = |worksheet| basis.sheet(rules, self.unit, worksheet, self.standing);
             let sheet = match &sheet_part {
@@ -76,7 +78,7 @@ pub(crate) fn replace_unit<T: Tables>(
     replace_in_contest(txn, rules, before, after)?;
     // A unit never changes its sheet.
     if let Some(head) = before.or(after).filter(|_| rules.has_contests()) {
-        for contest_rules in rules.of_unit(head.unit).parts() {
+        for contest_rules in rules.of_unit(head.unit).contests_in_order() {
             replace_in_contest(txn, contest_rules, before, after)?;
         }
     }
@@ -90,7 +92,7 @@ fn replace_in_contest<T: Tables>(
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
-    let contest = rules.contest().map(|contest| contest.id);
+    let contest = rules.contest_heading().map(|contest| contest.id);
     let mut sums = ChangedSums::new(rules);
     let contributions = [before, after].map(|head| head.map(|head| head.contributions(rules)));
     for basis in Basis::ALL {
@@ -184,13 +186,13 @@ impl<'m> ChangedSums<'m> {
             UnitKind::Satellite { pool } => {
                 let key = (sums_key, pool.clone());
                 change_sum(txn, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
-                    sum.change(sheet, rules, sign)
+                    sum.add_or_remove(sheet, rules, sign)
                 })
             }
             UnitKind::Precinct { county, .. } => {
                 let key = (sums_key, county.clone());
                 change_sum(txn, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
-                    sum.change(sheet, sign)
+                    sum.add_or_remove(sheet, sign)
                 })?;
                 let inputs = match self.county_inputs.entry(county.clone()) {
                     Entry::Occupied(entry) => entry.into_mut(),
@@ -201,7 +203,7 @@ impl<'m> ChangedSums<'m> {
                     let key = (sums_key, district);
                     let sums = &mut self.districts;
                     change_sum(txn, rows::DISTRICT_TOTALS, sums, key, |sum| {
-                        sum.change(sheet, &inputs.ratio, sign)
+                        sum.add_or_remove(sheet, &inputs.ratio, sign)
                     })?;
                 }
                 Ok(())
@@ -214,7 +216,7 @@ impl<'m> ChangedSums<'m> {
         write_sums(txn, rows::COUNTY_TOTALS, self.counties, |sum| {
             sum.unit_count
         });
-        write_sums(txn, rows::POOL_TOTALS, self.pools, |sum| sum.units);
+        write_sums(txn, rows::POOL_TOTALS, self.pools, |sum| sum.unit_count);
         write_sums(txn, rows::DISTRICT_TOTALS, self.districts, |it| {
             it.unit_count
         });
@@ -367,7 +369,7 @@ mod tests {
         let unconfirmed_head = Some(reported_once(&unit, &sheet));
         replace_unit(&mut txn, &rules, None, unconfirmed_head).unwrap();
         for basis in Basis::ALL {
-            let units = read_sums(&txn, (None, basis)).unwrap().units();
+            let units = read_sums(&txn, (None, basis)).unwrap().unit_count();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = unconfirmed_head.map(|unconfirmed_head| CountedHead {
@@ -375,7 +377,12 @@ mod tests {
             ..unconfirmed_head
         });
         replace_unit(&mut txn, &rules, unconfirmed_head, verified).unwrap();
-        assert_eq!(read_sums(&txn, (None, Basis::Verified)).unwrap().units(), 1);
+        assert_eq!(
+            read_sums(&txn, (None, Basis::Verified))
+                .unwrap()
+                .unit_count(),
+            1
+        );
         replace_unit(&mut txn, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
             assert_eq!(read_sums(&txn, (None, basis)).unwrap(), Totals::default());

@@ -51,7 +51,7 @@ impl_codec_as! {
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid unit id");
     FindingCode: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).ok_or("an unknown finding code");
-    ScaledScore: |it, writer| it.with_bytes(|bytes| writer.blob(bytes)),
+    ScaledScore: |it, writer| it.lend_bytes(|bytes| writer.blob(bytes)),
         |reader| Self::from_bytes(reader.blob()?).ok_or("a delegate worth that is not a number");
     Unit: |it, writer| writer.fixed(it.to_line().as_bytes()),
         |reader| Self::parse_line(reader.remaining_text()?).map_err(|_| "a unit's line does not parse");
@@ -165,8 +165,8 @@ impl Codec for SumRow {
 }
 
 impl_codec!(struct CountyTotal { unit_count, group_sums });
-impl_codec!(struct PoolTotal { units, attendees, group_sums, weights });
-impl_codec!(struct PoolWeight { units, group_weights });
+impl_codec!(struct PoolTotal { unit_count, attendees, group_sums, weights });
+impl_codec!(struct PoolWeight { unit_count, group_weights });
 impl_codec!(struct PrecinctsTotal { unit_count, group_sums });
 impl_codec!(struct Head { index, hash, seq });
 impl_codec!(struct LeafRef { index, hash });
@@ -214,7 +214,13 @@ mod tests {
 
     #[test]
     fn a_sum_of_any_64_bits_reads_back() {
-        for number in [0, 1, caucus::MAX_WRITTEN, caucus::MAX_WRITTEN + 1, u64::MAX] {
+        for number in [
+            0,
+            1,
+            caucus::MAX_WRITTEN_COUNT,
+            caucus::MAX_WRITTEN_COUNT + 1,
+            u64::MAX,
+        ] {
             let total = SumRow([number, 0, 0]);
             let county = CountyTotal {
                 unit_count: 1,

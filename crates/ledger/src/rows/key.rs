@@ -26,7 +26,7 @@ pub(crate) enum GrantState {
 /// A place that a key has or had: a slot of a unit, or a role.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Grant {
-    pub(crate) place: KeyPurpose,
+    pub(crate) purpose: KeyPurpose,
     pub(crate) state: GrantState,
     /// Whether a leaf was recorded under this grant: the first one of a spare suspends its chair's.
     pub(crate) usage: Usage,
@@ -122,15 +122,15 @@ impl KeyRow {
 
     /// The grant for a place, if the key ever had it.
     pub(crate) fn grant(&self, place: &KeyPurpose) -> Option<&Grant> {
-        self.grants.iter().find(|grant| grant.place == *place)
+        self.grants.iter().find(|grant| grant.purpose == *place)
     }
 
     /// Grants the key a place, or makes an earlier grant active again.
     pub(crate) fn activate_grant(&mut self, place: KeyPurpose) {
-        match self.grants.iter_mut().find(|grant| grant.place == place) {
+        match self.grants.iter_mut().find(|grant| grant.purpose == place) {
             Some(grant) => grant.state = GrantState::Active,
             None => self.grants.push(Grant {
-                place,
+                purpose: place,
                 state: GrantState::Active,
                 usage: Usage::Unused,
             }),
@@ -155,7 +155,7 @@ impl KeyRow {
 impl_codec!(struct KeyReference { id, name });
 impl_codec!(struct Signer { key, slot });
 impl_codec!(struct KeyRow { vkey, revoked, grants });
-impl_codec!(struct Grant { place, state, usage });
+impl_codec!(struct Grant { purpose, state, usage });
 impl_codec!(enum GrantState { 0 => Active, 1 => Suspended, 2 => Ended });
 impl_codec!(enum Usage { 0 => Unused, 1 => Used });
 impl_codec!(enum Revocation { 0 => NotStolen, 1 => Stolen(leaf) });

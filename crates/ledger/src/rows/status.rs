@@ -30,9 +30,9 @@ pub enum HeadOrigin {
     /// A report: its own leaf is the head.
     Submitted,
     /// A review took the figures of another record: the review's leaf is the head.
-    Taken,
+    TakenByReview,
     /// A recanvass or recount was adopted: its leaf is the head.
-    Adopted,
+    AdoptedRecount,
     /// A correction changed single cells: its leaf is the head.
     CellsCorrected,
     /// A correction or recanvass changed the figures of a call without a code, and they still count only as such.
@@ -103,7 +103,7 @@ pub(crate) struct AttestRow {
 }
 
 impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
-impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => CellsCorrected, 4 => ChangedCodelessCall });
+impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => TakenByReview, 2 => AdoptedRecount, 3 => CellsCorrected, 4 => ChangedCodelessCall });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct OtherRecordRow { hash, standing, signers });
 impl_codec!(enum RecordStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });

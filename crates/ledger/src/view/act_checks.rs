@@ -31,7 +31,7 @@ impl<T: Tables> View<'_, T> {
         signers::needs_key_files(self.tables, act)
     }
 
-    /// The leaf that a new act must [name](Leaf::naming). A publish or hold can be signed together with the same act
+    /// The leaf that a new act must [name](Leaf::naming_seen_leaf). A publish or hold can be signed together with the same act
     /// for the scopes `other_scopes`; all of them name this leaf. There must be a manifest.
     pub fn leaf_to_name(&self, act: &Leaf, other_scopes: &[Scope]) -> Result<LeafRef, Fault> {
         let index = staleness::leaf_to_name(self.tables, act, other_scopes)?;
@@ -44,7 +44,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether the signers of an act had seen a leaf: by the leaf that the act names, or else by the signed times.
-    pub fn has_seen(&self, act: &Leaf, leaf: LeafIndex) -> Result<bool, Fault> {
+    pub fn signers_have_seen(&self, act: &Leaf, leaf: LeafIndex) -> Result<bool, Fault> {
         SignerKnowledge::of_act(self.tables, act)?.has_seen(self.tables, leaf)
     }
 
@@ -55,7 +55,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether a certification is refused as stale, because its time precedes its totals.
-    pub fn is_dated_early(&self, act: &Leaf) -> Result<bool, Fault> {
-        staleness::is_dated_early(self.tables, act)
+    pub fn is_dated_before_totals(&self, act: &Leaf) -> Result<bool, Fault> {
+        staleness::is_dated_before_totals(self.tables, act)
     }
 }

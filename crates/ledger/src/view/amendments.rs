@@ -31,7 +31,10 @@ impl<T: Tables> View<'_, T> {
                 return Err(corrupt(Table::Meta, "a listed leaf is not an amendment"));
             };
             let edits = amend.edits.iter().cloned().zip(old_texts);
-            let edits = edits.map(|(edit, before)| AppliedEdit { edit, before });
+            let edits = edits.map(|(edit, before)| AppliedEdit {
+                edit,
+                replaced_text: before,
+            });
             amendments.push(AmendView {
                 leaf,
                 signed_at: amend.header.time,
@@ -49,13 +52,13 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// A unit's sheet as it counts: with 0 for the added groups that it lacks.
-    pub(super) fn complete_sheet(
+    pub(super) fn sheet_with_added_groups(
         &self,
         unit: &UnitId,
         sheet: Worksheet,
     ) -> Result<Worksheet, Fault> {
         Ok(match rows::rules(self.tables)? {
-            Some(rules) => sheet.completed(rows::unit_rules(self.tables, &rules, unit)?),
+            Some(rules) => sheet.with_missing_groups(rows::unit_rules(self.tables, &rules, unit)?),
             None => sheet,
         })
     }

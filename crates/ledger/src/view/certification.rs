@@ -22,7 +22,7 @@ pub struct Certification {
     pub leaf: LeafIndex,
     /// The time of signing, as they state it.
     pub signed_at: UnixSeconds,
-    pub totals: LeafIndex,
+    pub totals_leaf: LeafIndex,
     /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title, the
     /// withdrawals or an outcome have changed since the certification. The test line changes nothing.
     pub has_changed_since: bool,
@@ -43,7 +43,7 @@ impl<T: Tables> View<'_, T> {
         Ok(Some(Certification {
             leaf,
             signed_at,
-            totals,
+            totals_leaf: totals,
             has_changed_since: is_corrected,
         }))
     }
@@ -80,7 +80,7 @@ impl<T: Tables> View<'_, T> {
             units.filter(|(unit, _)| !roster.is_test_line(unit))
         });
         for (unit, head) in precincts {
-            for contest in whole_view.contests()? {
+            for contest in whole_view.contest_views()? {
                 if contest.was_in_doubt(unit, &head, leaf)? == contest.is_in_doubt(unit)? {
                     continue;
                 }
@@ -117,7 +117,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The units whose first report has come after a certification with safeguards, and that reviewers have not counted
     /// since. They have no head, so they are not under review.
-    pub fn uncounted_units(&self) -> Result<Vec<UnitId>, Fault> {
+    pub fn units_after_certification(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units = Vec::new();
         if !self.has_safeguards()? || !self.has_certification()? {
             return Ok(units);
@@ -128,7 +128,7 @@ impl<T: Tables> View<'_, T> {
                 && self.head(&unit)?.is_none()
                 && rows::UNITS.has(self.tables, &unit)?
                 && (rows::RECOUNTS.with_prefix(self.tables, &unit)?.last())
-                    .is_none_or(|it| it.0 < leaf)
+                    .is_none_or(|(recount_leaf, _)| *recount_leaf < leaf)
             {
                 units.push(unit);
             }

@@ -29,16 +29,18 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// One view for each contest, in the order of the paper. Without contests, and for one contest, only this view.
-    pub fn contests(&self) -> Result<Vec<Self>, Fault> {
+    pub fn contest_views(&self) -> Result<Vec<Self>, Fault> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(alloc::vec![self.of_contest(self.contest)]);
         };
-        let views = rules.parts().map(|rules| self.of_contest_rules(rules));
+        let views = rules
+            .contests_in_order()
+            .map(|rules| self.of_contest_rules(rules));
         Ok(views.collect())
     }
 
     pub(super) fn of_contest_rules(&self, rules: &SheetRules) -> Self {
-        self.of_contest(rules.contest().map(|contest| contest.id))
+        self.of_contest(rules.contest_heading().map(|contest| contest.id))
     }
 
     pub(super) fn includes_unit(&self, unit: &Unit) -> Result<bool, Fault> {
@@ -46,12 +48,12 @@ impl<T: Tables> View<'_, T> {
             return Ok(true);
         };
         let rules = rows::rules(self.tables)?;
-        Ok(rules.is_some_and(|rules| rules.of_unit(unit).part(contest).is_some()))
+        Ok(rules.is_some_and(|rules| rules.of_unit(unit).contest_rules(contest).is_some()))
     }
 
     pub(super) fn contest_roster(&self, roster: &Roster) -> Result<Option<Roster>, Fault> {
         let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
-        Ok(rules.map(|(rules, contest_rules)| roster.part(&rules, &contest_rules)))
+        Ok(rules.map(|(rules, contest_rules)| roster.of_contest(&rules, &contest_rules)))
     }
 
     pub(super) fn counts_of_contest(&self) -> Result<UnitCounts, Fault> {
@@ -75,7 +77,7 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    pub(super) fn area_units(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
+    pub(super) fn unit_counts_by_area(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
         if self.contest.is_none() {
             return rows::AREA_UNIT_COUNTS.all(self.tables);
         }
@@ -92,9 +94,9 @@ impl UnitView {
     /// What one contest shows of the unit. The unit has one standing, so the reasons for a review stay, whichever
     /// contest they are about.
     pub(super) fn for_contest(mut self, rules: &SheetRules) -> Self {
-        self.worksheet = self.worksheet.and_then(|sheet| sheet.part(rules));
+        self.worksheet = self.worksheet.and_then(|sheet| sheet.of_contest(rules));
         self.recounts.retain_mut(|count| {
-            let sheet = count.worksheet.part(rules);
+            let sheet = count.worksheet.of_contest(rules);
             sheet.map(|sheet| count.worksheet = sheet).is_some()
         });
         self.findings.retain_mut(|it| narrow_to_contest(it, rules));
@@ -113,8 +115,8 @@ fn narrow_to_contest(finding: &mut UnitFinding, rules: &SheetRules) -> bool {
 /// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
 pub(super) fn contest_cells(cells: &[Cell], rules: &SheetRules) -> Option<Vec<Cell>> {
     let group_cells = || cells.iter().filter(|cell| cell.group.is_some());
-    let is_other_contest =
-        group_cells().count() > 0 && group_cells().all(|cell| rules.part_cell(cell).is_none());
-    let own_cells = cells.iter().filter_map(|cell| rules.part_cell(cell));
+    let is_other_contest = group_cells().count() > 0
+        && group_cells().all(|cell| rules.cell_in_contest(cell).is_none());
+    let own_cells = cells.iter().filter_map(|cell| rules.cell_in_contest(cell));
     (!is_other_contest).then(|| own_cells.collect())
 }

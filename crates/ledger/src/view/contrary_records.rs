@@ -63,7 +63,9 @@ impl ContraryRecord {
     /// Its cells that belong to the contest with these rules.
     fn cells_in(&self, rules: &SheetRules) -> Vec<&Cell> {
         let cells = self.cells.iter().map(|(cell, _)| cell);
-        cells.filter(|it| rules.part_cell(it).is_some()).collect()
+        cells
+            .filter(|it| rules.cell_in_contest(it).is_some())
+            .collect()
     }
 
     /// Whether it is a recanvass or recount that contradicts figures which count.
@@ -238,7 +240,10 @@ impl<T: Tables> View<'_, T> {
                 .iter()
                 .filter(|(cell, claim)| claim != number_of(cell));
             let cells: Vec<(Cell, u64)> = cells.cloned().collect();
-            if cells.iter().any(|(it, _)| rules.part_cell(it).is_some()) {
+            if cells
+                .iter()
+                .any(|(it, _)| rules.cell_in_contest(it).is_some())
+            {
                 if steps.is_empty() {
                     steps = self.steps(&unit.id, &trail)?;
                 }
@@ -326,7 +331,7 @@ impl<T: Tables> View<'_, T> {
                         record.kind = RecordKind::UpheldDispute;
                         decision
                     }
-                    answer => answer.map(|it| it.0),
+                    answer => answer.map(|(answer_leaf, _)| answer_leaf),
                 }
             }
             RecordKind::CellCorrection => next_change,
@@ -382,8 +387,10 @@ impl<T: Tables> View<'_, T> {
         } else {
             FindingCode::AttestDiffers
         };
-        let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
-        let newest_entries = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
+        let rivals = rows::rivals(self.tables, unit)?.into_iter();
+        let rivals = rivals.map(|(rival_leaf, _)| rival_leaf);
+        let newest_entries = rows::attests(self.tables, unit)?.into_iter();
+        let newest_entries = newest_entries.map(|(_, entry_leaf)| entry_leaf);
         if rivals.chain(newest_entries).any(|it| it == leaf) {
             let acceptance = self.acceptance_after(&status, code, leaf)?;
             return Ok(acceptance

@@ -9,7 +9,7 @@ use tlog::LeafIndex;
 
 use super::View;
 use super::contest::contest_cells;
-use crate::correction::lasting_errors;
+use crate::correction::unchanged_contest_errors;
 use crate::outcome::Head;
 use crate::rows::history::{UnitChange, UnitEvent};
 use crate::tables::{Fault, Tables};
@@ -64,7 +64,7 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = rules.filter(|it| it.threshold_counts_ballots()) else {
             return Ok(false);
         };
-        let sheet = self.figures_of(head)?.and_then(|it| it.part(&rules));
+        let sheet = self.figures_of(head)?.and_then(|it| it.of_contest(&rules));
         let has_too_many = sheet.is_some_and(|it| rules.has_more_ballots_than_voters(unit, &it));
         Ok(has_too_many && self.accepted_codes(unit, head, end)?.is_empty())
     }
@@ -98,10 +98,14 @@ impl<T: Tables> View<'_, T> {
                 );
             }
             if let Leaf::CellCorrection(correction) = &*leaf
-                && rows::LEAF_HASHES.get(self.tables, &report_hash)? == Some(index)
+                && rows::LEAF_BY_HASH.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {
-                lasting_findings.push(lasting_errors(unit, rules.of_unit(unit), correction));
+                lasting_findings.push(unchanged_contest_errors(
+                    unit,
+                    rules.of_unit(unit),
+                    correction,
+                ));
                 report_hash = correction.of;
             }
         }

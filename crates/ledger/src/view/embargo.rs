@@ -128,7 +128,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut access = ReadAccess::Nothing;
         for grant in row.grants.iter().filter(|it| it.state != GrantState::Ended) {
-            access = access.max(self.access_of_place(&key, &grant.place)?);
+            access = access.max(self.access_of_place(&key, &grant.purpose)?);
         }
         Ok(Some(access))
     }

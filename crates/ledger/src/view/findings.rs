@@ -87,7 +87,7 @@ impl<T: Tables> View<'_, T> {
         let unit = &unit_view.unit;
         let rules = self.shared_rules()?;
         let (Some(rules), Some(source), Some(worksheet)) =
-            (rules, &unit_view.source, &unit_view.worksheet)
+            (rules, &unit_view.head_source, &unit_view.worksheet)
         else {
             return Ok(Vec::new());
         };
@@ -246,15 +246,16 @@ impl<T: Tables> View<'_, T> {
                 // It agrees only because a correction has overruled it.
                 RecordStanding::Agrees
                     if !second_entry::same_cells(
-                        &rows::leaf_figures(self.tables, index)?.completed(rules),
-                        &current_sheet.clone().completed(rules),
+                        &rows::leaf_figures(self.tables, index)?.with_missing_groups(rules),
+                        &current_sheet.clone().with_missing_groups(rules),
                     ) => {}
                 RecordStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
                     findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
                 RecordStanding::Differs => {
-                    let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
+                    let figures =
+                        rows::leaf_figures(self.tables, index)?.with_missing_groups(rules);
                     let figures = corrections.applied_to(index, figures, current_sheet);
                     let differences = caucus::differences(rules, current_sheet, &figures);
                     let finding = Finding::rival_differs(differences.clone());
@@ -316,7 +317,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         Ok(match row.origin {
-            HeadOrigin::Adopted | HeadOrigin::ChangedCodelessCall => None,
+            HeadOrigin::AdoptedRecount | HeadOrigin::ChangedCodelessCall => None,
             HeadOrigin::CellsCorrected => {
                 let report_leaf = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
                 let close = rows::FIRST_CLOSE
@@ -327,7 +328,7 @@ impl<T: Tables> View<'_, T> {
                     .transpose()?;
                 close.filter(|_| matches!(leaf.as_deref(), Some(Leaf::Submission(_))))
             }
-            HeadOrigin::Submitted | HeadOrigin::Taken => rows::FIRST_CLOSE
+            HeadOrigin::Submitted | HeadOrigin::TakenByReview => rows::FIRST_CLOSE
                 .get(self.tables)?
                 .filter(|close| row.figures_leaf > *close),
         })

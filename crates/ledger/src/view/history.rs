@@ -42,7 +42,11 @@ pub struct Recovery {
 impl<T: Tables> View<'_, T> {
     /// What each leaf from `from` on did, at most `limit` of them. This is the feed, and its cursor is the index of a
     /// leaf. Leaves that changed no unit are included.
-    pub fn changes(&self, from: LeafIndex, limit: usize) -> Result<Vec<LeafChange>, Fault> {
+    pub fn leaf_changes_from(
+        &self,
+        from: LeafIndex,
+        limit: usize,
+    ) -> Result<Vec<LeafChange>, Fault> {
         let size = self.tree_size()?.get();
         let indices = (from.get()..size).take(limit).map(LeafIndex::new);
         let changes = indices.map(|index| self.leaf_change(index, self.unit_changes(index)?));
@@ -70,14 +74,17 @@ impl<T: Tables> View<'_, T> {
         };
         let Leaf::Review(review) = &*leaf else {
             let sheet = leaf.worksheet();
-            return sheet.map(|it| self.complete_sheet(unit, it)).transpose();
+            return sheet
+                .map(|it| self.sheet_with_added_groups(unit, it))
+                .transpose();
         };
         let Decision::Take(taken_record) = review.decision else {
             return Ok(None);
         };
-        let taken_record = rows::LEAF_HASHES.get(self.tables, &taken_record)?;
-        let taken_record = taken_record
-            .map(|index| self.complete_sheet(unit, rows::leaf_figures(self.tables, index)?));
+        let taken_record = rows::LEAF_BY_HASH.get(self.tables, &taken_record)?;
+        let taken_record = taken_record.map(|index| {
+            self.sheet_with_added_groups(unit, rows::leaf_figures(self.tables, index)?)
+        });
         taken_record.transpose()
     }
 
@@ -175,7 +182,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
-    pub fn operator_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
+    pub fn newest_operator_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
         for index in rows::unit_trail_backwards(self.tables, id, rows::next_index(self.tables)?)? {
             let index = index?;
             let leaf = rows::leaf_ref(self.tables, index)?;

@@ -47,10 +47,10 @@ impl PaperState {
 
 /// The state of a unit's paper, and the leaves behind it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Paper {
+pub struct PaperCheck {
     pub state: PaperState,
     /// The newest record that gives this state. `None` if the paper is missing.
-    pub record: Option<LeafIndex>,
+    pub record_leaf: Option<LeafIndex>,
     /// The review that accepted the current figures against that record.
     pub overruled_by: Option<LeafIndex>,
 }
@@ -66,10 +66,10 @@ enum Comparison {
 }
 
 impl<T: Tables> View<'_, T> {
-    pub fn paper(&self, unit: &Unit) -> Result<Paper, Fault> {
-        let mut paper = Paper {
+    pub fn paper_check(&self, unit: &Unit) -> Result<PaperCheck, Fault> {
+        let mut paper = PaperCheck {
             state: PaperState::Missing,
-            record: None,
+            record_leaf: None,
             overruled_by: None,
         };
         let Some(rules) = rows::rules(self.tables)? else {
@@ -111,9 +111,9 @@ impl<T: Tables> View<'_, T> {
                 Some(_) | None => continue,
             };
             if state < paper.state {
-                paper = Paper {
+                paper = PaperCheck {
                     state,
-                    record: Some(index),
+                    record_leaf: Some(index),
                     overruled_by,
                 };
             }

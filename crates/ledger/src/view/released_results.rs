@@ -43,7 +43,7 @@ pub struct ReleasedResults {
     /// The figures of released units alone, [without the test line](Results::for_readers).
     pub results: Results,
     /// How many units these are. On the verified basis only verified units count.
-    pub units: u64,
+    pub unit_count: u64,
     pub counties: BTreeMap<CountyId, Coverage>,
     pub pools: BTreeMap<PoolId, Coverage>,
 }
@@ -109,7 +109,7 @@ impl<T: Tables> View<'_, T> {
             let sums = basis_sums.as_ref().unwrap_or(&reported);
             Ok(ReleasedResults {
                 results: self.results_of_released(*basis, sums, &inputs)?,
-                units: sums.units(),
+                unit_count: sums.unit_count(),
                 counties: counties.clone(),
                 pools: pools.clone(),
             })
@@ -132,7 +132,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(results.map_err(|_| TOO_LARGE)?.for_readers(roster));
         }
         let mut contests = Vec::new();
-        for contest_rules in rules.parts() {
+        for contest_rules in rules.contests_in_order() {
             let released = self
                 .of_contest_rules(contest_rules)
                 .released_results(basis)?;
@@ -146,10 +146,10 @@ impl<T: Tables> View<'_, T> {
         let reported = self.totals(Basis::Reported)?;
         let verified = self.totals(Basis::Verified)?;
         let (mut counties, mut pools) = AreaCoverage::default();
-        for (area, units) in self.area_units(roster)? {
+        for (area, units) in self.unit_counts_by_area(roster)? {
             let count = |sums: &Totals| match &area {
                 Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.unit_count),
-                Area::Pool(id) => sums.pools.get(id).map_or(0, |sum| sum.units),
+                Area::Pool(id) => sums.pools.get(id).map_or(0, |sum| sum.unit_count),
             };
             let coverage = Coverage {
                 units,
@@ -166,9 +166,11 @@ impl<T: Tables> View<'_, T> {
     }
 
     fn result_inputs(&self) -> Result<Option<ResultInputs>, Fault> {
-        let (Some(roster), Some(rules), Some(scale)) =
-            (self.shared_roster()?, self.shared_rules()?, self.scale()?)
-        else {
+        let (Some(roster), Some(rules), Some(scale)) = (
+            self.shared_roster()?,
+            self.shared_rules()?,
+            self.worth_scale()?,
+        ) else {
             return Ok(None);
         };
         Ok(Some(ResultInputs {
@@ -235,7 +237,7 @@ impl<T: Tables> View<'_, T> {
             Release::Withheld => Sign::Remove,
         };
         let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
-        let result = sums.change(unit, &sheet, context, sign);
+        let result = sums.add_or_remove(unit, &sheet, context, sign);
         result.map_err(|_| TOO_LARGE)
     }
 }

@@ -40,7 +40,9 @@ impl Scenario {
         let results = totals.results(Basis::Reported, roster.sections(), rules, &self.scale);
         let results = results.ok()?.for_readers(roster);
         let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
-        let withdrawn: Vec<GroupId> = withdrawn.filter_map(|id| rules.part_group(id)).collect();
+        let withdrawn: Vec<GroupId> = withdrawn
+            .filter_map(|id| rules.group_in_contest(id))
+            .collect();
         let sdes = |(unit, sheet): &(Unit, Worksheet)| {
             caucus::unit_sdes(unit, sheet, totals, roster, rules)
         };
@@ -69,7 +71,7 @@ impl Scenario {
         let rules = &self.rules;
         let roster = &self.roster;
         let context: (&SheetRules, &Roster, &Scale) = (rules, roster, &self.scale);
-        let [old, new] = [old, new].map(|sheet| sheet?.part(rules));
+        let [old, new] = [old, new].map(|sheet| sheet?.of_contest(rules));
         if old == new || roster.is_test_line(unit) {
             return Ok(false);
         }
@@ -78,7 +80,7 @@ impl Scenario {
         };
         for (sheet, sign) in [(old, Sign::Remove), (new, Sign::Add)] {
             if let Some(sheet) = basis_sheet(sheet) {
-                let result = self.totals.change(unit, &sheet, context, sign);
+                let result = self.totals.add_or_remove(unit, &sheet, context, sign);
                 result.map_err(|_| MISSING_SHEET)?;
             }
         }
@@ -117,7 +119,7 @@ impl Scenario {
         let amendment = self.amendments.pop_if(|it| it.leaf.index == leaf);
         for applied_edit in amendment.iter().flat_map(|it| it.edits.iter().rev()) {
             let subject = applied_edit.edit.subject().clone();
-            let before = applied_edit.before.as_deref();
+            let before = applied_edit.replaced_text.as_deref();
             if let Some(edit) = before.and_then(|it| Edit::new(subject, it)) {
                 // It fails only for the name of a precinct that has left the roster.
                 let _ = edit.apply(
@@ -126,8 +128,8 @@ impl Scenario {
                     &[],
                 );
             }
-            let heading = self.rules.contest();
-            let part = heading.and_then(|it| self.whole_rules.part(it.id));
+            let heading = self.rules.contest_heading();
+            let part = heading.and_then(|it| self.whole_rules.contest_rules(it.id));
             if let Some(contest) = part.or_else(|| self.whole_rules.only_contest()) {
                 self.rules = Arc::clone(contest);
             }
@@ -136,7 +138,7 @@ impl Scenario {
 
     /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
     fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
-        let Some(sheet) = sheet.and_then(|it| it.part(&self.rules)) else {
+        let Some(sheet) = sheet.and_then(|it| it.of_contest(&self.rules)) else {
             return self.doubtful_sheets.remove(&unit.id).is_some();
         };
         let entry = (unit.clone(), sheet);
@@ -153,7 +155,7 @@ impl<T: Tables> View<'_, T> {
         let roster = self.of_contest(None).shared_roster()?;
         let whole_rules = rows::rules(self.tables)?;
         let (Some((rules, whole_rules)), Some(roster), Some(scale)) =
-            (rules.zip(whole_rules), roster, self.scale()?)
+            (rules.zip(whole_rules), roster, self.worth_scale()?)
         else {
             return Ok(None);
         };
@@ -179,7 +181,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Takes back a leaf, after all later ones. Returns the precincts that it had changed in the scenario's contest.
-    pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
+    pub fn undo_leaf(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
         scenario.withdrawn.retain(|(_, index)| *index != leaf);
         scenario.undo_amendment(leaf);
         let mut changed_units = Vec::new();
@@ -211,7 +213,7 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             match &change.edit {
-                RosterEdit::Add(unit) => sizes.push((index, unit.size())),
+                RosterEdit::Add(unit) => sizes.push((index, unit.delegates_or_voters())),
                 RosterEdit::Merge { delegates, .. } => {
                     sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)));
                 }
@@ -224,7 +226,9 @@ impl<T: Tables> View<'_, T> {
         {
             *size = match sizes.iter().rfind(|(index, _)| *index < end) {
                 Some((_, earlier_size)) => *earlier_size,
-                None => self.first_roster()?.and_then(|it| it.unit(id)?.size()),
+                None => self
+                    .first_roster()?
+                    .and_then(|it| it.unit(id)?.delegates_or_voters()),
             };
         }
         Ok(unit)
@@ -245,7 +249,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         let changed_units =
-            self.rewind_to(&mut scenario, certification.totals, certification.leaf)?;
+            self.rewind_to(&mut scenario, certification.totals_leaf, certification.leaf)?;
         Ok(Some((scenario, changed_units)))
     }
 
@@ -260,7 +264,7 @@ impl<T: Tables> View<'_, T> {
         let end = self.tree_size()?.get();
         for leaf in (totals.get()..end).rev().map(LeafIndex::new) {
             if leaf > certification || self.changes_figures(leaf)? {
-                let units = self.undo(scenario, leaf)?.into_iter();
+                let units = self.undo_leaf(scenario, leaf)?.into_iter();
                 changed_units.extend(units.map(|unit| (unit.id.clone(), unit)));
             }
         }

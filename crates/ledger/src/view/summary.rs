@@ -33,8 +33,8 @@ impl<T: Tables> View<'_, T> {
         let mut global_gate = None;
         let mut county_gates = BTreeMap::new();
         let mut unit_gates = BTreeMap::new();
-        for gate in &gates {
-            match &gate.0 {
+        for gate @ (scope, _) in &gates {
+            match scope {
                 Scope::All => global_gate = Some(gate),
                 Scope::County(id) => county_gates.extend([(id, gate)]),
                 Scope::Unit(id) => unit_gates.extend([(id, gate)]),
@@ -94,7 +94,7 @@ impl<T: Tables> View<'_, T> {
         let Some(rules) = self.shared_rules()? else {
             return Ok(Vec::new());
         };
-        let groups = withdrawals.filter_map(|(group, _)| rules.part_group(&group));
+        let groups = withdrawals.filter_map(|(group, _)| rules.group_in_contest(&group));
         Ok(groups.collect())
     }
 }

@@ -17,8 +17,8 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether this hold opens a night that is not open yet.
-    pub fn is_opened_by(&self, hold: &Gate) -> Result<bool, Fault> {
-        trials::is_opened_by(self.tables, hold)
+    pub fn is_night_opened_by(&self, hold: &Gate) -> Result<bool, Fault> {
+        trials::is_night_opened_by(self.tables, hold)
     }
 
     /// The units with a trial that counts if publishers open the night at this time, ascending by id.

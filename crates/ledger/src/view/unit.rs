@@ -29,7 +29,7 @@ pub struct UnitView {
     pub marks: Marks,
     pub head: Option<Head>,
     /// How its head came about.
-    pub source: Option<HeadSource>,
+    pub head_source: Option<HeadSource>,
     /// The head's figures as reported.
     pub worksheet: Option<Worksheet>,
     /// The delegates that the rules give, to compare with the reported ones.
@@ -122,7 +122,7 @@ pub struct AttestView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AttestStanding {
     /// There is no head to compare it with.
-    Waits,
+    AwaitsHead,
     /// Its figures equal the head's, and are complete enough to verify them.
     Agrees,
     /// Its figures equal the head's, but are too few to verify them.
@@ -228,7 +228,7 @@ impl<T: Tables> View<'_, T> {
             standing: status.standing(),
             marks: self.marks(&status, &disputes, &recounts)?,
             head: status.head(),
-            source: status.head.as_ref().map(|row| HeadSource {
+            head_source: status.head.as_ref().map(|row| HeadSource {
                 origin: row.origin,
                 figures_leaf: row.figures_leaf,
                 signers: row.signers.clone(),
@@ -239,7 +239,9 @@ impl<T: Tables> View<'_, T> {
             other_records: self.other_records(&unit.id, worksheet.as_ref())?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
-            worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
+            worksheet: worksheet
+                .zip(rules)
+                .map(|(it, rules)| it.with_missing_groups(rules)),
             review_codes: status.review_codes,
             confirmations: status.confirmations,
             acceptance_leaf: status.acceptance_leaf,
@@ -308,7 +310,7 @@ impl<T: Tables> View<'_, T> {
             };
             let figures = &attest.figures;
             let standing = match sheet {
-                None => AttestStanding::Waits,
+                None => AttestStanding::AwaitsHead,
                 Some(it) if second_entry::differs_from(figures, it) => AttestStanding::Differs,
                 Some(_) if second_entry::can_confirm(figures, unit, &rules) => {
                     AttestStanding::Agrees
@@ -352,7 +354,7 @@ impl<T: Tables> View<'_, T> {
     /// The units of the whole roster that have a dispute without an answer. It reads no other unit.
     pub fn disputed_units(&self) -> Result<Vec<Unit>, Fault> {
         let ids = self.open_dispute_counts()?.into_keys();
-        let units = ids.filter_map(|id| self.listed_unit(&id).transpose());
+        let units = ids.filter_map(|id| self.unit_on_roster(&id).transpose());
         units.collect()
     }
 
@@ -384,7 +386,7 @@ impl<T: Tables> View<'_, T> {
                     unit,
                     standing,
                     review_codes: status.review_codes,
-                    disputes,
+                    open_dispute_count: disputes,
                 });
             }
         }
@@ -399,5 +401,5 @@ pub struct OpenUnit {
     pub standing: Standing,
     /// Why it is under review, ascending.
     pub review_codes: Vec<FindingCode>,
-    pub disputes: u64,
+    pub open_dispute_count: u64,
 }

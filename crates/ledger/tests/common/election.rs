@@ -100,7 +100,7 @@ impl Election {
             hash: bind(roll),
         };
         manifest.receipt_policy_hash = bind(Policy::of_receipt_level(&manifest).to_string());
-        manifest.final_policy_hash = bind(Policy::final_file(&manifest));
+        manifest.final_policy_hash = bind(Policy::final_policy_file(&manifest));
         Self {
             id,
             rules,
@@ -242,7 +242,7 @@ impl Election {
 }
 
 /// A command with this note, at a fixed time.
-pub(crate) fn command(note: &SignedNote) -> Command {
+pub(crate) fn note_command(note: &SignedNote) -> Command {
     Command::note(UnixMillis::new(1_000), note.bytes())
 }
 
@@ -358,8 +358,8 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         nodes: (1..=3).map(|ordinal| node_line(&origin, ordinal)).collect(),
         spares: vec![node_line(&origin, 4)],
         witnesses: Vec::new(),
-        opens: UnixSeconds::new(1_706_576_400),
-        closes: UnixSeconds::new(1_706_590_800),
+        opens_at: UnixSeconds::new(1_706_576_400),
+        closes_at: UnixSeconds::new(1_706_590_800),
         receipt_policy_hash: placeholder.hash,
         final_policy_hash: placeholder.hash,
         roll: placeholder,

@@ -189,7 +189,7 @@ impl CommandBuilder {
         }
     }
 
-    pub(crate) fn play(mut self, actions: &[Action]) -> (Election, Vec<Command>) {
+    pub(crate) fn into_commands(mut self, actions: &[Action]) -> (Election, Vec<Command>) {
         let mut at_the_end = Vec::new();
         for (number, action) in actions.iter().enumerate() {
             let at = UnixMillis::new(u64::try_from(number).unwrap() * 7 % 40);
@@ -379,7 +379,7 @@ impl CommandBuilder {
             header: submission.header,
             unit: submission.unit,
             channel: Channel::Photo,
-            figures: submission.figures.attested(),
+            figures: submission.figures.to_attested(),
         }))
     }
 

@@ -173,7 +173,7 @@ impl ScriptStage {
     }
 
     fn send(&mut self, note: &SignedNote) -> String {
-        let outcome = self.night.apply(&election::command(note));
+        let outcome = self.night.apply(&election::note_command(note));
         describe_outcome(&outcome)
     }
 }

@@ -6,7 +6,7 @@ use receipt::{ElectionKind, Leaf, Policy, RecoveredPrefix};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::common::CheckedNight;
-use crate::common::election::{Election, command, node_line};
+use crate::common::election::{Election, node_line, note_command};
 
 pub(crate) const PUBLISHERS: [&str; 2] = ["publisher1", "publisher2"];
 pub(crate) const HOUR: i64 = 3600;
@@ -16,7 +16,7 @@ pub(crate) struct TimedNight {
     pub(crate) election: Election,
     pub(crate) night: CheckedNight,
     /// The signers' clock, in seconds after the opening.
-    pub(crate) time: i64,
+    pub(crate) seconds_since_opening: i64,
     note_count: u32,
 }
 
@@ -37,7 +37,7 @@ impl TimedNight {
         Self {
             election,
             night,
-            time: 0,
+            seconds_since_opening: 0,
             note_count: 0,
         }
     }
@@ -48,16 +48,16 @@ impl TimedNight {
 
     pub(crate) fn header(&mut self) -> Header {
         self.note_count += 1;
-        let opens = self.election.manifest.opens.get();
+        let opens = self.election.manifest.opens_at.get();
         Header {
-            time: UnixSeconds::new(opens.saturating_add_signed(self.time)),
+            time: UnixSeconds::new(opens.saturating_add_signed(self.seconds_since_opening)),
             ..self.election.header(&format!("note {}", self.note_count))
         }
     }
 
     /// The name of the effect, or the code of the refusal.
     pub(crate) fn send(&mut self, note: &SignedNote) -> &'static str {
-        match self.night.apply(&command(note)) {
+        match self.night.apply(&note_command(note)) {
             Outcome::Refused { refusal, .. } => refusal.code(),
             recorded @ Outcome::Recorded { .. } => recorded.name(),
         }
@@ -70,7 +70,7 @@ impl TimedNight {
         report.header = self.header();
         let leaf = match slot {
             "s" => Leaf::Attest(Box::new(Attest {
-                figures: report.figures.attested(),
+                figures: report.figures.to_attested(),
                 header: report.header,
                 unit: report.unit,
                 channel: Channel::Room,
@@ -94,7 +94,9 @@ impl TimedNight {
     pub(crate) fn act(&mut self, kind: &str, lines: &str, signers: &[&str]) -> &'static str {
         let leaf = self.offline_act(kind, lines);
         let named_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
-        let note = self.election.sign(&leaf.naming(&named_leaf.hash), signers);
+        let note = self
+            .election
+            .sign(&leaf.naming_seen_leaf(&named_leaf.hash), signers);
         self.send(&note)
     }
 
@@ -132,7 +134,7 @@ impl TimedNight {
         manifest.spares = Vec::new();
         let policies = [
             Policy::of_receipt_level(&manifest).to_string(),
-            Policy::final_file(&manifest),
+            Policy::final_policy_file(&manifest),
         ];
         [manifest.receipt_policy_hash, manifest.final_policy_hash] = policies.map(|text| {
             let hash = sha256(text.as_bytes());

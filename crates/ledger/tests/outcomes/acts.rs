@@ -308,7 +308,7 @@ impl NightAct {
                     Channel::Room => format!("{unit}/{}", Slot::S),
                     Channel::Paper | Channel::Phone | Channel::Photo => "operator1".to_owned(),
                 };
-                let figures = figures.attested();
+                let figures = figures.to_attested();
                 (
                     Leaf::Attest(Box::new(Attest {
                         header,

@@ -89,7 +89,7 @@ impl CertifiedOutcomes {
             let is_of_lost_log = *signing_step < night.recovery_step;
             expect_equal(
                 Check::RecoveryEndsCertification,
-                json!(is_of_lost_log && night.level >= 4),
+                json!(is_of_lost_log && night.rule_level >= 4),
                 json!(false),
             );
             let new_certification = certification.filter(|_| !is_of_lost_log);
@@ -103,7 +103,13 @@ impl CertifiedOutcomes {
             .map(|it| (it.unit.id, it.cells));
         let claims: Vec<Claim> = claims.collect();
         let certified_contests = certification.and_then(|it| self.0.get(&it));
-        for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
+        for (position, (contest, it)) in view
+            .contest_views()
+            .unwrap()
+            .iter()
+            .zip(outputs)
+            .enumerate()
+        {
             let outcome = &it.json["outcome"];
             let page = &it.page["whole"]["announcement"];
             let title = page["sentences"][0]["text"].as_str().unwrap_or_default();
@@ -320,8 +326,10 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
             .worksheet
             .unwrap_or_else(|| Worksheet::new([], Vec::new()));
         let sheet = sheet.with(own_claims.flat_map(|(_, cells)| cells.clone()));
-        let sheet = sheet.part(&rules).filter(|it| !it.cells().is_empty())?;
-        Some((it.unit, sheet.completed(&rules)))
+        let sheet = sheet
+            .of_contest(&rules)
+            .filter(|it| !it.cells().is_empty())?;
+        Some((it.unit, sheet.with_missing_groups(&rules)))
     });
     let sheets: Vec<_> = sheets.collect();
     let sheets = sheets

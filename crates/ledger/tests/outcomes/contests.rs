@@ -177,8 +177,8 @@ pub(super) fn elections() -> Vec<Election> {
     let live = [0, 6, 7].map(|kind| {
         let mut live = election((&"safeguards\nlevel 5\n", &kinds[kind]));
         live.manifest.kind = ElectionKind::Live;
-        live.manifest.opens = UnixSeconds::new(live.manifest.opens.get() + 7 * 86_400);
-        live.manifest.closes = live.manifest.opens;
+        live.manifest.opens_at = UnixSeconds::new(live.manifest.opens_at.get() + 7 * 86_400);
+        live.manifest.closes_at = live.manifest.opens_at;
         live
     });
     older_kinds

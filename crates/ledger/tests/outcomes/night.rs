@@ -15,13 +15,13 @@ use crate::common::election::{Election, node_line};
 pub(super) struct RandomNight {
     pub(super) election: Election,
     /// The acts so far, for the message of a failure.
-    pub(super) story: Vec<String>,
+    pub(super) act_descriptions: Vec<String>,
     /// The newest note that was recorded, and the step in which it was signed.
     pub(super) newest_note: Option<(Leaf, u64)>,
     /// The step of the newest recovery.
     pub(super) recovery_step: u64,
     /// The rule level of the nodes.
-    pub(super) level: u32,
+    pub(super) rule_level: u32,
     state: Memory,
     /// The state before the newest note.
     previous_state: Memory,
@@ -41,12 +41,12 @@ impl RandomNight {
         let mut state = Memory::new();
         state.absorb(apply(&state, &election.first_command()).unwrap().1);
         let mut night = Self {
-            level: RuleLevel::NEWEST.get(),
+            rule_level: RuleLevel::NEWEST.get(),
             previous_state: state.clone(),
             log: Vec::new(),
             delayed: None,
             election: election.clone(),
-            story: Vec::new(),
+            act_descriptions: Vec::new(),
             newest_note: None,
             recovery_step: 0,
             copies: Vec::new(),
@@ -56,11 +56,11 @@ impl RandomNight {
             state,
         };
         // An older election may still run on nodes of any later release.
-        let levels: Vec<_> = (election.rules.level()..=night.level).collect();
+        let levels: Vec<_> = (election.rules.rule_level()..=night.rule_level).collect();
         if night.random_below(2) == 0 {
-            night.level = night.choose(&levels).unwrap();
+            night.rule_level = night.choose(&levels).unwrap();
         }
-        let raised = raise_rule_level(&night.state, RuleLevel::new(night.level));
+        let raised = raise_rule_level(&night.state, RuleLevel::new(night.rule_level));
         night.state.absorb(raised.unwrap());
         night
     }
@@ -109,7 +109,7 @@ impl RandomNight {
         self.log
             .extend(new_leaves.map(|index| one_act::entry(&after, index)));
         let (act, _) = self.newest_note.as_ref().unwrap();
-        one_act::check(act, &self.log, &before, &after, self.level)
+        one_act::check(act, &self.log, &before, &after, self.rule_level)
     }
 
     pub(super) const fn view(&self) -> View<'_, Memory> {
@@ -174,7 +174,7 @@ impl RandomNight {
         }
         self.send(&note, signing_step)?;
         let unit = leaf.unit().map_or_default(|it| format!(" {it}"));
-        self.story.push(format!("{act:?}{unit}"));
+        self.act_descriptions.push(format!("{act:?}{unit}"));
         Some(note)
     }
 
@@ -184,7 +184,7 @@ impl RandomNight {
         let signers: Vec<&str> = signers.split(' ').collect();
         Some(
             self.election
-                .sign(&leaf.naming(&newest_leaf.hash), &signers),
+                .sign(&leaf.naming_seen_leaf(&newest_leaf.hash), &signers),
         )
     }
 
@@ -228,7 +228,7 @@ impl RandomNight {
         manifest.spares = Vec::new();
         let policies = [
             Policy::of_receipt_level(&manifest).to_string(),
-            Policy::final_file(&manifest),
+            Policy::final_policy_file(&manifest),
         ];
         [manifest.receipt_policy_hash, manifest.final_policy_hash] = policies.map(|text| {
             let hash = sha256(text.as_bytes());
@@ -268,7 +268,7 @@ impl RandomNight {
                 .map(|it| (it.clone(), self.random_below(limit))),
             Vec::new(),
         );
-        let room = rules.form().room()[0].id;
+        let room = rules.form().room_columns()[0].id;
         let result = rules.form().result_sum();
         if rules.award().is_some() {
             let people = sheet.column(ColumnId::FINAL).to_vec();
@@ -281,8 +281,10 @@ impl RandomNight {
                     *it,
                 )
             });
-            sheet =
-                sheet.with(first.chain([(Cell::total(room), people.iter().map(|it| it.1).sum())]));
+            sheet = sheet.with(first.chain([(
+                Cell::total(room),
+                people.iter().map(|(_, count)| *count).sum(),
+            )]));
             if self.random_below(6) > 0 {
                 let award = caucus::recompute_award(rules, unit, &sheet);
                 let ids = rules.groups().iter().map(|it| &it.id);
@@ -294,10 +296,12 @@ impl RandomNight {
                 }));
             }
         } else {
-            let parts = rules.parts().map(|it| (it, sheet.part(it).unwrap()));
+            let parts = rules
+                .contests_in_order()
+                .map(|it| (it, sheet.of_contest(it).unwrap()));
             let votes: Vec<(&ContestRules, u64)> =
                 parts.map(|(part, it)| (part, it.total(result))).collect();
-            let ballots = votes.iter().map(|it| it.1).max().unwrap()
+            let ballots = votes.iter().map(|(_, total)| *total).max().unwrap()
                 + self.random_below(2) * self.random_below(12);
             let blanks = cells
                 .iter()
@@ -305,7 +309,7 @@ impl RandomNight {
                 .map(|cell| {
                     let contest_votes = votes
                         .iter()
-                        .find(|(part, _)| part.part_cell(cell).is_some());
+                        .find(|(part, _)| part.cell_in_contest(cell).is_some());
                     (cell.clone(), ballots - contest_votes.unwrap().1)
                 });
             sheet = sheet.with(blanks.chain([(Cell::total(room), ballots)]));
@@ -323,7 +327,7 @@ impl RandomNight {
         let view = self.view();
         let leaves = (0..view.tree_size().unwrap().get()).map(LeafIndex::new);
         json!({
-            "night": format!("night {number}: {}", self.story.join(", ")),
+            "night": format!("night {number}: {}", self.act_descriptions.join(", ")),
             "entries": leaves.map(|it| text(&view.leaf(it).unwrap().unwrap())).collect::<Vec<_>>(),
             "files": self.election.files.values().map(|it| text(it)).collect::<Vec<_>>(),
             "states": states,

@@ -22,7 +22,7 @@ pub(super) fn check(
     level: u32,
 ) -> Vec<(Check, String)> {
     let mut failures = check_settlements(after, log);
-    let is_new_election = after.rules().unwrap().unwrap().level() >= 5;
+    let is_new_election = after.rules().unwrap().unwrap().rule_level() >= 5;
     let roster = after.roster().unwrap().unwrap();
     for id in UNITS.map(|it| it.parse().unwrap()) {
         let (Some(old), Some(new)) = (before.unit(&id).unwrap(), after.unit(&id).unwrap()) else {
@@ -143,7 +143,7 @@ fn is_same_report(view: &View<'_, Memory>, head: LeafIndex, newest: u64) -> bool
 /// Compares the ledger's settlements in each contest with the manual's.
 fn check_settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, String)> {
     let mut failures = Vec::new();
-    for contest in view.contests().unwrap() {
+    for contest in view.contest_views().unwrap() {
         let rules = contest.rules().unwrap().unwrap();
         for record in contest.contrary_records().unwrap() {
             let index = usize::try_from(record.leaf.get()).unwrap();
@@ -153,7 +153,7 @@ fn check_settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, Stri
                 continue;
             };
             let differing = stated.into_iter().filter(|(cell, it)| {
-                current_sheet.get(cell).unwrap_or(&0) != it && rules.part_cell(cell).is_some()
+                current_sheet.get(cell).unwrap_or(&0) != it && rules.cell_in_contest(cell).is_some()
             });
             let differing: Vec<Cell> = differing
                 .map(|(cell, _)| cell)

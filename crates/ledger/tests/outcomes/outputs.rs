@@ -59,7 +59,7 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
             nist_winners: names.collect(),
         }
     };
-    view.contests().unwrap().iter().map(read).collect()
+    view.contest_views().unwrap().iter().map(read).collect()
 }
 
 /// The statement of a log that ends with its certification, one entry for each contest.
@@ -104,8 +104,8 @@ fn publication_info() -> PublicationInfo {
             abbreviation: "P".into(),
             state: "State".into(),
         },
-        day: generated.day(),
-        generated,
+        day: generated.utc_day(),
+        generated_at: generated,
         build: "test".into(),
     }
 }

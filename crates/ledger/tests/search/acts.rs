@@ -166,7 +166,7 @@ impl SearchAct {
         let step_number = SearchStage::step_number(signing_step);
         let (lines, signers) = self.content(stage, state, step_number)?;
         // An act that waits was signed before the act that is sent in the same state.
-        let time = stage.time(signing_step) - u64::from(signing_step < sending_step);
+        let time = stage.seconds_at_step(signing_step) - u64::from(signing_step < sending_step);
         let names_leaf = match stage.id_scheme {
             IdScheme::NameLeaves => true,
             IdScheme::Mixed => {
@@ -187,7 +187,7 @@ impl SearchAct {
             Leaf::parse_text(&format!("precinct-tally/{kind}/v1\n{header}{lines}")).unwrap();
         if names_leaf {
             let known_leaf = state.view().leaf_to_name(&leaf, &[]).unwrap();
-            leaf = leaf.naming(&known_leaf.hash);
+            leaf = leaf.naming_seen_leaf(&known_leaf.hash);
         }
         Some(SignedAct {
             act: self,

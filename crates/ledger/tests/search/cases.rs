@@ -25,7 +25,11 @@ fn mistyped_paper_agrees_only_if_reviewers_saw_the_second_entry() {
         let stage = stage(IdScheme::NameLeaves);
         let search = Search::after(&stage, &[[ChairCorrects, PaperDiffers], last].concat());
         let state = &search.points[4].state;
-        state.view().paper(&state.unit("A").unit).unwrap().state
+        state
+            .view()
+            .paper_check(&state.unit("A").unit)
+            .unwrap()
+            .state
     };
     assert_eq!(
         paper([OtherOperatorsPaperAgrees, AcceptWithTwoKeys]),

@@ -276,7 +276,11 @@ fn review_and_paper(state: &UncheckedState) -> (bool, PaperState) {
 }
 
 fn paper(state: &UncheckedState) -> PaperState {
-    state.view().paper(&state.unit("A").unit).unwrap().state
+    state
+        .view()
+        .paper_check(&state.unit("A").unit)
+        .unwrap()
+        .state
 }
 
 fn is_confirmed(state: &UncheckedState) -> bool {

@@ -20,8 +20,8 @@ fn state_of(search: &Search<'_>) -> Value {
             abbreviation: String::new(),
             state: String::new(),
         },
-        day: generated.day(),
-        generated,
+        day: generated.utc_day(),
+        generated_at: generated,
         build: String::new(),
     };
     let publication = Publication::of(&view, info).unwrap().unwrap();

@@ -154,13 +154,13 @@ impl SearchStage {
     }
 
     /// The nodes' time at a step, in seconds.
-    pub(super) fn time(&self, step: usize) -> u64 {
+    pub(super) fn seconds_at_step(&self, step: usize) -> u64 {
         self.header.time.get() + 10 * Self::step_number(step)
     }
 
     /// Sends an act at the time of its step.
     pub(super) fn send(&self, state: &mut UncheckedState, signed: &SignedAct) -> Outcome {
-        state.send(&signed.note, self.time(signed.sending_step))
+        state.send(&signed.note, self.seconds_at_step(signed.sending_step))
     }
 
     /// The lines after the header of a version that changes nothing.

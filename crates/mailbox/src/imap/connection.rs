@@ -224,7 +224,7 @@ pub(super) async fn with_timeout<T>(
 }
 
 /// The name of a folder as IMAP writes it: modified UTF-7 (RFC 3501, section 5.1.3).
-pub(super) fn quoted(name: &str) -> String {
+pub(super) fn quoted_folder_name(name: &str) -> String {
     let escaped = to_utf7(name).replace('\\', r"\\").replace('"', "\\\"");
     format!("\"{escaped}\"")
 }
@@ -265,7 +265,7 @@ mod tests {
             ("a \"b\" \\c", "\"a \\\"b\\\" \\\\c\""),
             ("😀", "\"&2D3eAA-\""),
         ] {
-            assert_eq!(quoted(name), written);
+            assert_eq!(quoted_folder_name(name), written);
         }
     }
 }

@@ -43,13 +43,13 @@ async fn take_all(
     secret: &SignIn,
 ) -> Result<usize, MailboxError> {
     let mut mailbox = open(server, marks, secret).await?;
-    let untaken = mailbox.untaken().await?;
+    let untaken = mailbox.untaken_uids().await?;
     for uid in &untaken {
         let message = mailbox.message(*uid).await?.unwrap();
         assert!(message.starts_with(b"Subject: sheet "));
         mailbox.mark_taken(*uid).await?;
     }
-    assert!(mailbox.untaken().await?.is_empty());
+    assert!(mailbox.untaken_uids().await?.is_empty());
     Ok(untaken.len())
 }
 
@@ -93,16 +93,16 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
         let address = Address::parse(&address).unwrap();
         let sheets_mailbox =
             Mailbox::open_for(TakenMarks::default(), &address, &token, tls()).await;
-        sheets_mailbox.unwrap().rescue_junk().await.unwrap();
+        sheets_mailbox.unwrap().move_junk_to_inbox().await.unwrap();
         assert_eq!(server.message_count(junk), Some(1));
 
         let mut mailbox = open(&server, TakenMarks::default(), &token).await.unwrap();
         server.fail("UID MOVE", MailFailure::Refusal("no"));
-        mailbox.rescue_junk().await.unwrap_err();
-        assert_eq!(mailbox.untaken().await.unwrap(), [1]);
-        server.recover();
-        mailbox.rescue_junk().await.unwrap();
-        assert_eq!(mailbox.untaken().await.unwrap().len(), 2, "{junk}");
+        mailbox.move_junk_to_inbox().await.unwrap_err();
+        assert_eq!(mailbox.untaken_uids().await.unwrap(), [1]);
+        server.stop_failing();
+        mailbox.move_junk_to_inbox().await.unwrap();
+        assert_eq!(mailbox.untaken_uids().await.unwrap().len(), 2, "{junk}");
         assert_eq!(server.message_count("Sent"), Some(1));
     }
 }
@@ -208,7 +208,7 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
             assert!(is_explained, "{command}, {trouble:?}: {message}");
         }
     }
-    server.recover();
+    server.stop_failing();
     assert_eq!(
         take_all(&server, TakenMarks::default(), &token)
             .await
@@ -244,12 +244,14 @@ async fn tokens_come_from_a_token_server() {
     let exchange = format!("{file}client_secret = \"s&cret\"\nscope = \"https://mail/.default\"\n");
     let gmail = format!("{file}client_secret = \"s&cret\"\nrefresh_token = \"1//x\"\n");
     for text in [&exchange, &gmail] {
-        assert_eq!(
-            TokenFile::parse(text).unwrap().token().await.unwrap(),
-            TOKEN
-        );
+        let token = TokenFile::parse(text).unwrap().request_token().await;
+        assert_eq!(token.unwrap(), TOKEN);
     }
-    let refused = TokenFile::parse(&file).unwrap().token().await.unwrap_err();
+    let refused = TokenFile::parse(&file)
+        .unwrap()
+        .request_token()
+        .await
+        .unwrap_err();
     assert!(refused.to_string().contains("AADSTS7000215"), "{refused}");
     let requests = requests.lock().unwrap();
     assert!(
@@ -290,7 +292,7 @@ fn an_address_is_read_and_a_password_stays_secret() {
     assert_eq!(address.folder, "Sheets");
     let local = Address::parse("imap://sheets@localhost:1143").unwrap();
     assert_eq!(
-        (local.port, local.folder.as_str(), local.tls),
+        (local.port, local.folder.as_str(), local.uses_tls),
         (1143, "INBOX", false)
     );
     for wrong in [

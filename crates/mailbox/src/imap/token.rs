@@ -72,7 +72,7 @@ impl TokenFile {
     }
 
     /// Requests a token. It is valid for about an hour, and needed only when a connection begins.
-    pub async fn token(&self) -> Result<String, TokenError> {
+    pub async fn request_token(&self) -> Result<String, TokenError> {
         let to_error = |error: reqwest::Error| TokenError::Unreachable(root_cause(&error));
         let client = reqwest::Client::builder().timeout(RESPONSE_TIMEOUT).build();
         let request = client.map_err(to_error)?.post(self.token_url.clone());

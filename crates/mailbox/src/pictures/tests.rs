@@ -66,7 +66,7 @@ fn select_pictures(attachments: &[(&str, &[u8])]) -> (usize, String) {
     for (name, bytes) in attachments {
         pictures.add(name, bytes);
     }
-    let (images, remarks) = pictures.select();
+    let (images, remarks) = pictures.into_shown_and_remarks();
     for (info, jpeg) in &images {
         assert_eq!(info.media_type, "image/jpeg");
         assert!(image::load_from_memory(jpeg).is_ok());

@@ -11,7 +11,7 @@ pub(crate) struct Drawing {
     /// The finished parts. A viewer reads them as one, so a colour or a line width lasts into the next.
     pub(crate) parts: Vec<Vec<u8>>,
     /// The codes, under the names by which the parts refer to them.
-    pub(crate) codes: Vec<(String, QrImage)>,
+    pub(crate) qr_images: Vec<(String, QrImage)>,
 }
 
 impl Drawing {
@@ -19,7 +19,7 @@ impl Drawing {
         Self {
             content: Content::new(),
             parts: Vec::new(),
-            codes: Vec::new(),
+            qr_images: Vec::new(),
         }
     }
 
@@ -34,13 +34,13 @@ impl Drawing {
 
     /// Draws a code with its lower left corner at this point.
     pub(crate) fn draw_qr(&mut self, code: QrImage, (x, y): (f32, f32), side: f32) {
-        let name = format!("Q{}", self.codes.len());
+        let name = format!("Q{}", self.qr_images.len());
         self.content
             .save_state()
             .transform([side, 0.0, 0.0, side, x, y])
             .x_object(Name(name.as_bytes()))
             .restore_state();
-        self.codes.push((name, code));
+        self.qr_images.push((name, code));
     }
 }
 

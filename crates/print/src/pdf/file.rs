@@ -40,7 +40,7 @@ impl File {
     pub(crate) fn add_page(&mut self, mut drawing: Drawing) {
         drawing.end_part();
         let part_ids: Vec<Ref> = drawing.parts.iter().map(|it| self.add_part(it)).collect();
-        let codes = drawing.codes.iter();
+        let codes = drawing.qr_images.iter();
         let codes = codes.map(|(name, code)| (Name(name.as_bytes()), self.add_code(code)));
         let codes: Vec<_> = codes.collect();
         let id = self.next_id.bump();

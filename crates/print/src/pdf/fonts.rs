@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use files::text::windows_1252;
+use files::text::to_windows_1252;
 use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
 use pdf_writer::{Content, Name, Pdf, Rect, Ref, Str};
 use subsetter::GlyphRemapper;
@@ -80,7 +80,7 @@ impl Fonts {
         (x, y): (f32, f32),
         text: &str,
     ) {
-        let (font, bytes) = match (windows_1252(text), typeface) {
+        let (font, bytes) = match (to_windows_1252(text), typeface) {
             (Some(bytes), _) => (typeface.name(), bytes),
             (None, Typeface::Plain) => (self.regular.name, self.regular.encode(text)),
             (None, Typeface::Bold | Typeface::Monospace) => {
@@ -133,7 +133,7 @@ impl Fonts {
 /// Whether the standard fonts have all letters of a text. Wrapping asks this for every word, so Latin-1 is not looked up.
 fn fits_standard_fonts(text: &str) -> bool {
     let is_latin_1 = |letter| matches!(letter, '\0'..='\x7F' | '\u{A0}'..='\u{FF}');
-    text.is_ascii() || text.chars().all(is_latin_1) || windows_1252(text).is_some()
+    text.is_ascii() || text.chars().all(is_latin_1) || to_windows_1252(text).is_some()
 }
 
 struct EmbeddedFont {

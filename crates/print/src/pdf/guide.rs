@@ -88,7 +88,7 @@ impl Guide {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pdf::tests::operators;
+    use crate::pdf::tests::pdf_operators;
 
     fn guide(steps: usize) -> Guide {
         let step = |number: usize| (number.to_string(), "Copy the numbers. ".repeat(6));
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn a_long_guide_stays_on_its_page() {
         for steps in [3, 20, 35] {
-            let text = operators(Paper::Letter, &guide(steps));
+            let text = pdf_operators(Paper::Letter, &guide(steps));
             let heights = text.lines().filter_map(|line| {
                 let coordinates = line.strip_suffix(" Td")?;
                 coordinates.split(' ').next_back()?.parse::<f32>().ok()

@@ -75,7 +75,7 @@ pub fn sheets(
     election: &Election,
     sheets: &[ReportingSheet<'_>],
 ) -> Result<PrintedSheets, Error> {
-    let sheet_rules = election.latest().rules().sheets();
+    let sheet_rules = election.latest_version().rules().sheets();
     let sheet_rules: Vec<&ElectionRules> = sheet_rules.map(|(_, rules)| rules).collect();
     sheets_with_spare_kinds(paper, election, sheets, &sheet_rules)
 }
@@ -87,7 +87,7 @@ pub fn sheets_with_spare_kinds(
     sheets: &[ReportingSheet<'_>],
     sheet_rules: &[&ElectionRules],
 ) -> Result<PrintedSheets, Error> {
-    let all_rules = election.latest().rules();
+    let all_rules = election.latest_version().rules();
     let fonts = Fonts::new();
     let sheets = sheets.iter().flat_map(|&sheet| {
         let variants = sheet.rules_of_variants(all_rules, sheet_rules).into_iter();

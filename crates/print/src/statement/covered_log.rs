@@ -45,8 +45,9 @@ impl CoveredLog {
             let change =
                 changes.find(|it| is_precinct(&it.unit) && !it.events.iter().any(is_publishing));
             if let Some(change) = change
-                && let Some((unit, act)) =
-                    view.unit(&change.unit)?.zip(view.changes(leaf, 1)?.pop())
+                && let Some((unit, act)) = view
+                    .unit(&change.unit)?
+                    .zip(view.leaf_changes_from(leaf, 1)?.pop())
             {
                 let kind = act.kind.as_str().replace("submission", "report");
                 let kind = kind.replace("attest", "second entry");
@@ -59,7 +60,7 @@ impl CoveredLog {
             outcomes: Announcement::of_contests(view, Visibility::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,
-            official_status: summary.map_or(OfficialStatus::Unofficial, |it| it.official()),
+            official_status: summary.map_or(OfficialStatus::Unofficial, |it| it.official_status()),
             is_embargoed: view.is_embargoed()?,
             canvass: Canvass::read(view, Visibility::Everything)?,
         })

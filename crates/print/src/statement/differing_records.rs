@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::pdf::statement::Block;
-use caucus::{Cell, ElectionRules, SheetRules, UnitId, counted_as, listed, with_commas};
+use caucus::{
+    Cell, ElectionRules, SheetRules, UnitId, count_with_plural, list_in_words, with_commas,
+};
 use ledger::{ContraryRecord, Fault, RecordKind};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind, YesNo};
@@ -64,12 +66,12 @@ impl DifferingRecords {
             return "No signed record differs from the figures that count.".to_owned();
         }
         let count = with_commas(&self.records.len());
-        let count_text = counted_as(count, "signed record differs", "signed records differ");
+        let count_text = count_with_plural(count, "signed record differs", "signed records differ");
         let records = self.records.iter();
         let open_count = records.filter(|(it, _)| it.settled_by.is_none()).count();
         let state = match open_count {
             0 => "Each was corrected or overruled".to_owned(),
-            count => counted_as(with_commas(&count), "is", "are") + " not settled",
+            count => count_with_plural(with_commas(&count), "is", "are") + " not settled",
         };
         let consequence = if !self.changed_by_unsettled.is_empty() {
             let outcome = source.change_phrase(&self.changed_by_unsettled, "");
@@ -209,7 +211,7 @@ fn describe_settlement(
     let disputes: Vec<String> = disputes
         .map(|it| format!("the dispute in entry {it}"))
         .collect();
-    let upheld = listed(&disputes, "and");
+    let upheld = list_in_words(&disputes, "and");
     let upheld_text = format!("Reviewers upheld {upheld}, and made a correction");
     let act = match (&leaf, leaf.kind()) {
         (Leaf::CellCorrection(_), _) if disputes.is_empty() => "Reviewers made a correction",
@@ -233,15 +235,17 @@ fn describe_settlement(
         (_, LeafKind::Attest) => "Its signer replaced it",
         _ => "Another report replaced it",
     };
-    let day = leaf.header().map_or_default(|it| source.day(it.time));
+    let day = leaf
+        .header()
+        .map_or_default(|it| source.format_day(it.time));
     let reason = ending_with_reason(&leaf);
-    let changes = source.view.changes(index, 1)?;
+    let changes = source.view.leaf_changes_from(index, 1)?;
     let signers = changes.into_iter().flat_map(|it| it.signers);
     let signers = signers.map(|key| match ledger::card_number(&key) {
         Some(number) => format!("card {number}"),
         None => key.name.to_string(),
     });
-    let signers = listed(&signers.collect::<Vec<_>>(), "and");
+    let signers = list_in_words(&signers.collect::<Vec<_>>(), "and");
     Ok(format!(
         "{act} on {day}{reason} Entry {index}, signed by {signers}."
     ))

@@ -80,7 +80,7 @@ impl<'v> Document<'v> {
         lines.extend(self.new_outcomes.map(|outcomes| {
             let consequence = match outcomes.iter().filter(|it| !it.correction_text().is_empty()).count() {
                 0 => "The corrections change no outcome".to_owned(),
-                count => format!("The corrections change {}", caucus::counted(count, "outcome")),
+                count => format!("The corrections change {}", caucus::count_with_noun(count, "outcome")),
             };
             format!("Corrected since certification. This statement shows what was certified, and is out of date. {consequence}.")
         }));
@@ -105,13 +105,13 @@ impl<'v> Document<'v> {
         let contests = self.source.contests.iter().zip(&self.covered.outcomes);
         let open_contests: Vec<_> = contests
             .filter(|(_, it)| it.can_change)
-            .map(|it| it.0)
+            .map(|(contest, _)| contest)
             .collect();
         let outcome = self.source.outcome_phrase(&open_contests);
         let consequence = (!open_contests.is_empty())
             .then(|| format!(" Open precincts could now change {outcome}."));
         let consequence = consequence.unwrap_or_default();
-        let list = caucus::listed(&names, "and");
+        let list = caucus::list_in_words(&names, "and");
         (!names.is_empty())
             .then(|| format!("Recorded since, and not in this statement: {list}.{consequence}"))
     }
@@ -122,7 +122,7 @@ impl<'v> Document<'v> {
         let night = &self.source.night;
         let differing_records = DifferingRecords::read(source)?;
         let history = History::read(source)?;
-        let opening_day = source.day(self.manifest.opens);
+        let opening_day = source.format_day(self.manifest.opens_at);
         let status = self.status();
         let mut blocks = vec![
             Block::Title(format!("Statement of the result\n{}", night.rules.title())),
@@ -174,7 +174,7 @@ impl<'v> Document<'v> {
         let Some(certification) = night.certification.filter(|it| !it.has_changed_since) else {
             return Ok(None);
         };
-        let Some(change) = view.changes(certification.leaf, 1)?.pop() else {
+        let Some(change) = view.leaf_changes_from(certification.leaf, 1)?.pop() else {
             return Ok(None);
         };
         let code = ShortCode::of_leaf(&change.leaf.hash).to_string();
@@ -205,7 +205,7 @@ impl<'v> Document<'v> {
     }
 
     fn how_to_check(&self, paper: Paper) -> [Block; 2] {
-        let log = self.source.night.log;
+        let log = self.source.night.log_head;
         let precincts = self.lists_precincts.then_some(" --precincts");
         let readers = self.site_url.as_ref().map(|it| format!(" --readers {it}"));
         let text = format!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::pdf::statement::{Block, LabelledRow};
-use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
+use caucus::{OpenReason, Standing, count_with_noun, count_with_plural, with_commas};
 use ledger::{Fault, PaperState};
 use results::canvass::Canvass;
 use results::{Announcement, Summary, Visibility};
@@ -37,13 +37,13 @@ pub(crate) fn outcome_section(
         // The line is bold like the outcome, because publishers may certify with few reports.
         let progress = contest.summary.progress();
         let missing = (progress.not_reported > 0).then(|| {
-            let precincts = counted(with_commas(&progress.units), "precinct");
+            let precincts = count_with_noun(with_commas(&progress.units), "precinct");
             format!("\nNo report from {} of {precincts}", with_commas(&progress.not_reported))
         });
         LabelledRow {
             label: contest.name.clone(),
             caption: match contest.rules.national_rule() {
-                Some(it) => counted(it.total(), "national delegate"),
+                Some(it) => count_with_noun(it.total(), "national delegate"),
                 None => contest.rules.method_in_words().join("; "),
             },
             title: format!("{prefix}{}{}", announcement.title(), missing.unwrap_or_default()),
@@ -95,18 +95,20 @@ fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     let (all, public) = progress(Visibility::Everything)?
         .zip(progress(Visibility::Released)?)
         .unwrap_or_default();
-    let [included, units] = [all.included(), all.units].map(|it| with_commas(&it));
+    let [included, units] = [all.included_count(), all.units].map(|it| with_commas(&it));
     let [confirmed, reported_once, under_review] =
         [all.confirmed, all.reported_once, all.under_review].map(|it| with_commas(&it));
-    let mut sentences = vec![if all.confirmed == all.included() && all.confirmed > 0 {
-        format!(
-            "{included} of {units} precincts have reported. A second person has confirmed every report"
-        )
-    } else {
-        format!(
-            "{included} of {units} precincts have reported: {confirmed} confirmed, {reported_once} reported once, {under_review} under review"
-        )
-    }];
+    let mut sentences = vec![
+        if all.confirmed == all.included_count() && all.confirmed > 0 {
+            format!(
+                "{included} of {units} precincts have reported. A second person has confirmed every report"
+            )
+        } else {
+            format!(
+                "{included} of {units} precincts have reported: {confirmed} confirmed, {reported_once} reported once, {under_review} under review"
+            )
+        },
+    ];
     let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
     let closed_count = u64::try_from(source.view.closed_units()?.len()).unwrap_or(u64::MAX);
     sentences.extend(nonzero(closed_count).map(|it| format!("Another {it} did not meet")));
@@ -133,7 +135,7 @@ fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
         [] => String::new(),
         _ => format!(
             "Two reviewers took the figures of {} by telephone, without a code.",
-            caucus::listed(&names, "and")
+            caucus::list_in_words(&names, "and")
         ),
     })
 }
@@ -144,10 +146,11 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
         return "No signed paper sheet was typed, so no report was checked against paper."
             .to_owned();
     }
-    let agreement_text = counted_as(with_commas(&counts.agrees), "sheet agrees", "sheets agree");
+    let agreement_text =
+        count_with_plural(with_commas(&counts.agrees), "sheet agrees", "sheets agree");
     let mut sentences = vec![format!("{agreement_text} with the figures")];
     if counts.overruled > 0 {
-        let sheets = counted(with_commas(&counts.overruled), "sheet");
+        let sheets = count_with_noun(with_commas(&counts.overruled), "sheet");
         sentences.push(format!("Reviewers overruled {sheets}"));
     }
     if counts.checked < counts.units {
@@ -165,7 +168,7 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
             open_contests => format!("could change {}", source.outcome_phrase(open_contests)),
         };
         let unchecked = with_commas(&counts.units.saturating_sub(counts.checked));
-        let unchecked_count = counted_as(unchecked, "precinct is", "precincts are");
+        let unchecked_count = count_with_plural(unchecked, "precinct is", "precincts are");
         sentences.push(format!(
             "{unchecked_count} not checked against paper. That paper {consequence}"
         ));

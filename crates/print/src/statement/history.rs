@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::pdf::statement::Block;
-use caucus::{Ranking, counted_as};
+use caucus::{Ranking, count_with_plural};
 use ledger::{Fault, Scenario, UnitChange, UnitEvent};
 use receipt::leaf::{Earlier, RosterEdit, YesNo};
 use receipt::{Leaf, ShortCode};
@@ -43,7 +43,10 @@ impl History {
             ranking: contest.announcement.ranking.clone(),
         });
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
-        for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
+        for index in (0..source.night.log_head.size.get())
+            .rev()
+            .map(LeafIndex::new)
+        {
             let leaf = source.leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
             let is_after_close = close_leaf.is_some_and(|it| index >= it);
@@ -57,7 +60,7 @@ impl History {
                 } else {
                     &mut history.before_close
                 };
-                let time = source.date_and_time(header.time);
+                let time = source.format_date_and_time(header.time);
                 rows.push([time, index.to_string(), events.join(" ")]);
             }
         }
@@ -69,7 +72,7 @@ impl History {
             0 => String::new(),
             count => format!(
                 "{} revoked as stolen. See the lists after the totals.",
-                counted_as(count, "key was", "keys were")
+                count_with_plural(count, "key was", "keys were")
             ),
         }
     }
@@ -140,7 +143,7 @@ impl History {
         }
         let code = ShortCode::of_leaf(&tlog::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
         if self.predecessor_text.is_empty() {
-            let date_and_code = format!("{} (code {code})", source.day(close.header.time));
+            let date_and_code = format!("{} (code {code})", source.format_day(close.header.time));
             let changes = rewinds.iter().enumerate();
             let changes: OutcomeChanges = changes
                 .flat_map(|(at, it)| {
@@ -175,7 +178,7 @@ fn undo_and_describe(
     let mut units = BTreeSet::new();
     let mut changes = OutcomeChanges::new();
     for (position, rewind) in rewinds.iter_mut().enumerate() {
-        let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
+        let undone = rewind.contest.view.undo_leaf(&mut rewind.scenario, index)?;
         if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
             && let Some(before) = rewind.scenario.ranking()
         {

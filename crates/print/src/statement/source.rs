@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, listed};
+use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, list_in_words};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, Scenario, Table, View};
@@ -57,7 +57,7 @@ impl<'v> StatementFacts<'v> {
         };
         let mut contests = Vec::new();
         for summary in Summary::of_contests(view, Visibility::Everything)? {
-            let contest = summary.rules().contest();
+            let contest = summary.rules().contest_heading();
             let view = view.of_contest(contest.map(|it| it.id));
             let announcement = Announcement::read(&view, &summary)?;
             if let Some((announcement, scenario)) = announcement.zip(view.scenario()?)
@@ -117,7 +117,7 @@ impl<'v> StatementFacts<'v> {
         let names: Vec<String> = contests.iter().map(|it| format!("“{}”", it.name)).collect();
         match names.len() {
             _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
-            ..=MAX_NAMES => format!("the outcome of {}", listed(&names, "and")),
+            ..=MAX_NAMES => format!("the outcome of {}", list_in_words(&names, "and")),
             count => format!("the outcome of {count} contests"),
         }
     }
@@ -134,12 +134,12 @@ impl<'v> StatementFacts<'v> {
     }
 
     /// `February 9, 2028`.
-    pub(crate) fn day(&self, time: UnixSeconds) -> String {
+    pub(crate) fn format_day(&self, time: UnixSeconds) -> String {
         self.format_time(time, "%B %-d, %Y")
     }
 
     /// `Feb 9, 2028, 3:55 PM`.
-    pub(crate) fn date_and_time(&self, time: UnixSeconds) -> String {
+    pub(crate) fn format_date_and_time(&self, time: UnixSeconds) -> String {
         self.format_time(time, "%b %-d, %Y, %-I:%M %p")
     }
 

@@ -90,11 +90,11 @@ pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>)
     } else {
         "Candidate"
     };
-    let heading = rules.contest().map_or("Totals", |_| &contest.name);
+    let heading = rules.contest_heading().map_or("Totals", |_| &contest.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for measures in measures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let remark = contest.announcement.label(line);
+            let remark = contest.announcement.outcome_label(line);
             let numbers = measures.iter().map(|it| it.cell_text(rules, totals, line));
             let cells = once(line_name(line))
                 .chain(numbers)
@@ -116,7 +116,7 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
         return Vec::new();
     };
     let mut heading = vec!["National delegates"];
-    heading.extend(rules.contest().map(|it| it.name.as_str()));
+    heading.extend(rules.contest_heading().map(|it| it.name.as_str()));
     let mut blocks = vec![
         Block::Heading(heading.join(": ")),
         Block::SmallPrint(format!(
@@ -131,7 +131,7 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
         .award()
         .map_or("Votes", |_| "State delegate equivalents");
     let districts = District::all(&contest.summary);
-    let roster = source.night.roster.part(&source.night.rules, rules);
+    let roster = source.night.roster.of_contest(&source.night.rules, rules);
     let districtless = roster.real_units();
     let districtless = districtless.filter(|it| roster.district_of(rules, it).is_none());
     let districtless: Vec<String> = districtless.map(|it| source.unit_name(it)).collect();
@@ -196,14 +196,15 @@ fn footnotes(
     let progress = contest.summary.progress();
     let mut notes = Vec::new();
     if source.contests.len() > 1 {
-        let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
+        let [included, units] =
+            [progress.included_count(), progress.units].map(|it| with_commas(&it));
         notes.push(format!(
             "{included} of {units} precincts with this contest have reported"
         ));
     }
     let sheet_wide_rows = totals.iter().filter(|row| row.group.is_none());
     let numbers = sheet_wide_rows.flat_map(|it| &it.numbers);
-    let sheet_wide = rules.form().room().iter().zip(numbers);
+    let sheet_wide = rules.form().room_columns().iter().zip(numbers);
     let sheet_wide = sheet_wide.filter(|(it, _)| rules.has_total_of(it.id));
     notes.extend(sheet_wide.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
     if rules.is_split() {
@@ -215,7 +216,7 @@ fn footnotes(
     if let Some(threshold) = contest.announcement.ranking.votes_needed() {
         let base = with_commas(&threshold.base);
         notes.push(format!("Shares are of {base} {}", rules.base_name()));
-    } else if rules.method().marks() > 1 {
+    } else if rules.method().marks_per_ballot() > 1 {
         notes.push("Shares are of all marks".to_owned());
     } else if rules.delegate_rule_of_count().is_some()
         && rules.groups().iter().any(|it| it.id.is_abstention())
@@ -236,7 +237,7 @@ pub(crate) fn area_tables(
     let is_large = night.roster.real_units().count() > MAX_PRECINCTS && source.is_multi_area;
     let mut has_asterisks = false;
     for contest in &source.contests {
-        let roster = night.roster.part(&night.rules, &contest.rules);
+        let roster = night.roster.of_contest(&night.rules, &contest.rules);
         let counties = counties(&roster, &contest.summary);
         if is_large && counties.len() > 1 {
             blocks.extend(place_tables("County", contest, &counties));
@@ -274,7 +275,7 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
     let (measures, sheet_wide) = match rules.award() {
         Some(_) => (Measure::all(rules), &[][..]),
-        None => (vec![Measure::RankingSum], rules.form().room()),
+        None => (vec![Measure::RankingSum], rules.form().room_columns()),
     };
     let sheet_wide = sheet_wide.iter().enumerate();
     let sheet_wide = sheet_wide.filter(|(_, it)| rules.has_total_of(it.id));
@@ -284,7 +285,7 @@ fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<
     let mut blocks = Vec::new();
     for measure in measures {
         let mut heading = vec![format!("By {}", noun.to_lowercase())];
-        heading.extend(rules.contest().map(|_| contest.name.clone()));
+        heading.extend(rules.contest_heading().map(|_| contest.name.clone()));
         heading.extend(rules.award().map(|_| measure.name()));
         blocks.push(Block::Heading(heading.join(": ")));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
@@ -325,12 +326,12 @@ fn split_tables(
 
 /// A precinct's sheet in the form of an area's sums.
 fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
-    let Some(sheet) = figures.worksheet.part(rules) else {
+    let Some(sheet) = figures.worksheet.of_contest(rules) else {
         return Vec::new();
     };
     let groups = rules.groups().iter();
     let groups = groups.map(|it| (Some(&it.id), rules.form().group_columns()));
-    let rows = groups.chain([(None, rules.form().room())]);
+    let rows = groups.chain([(None, rules.form().room_columns())]);
     let rows = rows.map(|(group, columns)| {
         let numbers = columns.iter().map(|it| sheet.number(it.id, group));
         let sde = group.and_then(|it| figures.sde.get(it));

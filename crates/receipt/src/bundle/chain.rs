@@ -22,7 +22,7 @@ use crate::leaf::manifest::Manifest;
 pub(super) struct ChainLink {
     pub(super) manifest: Manifest,
     pub(super) hash: Hash,
-    pub(super) leaf: Option<LeafIndex>,
+    pub(super) leaf_index: Option<LeafIndex>,
     note: SignedNote,
 }
 
@@ -66,15 +66,15 @@ impl ChainLink {
         };
         // If there is a receipt, `in_force` takes the leaf from it once the chain is verified.
         let stated_leaf = bundled_manifest
-            .leaf
+            .leaf_index
             .filter(|_| bundled_manifest.receipt.is_none());
         let link = Self {
             hash: note.text_hash(),
-            leaf: implied_leaf.or(stated_leaf),
+            leaf_index: implied_leaf.or(stated_leaf),
             manifest: *manifest,
             note,
         };
-        match (implied_leaf, bundled_manifest.leaf) {
+        match (implied_leaf, bundled_manifest.leaf_index) {
             (Some(implied_leaf), Some(leaf)) if leaf != implied_leaf => {
                 Err(link.does_not_follow(format!("its leaf must be {implied_leaf}, not {leaf}")))
             }

@@ -47,7 +47,7 @@ impl<'b> FileCache<'b> {
         Ok(Version {
             manifest,
             hash: link.hash,
-            leaf: link.leaf,
+            leaf_index: link.leaf_index,
             receipt_policy,
             final_policy,
             roll,
@@ -84,7 +84,7 @@ impl<'b> FileCache<'b> {
             return Err(file.invalid("it must require a majority of the node lines"));
         }
         let file = self.open(manifest, "final policy", manifest.final_policy_hash)?;
-        if !Policy::is_final_file(manifest, file.text()?) {
+        if !Policy::is_final_policy_file(manifest, file.text()?) {
             return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
         Ok((derived_policy, Policy::of_final_level(manifest)))

@@ -34,7 +34,7 @@ pub(super) fn resolve(election: &mut Election, bundle: &Bundle) -> Result<(), Bu
         if let Some(bytes) = &bundled.receipt {
             let receipt = UnverifiedReceipt::parse(bytes);
             let receipt = receipt.map_err(|error| receipt_error(format!("{error}")))?;
-            check_matches(&receipt, &bundled.note, bundled.leaf)?;
+            check_matches(&receipt, &bundled.note, bundled.leaf_index)?;
             let list = receipts.entry(bundled.note.text_hash()).or_default();
             list.push(receipt);
         }
@@ -44,7 +44,7 @@ pub(super) fn resolve(election: &mut Election, bundle: &Bundle) -> Result<(), Bu
     for hash in versions {
         for receipt in receipts.remove(&hash).unwrap_or_default() {
             if let Some(leaf) = proven_leaf(election, hash, &receipt)? {
-                election.set_leaf(&hash, Some(leaf));
+                election.set_leaf_index(&hash, Some(leaf));
             }
         }
     }
@@ -80,10 +80,10 @@ fn proven_leaf(
     let Some(version) = election.version_of(&hash) else {
         return Ok(None);
     };
-    let known_leaf = version.leaf;
+    let known_leaf = version.leaf_index;
     let start = version.manifest.takes_effect;
     let previous = version.manifest.previous_hash;
-    let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
+    let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf_index);
     if known_leaf.is_none() && previous_leaf.is_none() {
         // The version before it is not in force, so this one is not either.
         return Ok(None);
@@ -99,9 +99,9 @@ fn proven_leaf(
     if known_leaf.is_some() || start == VersionStart::OnceActivated {
         return Ok(known_leaf);
     }
-    election.set_leaf(&hash, Some(index));
+    election.set_leaf_index(&hash, Some(index));
     let is_self_proven = is_valid(election, receipt)?;
-    election.set_leaf(&hash, None);
+    election.set_leaf_index(&hash, None);
     Ok(is_self_proven.then_some(index))
 }
 
@@ -110,7 +110,7 @@ fn proven_leaf(
 /// error: the receipt was forged or changed.
 fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, BundleError> {
     let verification = receipt.verify(election);
-    let has_pending = || election.versions().iter().any(|it| it.leaf.is_none());
+    let has_pending = || election.versions().iter().any(|it| it.leaf_index.is_none());
     match &verification.verdict {
         Verdict::Recorded(_) => Ok(true),
         Verdict::NeedsNewerBundle { .. } | Verdict::Invalid(Reason::WrongLog) => Ok(false),
@@ -127,12 +127,17 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
 /// Checks that the leaves of one log are consistent. A version comes after the one that it follows, no two
 /// versions have the same leaf, and no two versions in force follow the same one.
 fn check_consistent(election: &Election) -> Result<(), BundleError> {
-    let in_force = || election.versions().iter().filter(|it| it.leaf.is_some());
+    let in_force = || {
+        election
+            .versions()
+            .iter()
+            .filter(|it| it.leaf_index.is_some())
+    };
     for (position, version) in in_force().enumerate() {
         let previous = version.manifest.previous_hash;
         let previous = previous.and_then(|previous| election.version_of(&previous));
-        match previous.map(|previous| previous.leaf) {
-            Some(Some(earlier)) if version.leaf <= Some(earlier) => {
+        match previous.map(|previous| previous.leaf_index) {
+            Some(Some(earlier)) if version.leaf_index <= Some(earlier) => {
                 let what = "its leaf is not after that of the version before it";
                 return Err(does_not_follow(version, what));
             }
@@ -147,7 +152,7 @@ fn check_consistent(election: &Election) -> Result<(), BundleError> {
         let later_versions = in_force().skip(position.saturating_add(1));
         for other in later_versions.filter(|other| other.manifest.origin == version.manifest.origin)
         {
-            if other.leaf == version.leaf {
+            if other.leaf_index == version.leaf_index {
                 let what = "another version has the same leaf";
                 return Err(does_not_follow(other, what));
             }

@@ -45,9 +45,9 @@ pub struct Manifest {
     /// Outside witnesses, ascending by id.
     pub witnesses: Vec<WitnessLine>,
     /// When the caucuses begin. For information only: no decision depends on it.
-    pub opens: UnixSeconds,
+    pub opens_at: UnixSeconds,
     /// When the caucuses end. For information only.
-    pub closes: UnixSeconds,
+    pub closes_at: UnixSeconds,
     /// SHA-256 of the policy file of receipt level.
     pub receipt_policy_hash: Hash,
     /// SHA-256 of the policy file of final level.

@@ -29,7 +29,7 @@ pub struct Vouchers {
 
 impl Vouchers {
     /// The most vouchers in one leaf. A unit usually has three.
-    pub const MAX: u8 = 16;
+    pub const MAX_CODES: u8 = 16;
 
     /// Whether a note with these bytes is of this kind.
     pub fn has_heading(note: &[u8]) -> bool {
@@ -41,9 +41,10 @@ fields!(Vouchers: unit, hashes, reason);
 
 impl Field for BTreeSet<Hash> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
-        let hashes = lines.non_empty_list("voucher", "<hash>", Vouchers::MAX.into(), |text| {
-            Some((text, b64::decode_hash(text)?))
-        })?;
+        let hashes =
+            lines.non_empty_list("voucher", "<hash>", Vouchers::MAX_CODES.into(), |text| {
+                Some((text, b64::decode_hash(text)?))
+            })?;
         Ok(hashes.into_iter().collect())
     }
 

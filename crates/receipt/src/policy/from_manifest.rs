@@ -65,7 +65,7 @@ impl Policy {
     /// If there is no outside witness, no program that reads the file may accept a checkpoint at final level.
     /// The format cannot say that directly, because a group needs members and a file needs a quorum. So the
     /// quorum requires a witness whose secret key is unknown.
-    pub fn final_file(manifest: &Manifest) -> String {
+    pub fn final_policy_file(manifest: &Manifest) -> String {
         if let Some(policy) = Self::of_final_level(manifest) {
             return policy.to_string();
         }
@@ -73,14 +73,14 @@ impl Policy {
     }
 
     /// Whether a file is the valid `policy final` of a manifest. If the manifest names an outside witness,
-    /// only white space and comments may differ from [`Policy::final_file`]. If it names none, the text must
+    /// only white space and comments may differ from [`Policy::final_policy_file`]. If it names none, the text must
     /// be the same, or the one without a `quorum` line that earlier releases wrote.
-    pub fn is_final_file(manifest: &Manifest, text: &str) -> bool {
+    pub fn is_final_policy_file(manifest: &Manifest, text: &str) -> bool {
         if let Some(policy) = Self::of_final_level(manifest) {
             return Self::parse(text).is_ok_and(|file| file.to_string() == policy.to_string());
         }
         let legacy = nodes_section(manifest) + LEGACY_TAIL;
-        text == Self::final_file(manifest) || text == legacy
+        text == Self::final_policy_file(manifest) || text == legacy
     }
 
     fn new(manifest: &Manifest, groups: Vec<SignerGroup>, quorum: &str) -> Self {

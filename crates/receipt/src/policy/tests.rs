@@ -163,7 +163,10 @@ fn signed(witnesses: &[u8]) -> SignedCheckpoint {
 fn satisfied(policy: &Policy, signed: &SignedCheckpoint) -> bool {
     let evaluation = policy.evaluate(signed);
     let satisfied = policy.satisfied(signed);
-    assert_eq!(satisfied, evaluation.met && evaluation.failing.is_empty());
+    assert_eq!(
+        satisfied,
+        evaluation.has_log_and_quorum && evaluation.failing_lines.is_empty()
+    );
     satisfied
 }
 
@@ -173,9 +176,9 @@ fn signatures_are_verified_before_they_count() {
     assert!(satisfied(&policy, &signed(&[1, 2, 4])));
     assert!(!satisfied(&policy, &signed(&[1, 4])));
     let evaluation = policy.evaluate(&signed(&[1, 2, 4, 9]));
-    assert!(evaluation.met);
+    assert!(evaluation.has_log_and_quorum);
     assert_eq!(evaluation.cosigners.get("W4"), Some(&UnixSeconds::new(7)));
-    assert_eq!(evaluation.unknown.len(), 1);
+    assert_eq!(evaluation.unknown_lines.len(), 1);
 
     let other = Checkpoint {
         root: tlog::sha256(b"other"),
@@ -184,7 +187,7 @@ fn signatures_are_verified_before_they_count() {
     let mut forged = witness(3).cosign(&other, UnixSeconds::new(7));
     forged.name = name("w3.example");
     let spoiled = signed(&[1, 2, 4]).with_line(forged);
-    assert_eq!(policy.evaluate(&spoiled).failing.len(), 1);
+    assert_eq!(policy.evaluate(&spoiled).failing_lines.len(), 1);
     assert!(
         !satisfied(&policy, &spoiled),
         "a failing line of a known key spoils the checkpoint"

@@ -55,7 +55,7 @@ pub(super) fn check_author(
     };
     let version = election
         .in_force_at_leaf(parts.checkpoint.checkpoint(), parts.index)
-        .unwrap_or_else(|| election.latest());
+        .unwrap_or_else(|| election.latest_version());
     let author = match identify_author(leaf, note, election, version) {
         Ok(author) => author,
         Err(reason) => {
@@ -99,7 +99,7 @@ fn identify_author(
     // A manifest is signed by the authority of the version before it, even if that version is not in force.
     let version = match leaf.manifest().map(|manifest| manifest.previous_hash) {
         None => version,
-        Some(None) => election.first(),
+        Some(None) => election.first_version(),
         Some(Some(previous)) => match election.version_of(&previous) {
             Some(before) => before,
             None => return Ok(Author::NotKnown { name: None }),

@@ -13,7 +13,7 @@ use crate::election::{Election, Version};
 use crate::leaf::manifest::NodeLine;
 
 pub(super) struct CheckedLines {
-    pub(super) log: Check,
+    pub(super) log_signature: Check,
     pub(super) cosignatures: Check,
     /// Nodes by ordinal, then witnesses.
     pub(super) signers: Vec<Cosigner>,
@@ -28,7 +28,7 @@ pub(super) struct CheckedLines {
 pub(super) fn not_checked() -> CheckedLines {
     const SENTENCE: &str = "Not checked: the log is not this election's.";
     CheckedLines {
-        log: Check::not_checked(CheckName::LogSignature, SENTENCE),
+        log_signature: Check::not_checked(CheckName::LogSignature, SENTENCE),
         cosignatures: Check::not_checked(CheckName::Cosignatures, SENTENCE),
         signers: Vec::new(),
         level: ReceiptLevel::Receipt,
@@ -58,7 +58,7 @@ pub(super) fn check_lines(
         .is_some_and(|policy| policy.quorum_met(&ids));
     let has_quorum = version.receipt_policy().quorum_met(&ids);
     CheckedLines {
-        log: checker.log_check(),
+        log_signature: checker.log_check(),
         cosignatures: checker.cosignature_check(version, has_quorum),
         level: if is_final {
             ReceiptLevel::Final

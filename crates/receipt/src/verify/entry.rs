@@ -71,7 +71,7 @@ fn describe(leaf: &Leaf, election: &Election) -> String {
 }
 
 fn describe_report(report: &Submission, election: &Election) -> String {
-    let roster = election.latest().roster();
+    let roster = election.latest_version().roster();
     let precinct = match roster.unit(&report.unit) {
         Some(unit) => format!("{} ({})", report.unit, unit.name),
         None => format!("{}", report.unit),
@@ -80,7 +80,7 @@ fn describe_report(report: &Submission, election: &Election) -> String {
         None => "the first report".into(),
         Some(_) => format!("report {}, a correction,", report.seq),
     };
-    let rules = election.latest().rules();
+    let rules = election.latest_version().rules();
     let sheet = &report.figures.worksheet;
     let figures = if rules.award().is_some() {
         let counts = Alignments::of(rules, sheet);
@@ -106,12 +106,17 @@ fn totals(rules: &ElectionRules, sheet: &Worksheet) -> Vec<String> {
         let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));
         format!("{} {total}", column.name)
     };
-    let sheet_wide_columns = rules.form().room().iter();
+    let sheet_wide_columns = rules.form().room_columns().iter();
     let mut totals: Vec<String> = sheet_wide_columns
         .map(|column| total(sheet, column))
         .collect();
-    for (part, part_sheet) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
-        let contest = part.contest().map(|contest| format!("{}: ", contest.name));
+    for (part, part_sheet) in rules
+        .contests_in_order()
+        .filter_map(|it| Some((it, sheet.of_contest(it)?)))
+    {
+        let contest = part
+            .contest_heading()
+            .map(|contest| format!("{}: ", contest.name));
         let contest = contest.unwrap_or_default();
         let columns = part.form().group_columns().iter();
         totals.extend(columns.map(|column| format!("{contest}{}", total(&part_sheet, column))));

@@ -33,13 +33,13 @@ pub struct Receipt {
     pub(super) cosigners: Vec<Cosigner>,
     pub(super) author: Author,
     pub(super) manifest_version: u64,
-    pub(super) lost: Option<RecoveredPrefix>,
+    pub(super) lost_in_recovery: Option<RecoveredPrefix>,
 }
 
 /// A recorded leaf of which only the hash is known, not the content.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HashOnlyLeaf {
-    pub leaf: LeafHash,
+    pub leaf_hash: LeafHash,
     pub index: LeafIndex,
     /// How much the receipt proves.
     pub level: ReceiptLevel,
@@ -48,7 +48,7 @@ pub struct HashOnlyLeaf {
     /// The manifest version whose keys and quorum were used.
     pub manifest_version: u64,
     /// The recovery that continued the log without this leaf, if there was one.
-    pub lost: Option<RecoveredPrefix>,
+    pub lost_in_recovery: Option<RecoveredPrefix>,
 }
 
 /// A node or witness that cosigned the receipt's checkpoint.
@@ -117,7 +117,7 @@ impl Receipt {
     /// The recovery that continued this receipt's log without its leaf, if there was one. Then this receipt
     /// proves that the note was lost, and the note must be sent again.
     pub const fn lost_in_recovery(&self) -> Option<&RecoveredPrefix> {
-        self.lost.as_ref()
+        self.lost_in_recovery.as_ref()
     }
 
     /// The time of the earliest cosignature. The report was in the log by then.
@@ -147,7 +147,7 @@ impl Receipt {
             self.index(),
             node_count_text(&self.cosigners),
             self.manifest_version,
-            lost_notice(self.lost.as_ref()),
+            lost_notice(self.lost_in_recovery.as_ref()),
         )
     }
 }
@@ -157,11 +157,11 @@ impl HashOnlyLeaf {
         format!(
             "RECORDED{}: a report with the code {} is leaf {} of the log, confirmed by {}, as of manifest {}. Its content is in the note, which was not given.{}",
             level_suffix(self.level),
-            ShortCode::of_leaf(&self.leaf),
+            ShortCode::of_leaf(&self.leaf_hash),
             self.index,
             node_count_text(&self.cosigners),
             self.manifest_version,
-            lost_notice(self.lost.as_ref()),
+            lost_notice(self.lost_in_recovery.as_ref()),
         )
     }
 }
@@ -177,7 +177,7 @@ fn node_count_text(signers: &[Cosigner]) -> String {
     let nodes = signers
         .iter()
         .filter(|signer| signer.kind != CosignerKind::Witness);
-    caucus::counted(nodes.count(), "node")
+    caucus::count_with_noun(nodes.count(), "node")
 }
 
 fn lost_notice(lost_in_recovery: Option<&RecoveredPrefix>) -> String {

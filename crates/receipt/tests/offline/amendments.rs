@@ -5,8 +5,8 @@ use receipt::{Bundle, Election, Fingerprint, RecoveredPrefix};
 use tlog::{Origin, TreeSize, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, bundle, genesis, manifest, next_version, node_line, person, sign, sign_checkpoint,
-    with_policies,
+    Log, ORIGIN, bundle, genesis, manifest, next_version, node_line, person_key, sign,
+    sign_checkpoint, with_policies,
 };
 use crate::samples::sample_header;
 
@@ -20,7 +20,7 @@ fn text(edits: &str) -> String {
 /// The name of P-1 in a bundle with the receipts of two amendments, which these people signed and these nodes cosigned.
 fn name_after(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) -> String {
     let keys: Vec<_> = (1..=signer_count)
-        .map(|number| person(role, number))
+        .map(|number| person_key(role, number))
         .collect();
     let mut log = Log::with_entry(sign(&text("edit unit P-1 Chapel\n"), &keys).bytes(), 2);
     log.push(sign(&text("edit unit P-1 Pe%C3%B1a\n"), &keys).bytes());
@@ -30,7 +30,7 @@ fn name_after(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) 
     });
     bundle.files.extend(Bundle::from_files(receipts).files);
     let election = Election::open(&bundle, Fingerprint::of(genesis())).unwrap();
-    let first = election.latest().roster().units().next();
+    let first = election.latest_version().roster().units().next();
     first.unwrap().name.clone()
 }
 

@@ -4,7 +4,9 @@ use receipt::leaf::{Channel, Role, Submission};
 use receipt::{Author, CheckName, CheckResult, Leaf, Reason, Verdict};
 use tlog::{SignedNote, sha256};
 
-use crate::fixture::{Log, ORIGIN, election, person, sign, sign_checkpoint, slot_key, submission};
+use crate::fixture::{
+    Log, ORIGIN, election, person_key, sign, sign_checkpoint, slot_key, submission,
+};
 
 /// The verdict on leaf 1 of a log with two nodes' cosignatures.
 fn verify_entry(entry: &[u8]) -> receipt::Verification {
@@ -56,7 +58,7 @@ fn a_report_is_signed_by_its_own_chair() {
     assert_wrong_signer(verify_report(submission("P-1"), &[slot_key("P-1", "s")]));
     assert_wrong_signer(verify_report(
         submission("P-1"),
-        &[person(Role::Operator, 1)],
+        &[person_key(Role::Operator, 1)],
     ));
     let two = [slot_key("P-1", "a"), slot_key("P-1", "b")];
     let verification = verify_report(submission("P-1"), &two);
@@ -68,13 +70,13 @@ fn a_report_is_signed_by_its_own_chair() {
         channel: Some(Channel::Paper),
         ..submission("P-1")
     };
-    let operators = [person(Role::Operator, 1), person(Role::Operator, 2)];
+    let operators = [person_key(Role::Operator, 1), person_key(Role::Operator, 2)];
     assert!(
         verify_report(by_paper.clone(), &operators)
             .receipt()
             .is_some()
     );
-    let one = [person(Role::Operator, 1)];
+    let one = [person_key(Role::Operator, 1)];
     assert!(verify_report(by_paper, &one).receipt().is_none());
     assert!(
         verify_report(submission("P-1"), &[slot_key("P-1", "b")])
@@ -145,11 +147,13 @@ fn signers_of(leaf: &Leaf) -> Vec<tlog::SignerKey> {
     use receipt::leaf::Signers;
     let unit = leaf.unit().map_or("P-1", |unit| unit.as_str());
     match leaf.signers() {
-        Signers::Authority => [1, 2].map(|number| person(Role::Authority, number)).into(),
+        Signers::Authority => [1, 2]
+            .map(|number| person_key(Role::Authority, number))
+            .into(),
         Signers::Chair => vec![slot_key(unit, "a")],
         Signers::OperatorOrSecretary => vec![slot_key(unit, "s")],
         Signers::Role { role, count } => (1..=u8::try_from(count).unwrap())
-            .map(|number| person(role, number))
+            .map(|number| person_key(role, number))
             .collect(),
         Signers::Nobody => Vec::new(),
     }

@@ -64,7 +64,7 @@ fn with_its_note_it_is_a_receipt_and_without_it_names_the_leaf() {
     let Verdict::RecordedHashOnly(leaf) = &unread.verdict else {
         panic!("{}", unread.summary());
     };
-    assert_eq!(leaf.leaf, receipt().leaf_hash());
+    assert_eq!(leaf.leaf_hash, receipt().leaf_hash());
     assert_eq!(leaf.level, ReceiptLevel::Receipt);
     assert!(unread.receipt().is_none());
     assert!(unread.summary().contains(&receipt().code().to_string()));

@@ -7,8 +7,8 @@ use receipt::{
 use tlog::{Origin, SignedCheckpoint, TreeSize, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, ROSTER, bundle, election, endorse, files, genesis, log_key_of, manifest,
-    next_version, node_cosignature, node_line, person, roll, sign, sign_checkpoint, slot_key,
+    Log, ORIGIN, ROSTER, bundle, election, files, genesis, log_key_of, manifest, next_version,
+    node_cosignature, node_line, person_key, roll, sign, sign_checkpoint, sign_manifest, slot_key,
     with_policies,
 };
 
@@ -61,7 +61,7 @@ fn a_bundle_opens_with_its_hash_or_its_code() {
     ] {
         let election = Election::open(&bundle, pinned).unwrap();
         assert_eq!(election.genesis(), &genesis());
-        assert_eq!(election.latest().roster().unit_count(), 2);
+        assert_eq!(election.latest_version().roster().unit_count(), 2);
     }
     let other = Election::open(&bundle, Fingerprint::of(sha256(b"another")));
     assert!(matches!(other, Err(BundleError::NotPinned { .. })));
@@ -72,13 +72,13 @@ fn the_order_of_files_and_versions_does_not_matter() {
     let first = manifest();
     let second = with_n2_replaced();
     let mut unsorted: Vec<Vec<u8>> = files(&[&first, &second]).into_values().collect();
-    unsorted.insert(3, endorse(&second).bytes().to_vec());
-    unsorted.push(endorse(&first).bytes().to_vec());
+    unsorted.insert(3, sign_manifest(&second).bytes().to_vec());
+    unsorted.push(sign_manifest(&first).bytes().to_vec());
     unsorted.push(b"a letter that nobody asked for\n".to_vec());
     let election = open(&Bundle::from_files(unsorted)).unwrap();
     assert_eq!(election.versions().len(), 2);
     assert_eq!(
-        election.latest().manifest().version,
+        election.latest_version().manifest().version,
         1,
         "nothing proves that version 2 is in force"
     );
@@ -126,7 +126,7 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
     weaker.nodes.pop();
     for wrong in [
         Policy::of_receipt_level(&weaker).to_string(),
-        Policy::final_file(&manifest()),
+        Policy::final_policy_file(&manifest()),
         Policy::of_receipt_level(&manifest())
             .to_string()
             .replace("group nodes 2", "group nodes 1"),
@@ -174,7 +174,7 @@ fn without_an_outside_witness_nothing_is_ever_final() {
     let mut unwitnessed = manifest();
     unwitnessed.witnesses.clear();
     let unwitnessed = with_policies(unwitnessed);
-    let file = Policy::final_file(&unwitnessed);
+    let file = Policy::final_policy_file(&unwitnessed);
     let policy = Policy::parse(&file).unwrap();
     let quorums = file.lines().filter(|line| line.starts_with("quorum "));
     assert_eq!(quorums.count(), 1, "{file}");
@@ -191,7 +191,7 @@ fn without_an_outside_witness_nothing_is_ever_final() {
         Fingerprint::of(unwitnessed.genesis()),
     )
     .unwrap();
-    assert!(election.latest().final_policy().is_none());
+    assert!(election.latest_version().final_policy().is_none());
 }
 
 /// Earlier releases wrote a file that ends before its quorum. Manifests refer to it by its hash.
@@ -200,7 +200,7 @@ fn a_final_policy_without_a_quorum_is_still_read_where_no_witness_is_named() {
     let mut unwitnessed = manifest();
     unwitnessed.witnesses.clear();
     let mut unwitnessed = with_policies(unwitnessed);
-    let current_file = Policy::final_file(&unwitnessed);
+    let current_file = Policy::final_policy_file(&unwitnessed);
     let (nodes, _) = current_file.split_once('#').unwrap();
     let legacy_file =
         format!("{nodes}# no outside witness is named, so nothing reaches final level\n");
@@ -211,7 +211,7 @@ fn a_final_policy_without_a_quorum_is_still_read_where_no_witness_is_named() {
         .insert(unwitnessed.final_policy_hash, legacy_file.into_bytes());
     assert_eq!(other, None);
     let election = Election::open(&legacy_bundle, Fingerprint::of(unwitnessed.genesis())).unwrap();
-    assert!(election.latest().final_policy().is_none());
+    assert!(election.latest_version().final_policy().is_none());
     // A file that is cut off elsewhere is refused.
     unwitnessed.final_policy_hash = sha256(nodes.as_bytes());
     let mut cut_bundle = bundle(&[(&unwitnessed, None)]);
@@ -277,7 +277,7 @@ fn counts_and_names_in_the_files_are_held_against_the_manifest() {
 fn version_2_is_signed_by_the_authority_of_version_1() {
     let mut second = next_version(&manifest());
     // The new version names a new authority, which may not sign this version yet.
-    let new_key = person(Role::Authority, 7).verifier().clone();
+    let new_key = person_key(Role::Authority, 7).verifier().clone();
     second.keys.retain(|person| person.role != Role::Authority);
     second.keys.push(receipt::PersonKey {
         role: Role::Authority,
@@ -291,8 +291,11 @@ fn version_2_is_signed_by_the_authority_of_version_1() {
         names: vec![new_key.name().clone()],
     };
     let mut bundle = bundle(&[(&manifest(), None), (&second, Some(7))]);
-    assert_eq!(open(&bundle).unwrap().latest().manifest().version, 2);
-    bundle.manifests[1].note = sign(&second.text(), &[person(Role::Authority, 7)]);
+    assert_eq!(
+        open(&bundle).unwrap().latest_version().manifest().version,
+        2
+    );
+    bundle.manifests[1].note = sign(&second.text(), &[person_key(Role::Authority, 7)]);
     assert!(matches!(
         open(&bundle),
         Err(BundleError::NotEndorsed { version: 2, .. })
@@ -403,7 +406,7 @@ fn the_version_in_force_is_the_one_at_the_checkpoints_size() {
 fn a_recovered_log_goes_on_under_a_new_name_and_the_old_receipts_stay_good() {
     let second = recovery_manifest();
     let election = open(&bundle(&[(&manifest(), None), (&second, None)])).unwrap();
-    assert_eq!(election.latest().manifest().version, 2);
+    assert_eq!(election.latest_version().manifest().version, 2);
     let (old, new) = [ORIGIN, NEW_ORIGIN]
         .map(|text| Origin::parse_election(text).unwrap())
         .into();
@@ -496,7 +499,10 @@ fn a_version_that_was_lost_with_the_majority_stays_known_and_is_not_the_latest()
     second.lost_versions = vec![sha256(lost.text().as_bytes())];
     let bundle = bundle(&[(&manifest(), None), (&lost, Some(7)), (&second, None)]);
     let election = open(&bundle).unwrap();
-    assert_eq!(election.latest().manifest().origin.as_str(), NEW_ORIGIN);
+    assert_eq!(
+        election.latest_version().manifest().origin.as_str(),
+        NEW_ORIGIN
+    );
     let old = Origin::parse_election(ORIGIN).unwrap();
     let version = election.version_in_force(&old, TreeSize::new(8)).unwrap();
     assert_eq!(version.hash(), &sha256(lost.text().as_bytes()));

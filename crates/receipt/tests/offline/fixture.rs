@@ -38,7 +38,7 @@ pub(crate) fn signer(text: &str) -> SignerKey {
     SignerKey::from_seed(name(text), seed(text))
 }
 
-pub(crate) fn person(role: Role, number: u8) -> SignerKey {
+pub(crate) fn person_key(role: Role, number: u8) -> SignerKey {
     signer(&format!("{ELECTION}/hq/{role}{number}"))
 }
 
@@ -104,7 +104,7 @@ fn people() -> Vec<PersonKey> {
             let count = if *role == Role::Authority { 3 } else { 2 };
             (1..=count).map(|number| PersonKey {
                 role: *role,
-                key: person(*role, number).verifier().clone(),
+                key: person_key(*role, number).verifier().clone(),
             })
         })
         .collect();
@@ -130,7 +130,12 @@ pub(crate) fn manifest() -> Manifest {
         authority: Authority {
             threshold: 2,
             names: (1..=3)
-                .map(|number| person(Role::Authority, number).verifier().name().clone())
+                .map(|number| {
+                    person_key(Role::Authority, number)
+                        .verifier()
+                        .name()
+                        .clone()
+                })
                 .collect(),
         },
         keys: people(),
@@ -140,8 +145,8 @@ pub(crate) fn manifest() -> Manifest {
             id: NodeId::parse("w1").unwrap(),
             key: witness().verifier().clone(),
         }],
-        opens: UnixSeconds::new(1_706_576_400),
-        closes: UnixSeconds::new(1_706_598_000),
+        opens_at: UnixSeconds::new(1_706_576_400),
+        closes_at: UnixSeconds::new(1_706_598_000),
         receipt_policy_hash: sha256(b""),
         final_policy_hash: sha256(b""),
         roll: CountedFile {
@@ -161,7 +166,7 @@ pub(crate) fn manifest() -> Manifest {
 pub(crate) fn with_policies(mut manifest: Manifest) -> Manifest {
     manifest.receipt_policy_hash =
         sha256(Policy::of_receipt_level(&manifest).to_string().as_bytes());
-    manifest.final_policy_hash = sha256(Policy::final_file(&manifest).as_bytes());
+    manifest.final_policy_hash = sha256(Policy::final_policy_file(&manifest).as_bytes());
     manifest
 }
 
@@ -171,10 +176,13 @@ pub(crate) fn sign(text: &str, signers: &[SignerKey]) -> SignedNote {
 }
 
 /// Signs a manifest with two keys of the authority.
-pub(crate) fn endorse(manifest: &Manifest) -> SignedNote {
+pub(crate) fn sign_manifest(manifest: &Manifest) -> SignedNote {
     sign(
         &manifest.text(),
-        &[person(Role::Authority, 1), person(Role::Authority, 3)],
+        &[
+            person_key(Role::Authority, 1),
+            person_key(Role::Authority, 3),
+        ],
     )
 }
 
@@ -187,7 +195,7 @@ pub(crate) fn files(manifests: &[&Manifest]) -> BTreeMap<Hash, Vec<u8>> {
     ];
     for manifest in manifests {
         files.push(Policy::of_receipt_level(manifest).to_string());
-        files.push(Policy::final_file(manifest));
+        files.push(Policy::final_policy_file(manifest));
     }
     files
         .into_iter()
@@ -197,8 +205,8 @@ pub(crate) fn files(manifests: &[&Manifest]) -> BTreeMap<Hash, Vec<u8>> {
 
 pub(crate) fn bundle(manifests: &[(&Manifest, Option<u64>)]) -> Bundle {
     let bundled = manifests.iter().map(|(manifest, leaf)| BundledManifest {
-        note: endorse(manifest),
-        leaf: leaf.map(LeafIndex::new),
+        note: sign_manifest(manifest),
+        leaf_index: leaf.map(LeafIndex::new),
         receipt: None,
     });
     let all: Vec<&Manifest> = manifests.iter().map(|(manifest, _)| *manifest).collect();
@@ -293,7 +301,7 @@ impl Log {
     /// A log with the manifest as leaf 0, then the entry, then other leaves up to this size.
     pub(crate) fn with_entry(entry: &[u8], size: u64) -> Self {
         let mut log = Self::default();
-        log.push(endorse(&manifest()).bytes());
+        log.push(sign_manifest(&manifest()).bytes());
         log.push(entry);
         for number in 2..size {
             log.push(format!("another leaf {number}").as_bytes());

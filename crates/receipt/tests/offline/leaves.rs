@@ -10,7 +10,7 @@ use receipt::leaf::{
 use tlog::{Hash, SignedNote, sha256};
 
 use crate::fixture::{
-    ELECTION, genesis, groups, manifest, person, sign, slot_key, submission, unit,
+    ELECTION, genesis, groups, manifest, person_key, sign, slot_key, submission, unit,
 };
 use crate::samples::{every_leaf, sample_header};
 
@@ -69,7 +69,7 @@ fn totals_are_an_entry_without_a_signature_and_all_else_with_one() {
 /// The signature lines of several signers ascend by name, so that they have only one order.
 #[test]
 fn signature_lines_stand_in_one_order() {
-    let operators = [1, 2].map(|number| person(Role::Operator, number));
+    let operators = [1, 2].map(|number| person_key(Role::Operator, number));
     let mut report = submission("P-1");
     report.channel = Some(Channel::Photo);
     let leaf = Leaf::from(report);
@@ -151,7 +151,7 @@ fn a_note_above_its_limit_is_refused_and_a_manifest_may_be_longer() {
 
     let mut large = manifest();
     for number in 10..100 {
-        let key = person(Role::Observer, number).verifier().clone();
+        let key = person_key(Role::Observer, number).verifier().clone();
         large.keys.push(receipt::PersonKey {
             role: Role::Observer,
             key,
@@ -160,7 +160,7 @@ fn a_note_above_its_limit_is_refused_and_a_manifest_may_be_longer() {
     large
         .keys
         .sort_by_key(|person| format!("{} {}", person.role, person.key));
-    let note = crate::fixture::endorse(&large);
+    let note = crate::fixture::sign_manifest(&large);
     assert!(note.bytes().len() > 8_192);
     assert_eq!(Leaf::parse(&note), Ok(large.into()));
 }
@@ -253,7 +253,7 @@ proptest! {
         let leaf = Leaf::from(report);
         prop_assert_eq!(Leaf::parse_text(&leaf.text()), Ok(leaf));
 
-        let mut attested = figures.attested();
+        let mut attested = figures.to_attested();
         let cells = figures.worksheet.cells().iter().enumerate();
         let unread = cells.filter(|(bit, _)| unreadable >> (bit % 16) & 1 == 1);
         let unread = unread.map(|(_, (cell, _))| (cell.clone(), None));

@@ -6,8 +6,8 @@ use receipt::{Leaf, Manifest, NotEndorsed};
 use tlog::{KeyName, SignerKey};
 
 use crate::fixture::{
-    ORIGIN, cosigner, endorse, genesis, log_key, manifest, next_version, node_line, person, sign,
-    slot_key,
+    ORIGIN, cosigner, genesis, log_key, manifest, next_version, node_line, person_key, sign,
+    sign_manifest, slot_key,
 };
 
 fn parse_changed(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, LineError> {
@@ -162,7 +162,7 @@ fn version_1_begins_and_every_other_follows() {
         manifest.lost_versions = vec![genesis()];
     });
     assert_refused("closes before", |manifest| {
-        (manifest.opens, manifest.closes) = (manifest.closes, manifest.opens);
+        (manifest.opens_at, manifest.closes_at) = (manifest.closes_at, manifest.opens_at);
     });
 }
 
@@ -200,22 +200,26 @@ fn quorums_are_counted_over_the_node_lines() {
 #[test]
 fn a_manifest_is_endorsed_by_enough_of_the_authority_and_nobody_else() {
     let manifest = manifest();
-    assert_eq!(manifest.check_endorsement(&endorse(&manifest)), Ok(()));
+    assert_eq!(
+        manifest.check_endorsement(&sign_manifest(&manifest)),
+        Ok(())
+    );
     let text = manifest.text();
-    let [one, two] = [1, 2].map(|number| person(Role::Authority, number));
+    let [one, two] = [1, 2].map(|number| person_key(Role::Authority, number));
     let signed_by_one = sign(&text, &[one]);
     assert_eq!(
         manifest.check_endorsement(&signed_by_one),
         Err(NotEndorsed::TooFew { need: 2, got: 1 })
     );
-    let one = person(Role::Authority, 1);
-    let stranger = sign(&text, &[one, two, person(Role::Registrar, 1)]);
+    let one = person_key(Role::Authority, 1);
+    let stranger = sign(&text, &[one, two, person_key(Role::Registrar, 1)]);
     assert!(matches!(
         manifest.check_endorsement(&stranger),
         Err(NotEndorsed::UnknownKey { .. })
     ));
     let other = manifest_with_other_times();
-    let moved = tlog::SignedNote::assemble(&text, endorse(&other).signatures().to_vec()).unwrap();
+    let moved =
+        tlog::SignedNote::assemble(&text, sign_manifest(&other).signatures().to_vec()).unwrap();
     assert!(matches!(
         manifest.check_endorsement(&moved),
         Err(NotEndorsed::BadSignature { .. })
@@ -224,7 +228,7 @@ fn a_manifest_is_endorsed_by_enough_of_the_authority_and_nobody_else() {
 
 fn manifest_with_other_times() -> Manifest {
     let mut other = manifest();
-    other.closes = other.opens;
+    other.closes_at = other.opens_at;
     other
 }
 

@@ -66,7 +66,7 @@ fn the_published_policies_judge_the_published_checkpoints() {
         assert!(
             receipt_policy
                 .evaluate(proof.checkpoint())
-                .failing
+                .failing_lines
                 .is_empty()
         );
     }
@@ -84,7 +84,7 @@ fn the_published_checkpoints_are_of_receipt_level() {
         assert_eq!(signed.checkpoint().size, TreeSize::new(size));
         let evaluation = policy.evaluate(&signed);
         assert!(
-            evaluation.met && evaluation.unknown.is_empty(),
+            evaluation.has_log_and_quorum && evaluation.unknown_lines.is_empty(),
             "{name}: {evaluation:?}"
         );
     }

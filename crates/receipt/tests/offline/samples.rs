@@ -16,7 +16,7 @@ use receipt::{Header, VoucherCode};
 use tlog::{LeafHash, LeafIndex, sha256};
 
 use crate::fixture::{
-    genesis, groups, header, manifest, next_version, person, sheet, slot_key, submission, unit,
+    genesis, groups, header, manifest, next_version, person_key, sheet, slot_key, submission, unit,
 };
 
 pub(crate) fn sample_header() -> Header {
@@ -126,7 +126,7 @@ fn reports() -> Vec<Leaf> {
         figures: count_figures(),
         ..submission("P-1")
     };
-    let mut illegible_figures = figures().attested();
+    let mut illegible_figures = figures().to_attested();
     let cells = [
         Cell::total(ColumnId::ATTENDEES),
         Cell::of(ColumnId::FINAL, &groups()[0]),
@@ -148,9 +148,9 @@ fn reports() -> Vec<Leaf> {
         by_telephone.into(),
         by_photo.into(),
         count_report.into(),
-        attest(Channel::Room, figures().attested()),
+        attest(Channel::Room, figures().to_attested()),
         attest(Channel::Paper, illegible_figures),
-        attest(Channel::Phone, count_figures().attested()),
+        attest(Channel::Phone, count_figures().to_attested()),
         Leaf::CellCorrection(Box::new(receipt::leaf::CellCorrection {
             header: new_count().header,
             unit: unit("P-1"),
@@ -278,7 +278,7 @@ fn keys() -> Vec<Leaf> {
         enrol(slot, &slot_key("P-1", "a"), Some(key_reference())),
         enrol(
             KeyPurpose::Role(Role::Operator),
-            &person(Role::Operator, 9),
+            &person_key(Role::Operator, 9),
             None,
         ),
         Leaf::Vouchers(Vouchers {

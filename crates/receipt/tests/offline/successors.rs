@@ -8,8 +8,8 @@ use receipt::{
 use tlog::{Origin, SignedCheckpoint, SignedNote, UnixSeconds, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, SIGNED_AT, cosigner_of, endorse, files, log_key_of, manifest, node_line, sign,
-    slot_key, submission, with_policies,
+    Log, ORIGIN, SIGNED_AT, cosigner_of, files, log_key_of, manifest, node_line, sign,
+    sign_manifest, slot_key, submission, with_policies,
 };
 
 const NEW_ORIGIN: &str = "tally.example/caucus-2028-ia/r2";
@@ -69,7 +69,7 @@ fn signed(log: &Log, origin: &str, nodes: &[&str]) -> SignedCheckpoint {
 fn bundle_of(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Bundle {
     let notes = versions
         .iter()
-        .map(|version| endorse(version).bytes().to_vec());
+        .map(|version| sign_manifest(version).bytes().to_vec());
     let receipts = receipts.iter().map(UnverifiedReceipt::to_bytes);
     Bundle::from_files(
         notes
@@ -86,7 +86,7 @@ fn open(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Election {
 
 /// The leaves of the versions, in their order.
 fn version_leaves(election: &Election) -> Vec<Option<u64>> {
-    let leaf = |version: &receipt::Version| version.leaf().map(tlog::LeafIndex::get);
+    let leaf = |version: &receipt::Version| version.leaf_index().map(tlog::LeafIndex::get);
     election.versions().iter().map(leaf).collect()
 }
 
@@ -98,7 +98,7 @@ fn two_spares_cannot_put_their_own_successor_in_force() {
     let second = successor(&first_manifest(), "n2", "n4");
     let third = successor(&second, "n1", "n5");
     let versions = [&first_manifest(), &second, &third];
-    let [one, two, three] = versions.map(endorse);
+    let [one, two, three] = versions.map(sign_manifest);
     let made_up = log(&[&one, &two, &three, &report()]);
     let receipt = |index| made_up.receipt(index, signed(&made_up, ORIGIN, &["n4", "n5"]));
     let receipts = [1, 2].map(receipt);
@@ -119,7 +119,7 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
     let second = successor(&first_manifest(), "n2", "n4");
     let third = successor(&second, "n1", "n5");
     let versions = [&first_manifest(), &second, &third];
-    let [one, two, three] = versions.map(endorse);
+    let [one, two, three] = versions.map(sign_manifest);
     let early = log(&[&one, &report(), &two]);
     let late = log(&[&one, &report(), &two, &three]);
     let second_receipt = early.receipt(2, signed(&early, ORIGIN, &["n1", "n3", "n4"]));
@@ -151,7 +151,7 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
 #[test]
 fn a_bundle_whose_receipts_show_too_little_opens_and_is_old() {
     let second = successor(&first_manifest(), "n2", "n4");
-    let [one, two] = [&first_manifest(), &second].map(endorse);
+    let [one, two] = [&first_manifest(), &second].map(sign_manifest);
     let full_log = log(&[&one, &report(), &two]);
     let receipt = |index| full_log.receipt(index, signed(&full_log, ORIGIN, &["n3", "n4"]));
     let election = open(&[&first_manifest(), &second], &[receipt(0), receipt(2)]);
@@ -180,7 +180,7 @@ fn a_version_that_takes_effect_with_its_leaf_is_shown_by_its_own_nodes() {
         .map(|ordinal| node_line(ORIGIN, ordinal, &format!("n{ordinal}")))
         .collect();
     let second = with_policies(second);
-    let [one, two] = [&first_manifest(), &second].map(endorse);
+    let [one, two] = [&first_manifest(), &second].map(sign_manifest);
     let full_log = log(&[&one, &two]);
     let receipt_by = |nodes: &[&str]| full_log.receipt(1, signed(&full_log, ORIGIN, nodes));
     let election = open(&[&first_manifest(), &second], &[receipt_by(&["n6", "n8"])]);
@@ -196,7 +196,7 @@ fn a_version_that_takes_effect_with_its_leaf_is_shown_by_its_own_nodes() {
 #[test]
 fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
     let second = successor(&first_manifest(), "n2", "n4");
-    let [one, two] = [&first_manifest(), &second].map(endorse);
+    let [one, two] = [&first_manifest(), &second].map(sign_manifest);
     let old = log(&[&one, &two, &report()]);
     let old_checkpoint = old.checkpoint(ORIGIN);
     let mut third = next_version(&second);
@@ -212,7 +212,7 @@ fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
         .collect();
     third.spares.clear();
     let third = with_policies(third);
-    let new = log(&[&one, &two, &report(), &endorse(&third)]);
+    let new = log(&[&one, &two, &report(), &sign_manifest(&third)]);
     let receipt = |index| new.receipt(index, signed(&new, NEW_ORIGIN, &["r11", "r12"]));
     let versions = [&first_manifest(), &second, &third];
     assert_eq!(

@@ -24,7 +24,7 @@ const RAFT_TIMERS_TOML: &str =
 
 /// Fails if nodes have outlived a rehearsal that was killed.
 pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
-    let pids = folder.list("nodes").into_iter().filter_map(|id| {
+    let pids = folder.names_in("nodes").into_iter().filter_map(|id| {
         let node = Folder::at(folder.path("nodes").join(id));
         setup::is_node_running(node.root()).then(|| node.read("pid").ok())?
     });
@@ -97,9 +97,11 @@ impl Node {
     ) -> CliResult<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
         // A user's changes to the file last until the addresses change.
-        folder.run_if_changed("settings", &format!("{} {readers}", plan.api), || {
-            folder.write("node.toml", node_toml(rehearsal, readers, plan))
-        })?;
+        folder.run_if_changed(
+            "settings",
+            &format!("{} {readers}", plan.api_address),
+            || folder.write("node.toml", node_toml(rehearsal, readers, plan)),
+        )?;
         let [first, second, _] = rehearsal.settings.ports.proxy_addresses();
         folder.write("nodes.txt", format!("http://{first}\nhttp://{second}\n"))?;
         let what = format!("cannot start `{}`", program.display());
@@ -139,7 +141,7 @@ impl Drop for Node {
 /// The text of `node.toml`. The rehearsal takes place in this computer's time zone.
 fn node_toml(rehearsal: &Rehearsal, readers: &str, plan: &NodePlan) -> String {
     let zone = TimeZone::system();
-    let opens = timestamp(rehearsal.election.first().manifest().opens);
+    let opens = timestamp(rehearsal.election.first_version().manifest().opens_at);
     format!(
         "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\nreaders = \"{readers}\"\n\n{RAFT_TIMERS_TOML}",
         setup::node_config(plan, rehearsal.election.genesis(), &[]),

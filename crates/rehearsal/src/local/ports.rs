@@ -51,7 +51,7 @@ impl Ports {
         let nodes = self.node_plans().into_iter();
         let all = nodes.flat_map(|node| {
             [
-                node.api,
+                node.api_address,
                 node.peer_address,
                 node.operations_address,
                 pages_address(&node),
@@ -65,5 +65,9 @@ impl Ports {
 
 /// Where a node serves its pages without TLS.
 pub(super) fn pages_address(node: &NodePlan) -> SocketAddr {
-    (node.api.ip(), node.api.port().saturating_add(4)).into()
+    (
+        node.api_address.ip(),
+        node.api_address.port().saturating_add(4),
+    )
+        .into()
 }

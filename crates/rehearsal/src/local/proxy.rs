@@ -56,7 +56,7 @@ pub struct Proxy {
     listeners: Vec<(TcpListener, Option<usize>)>,
     ports: Ports,
     /// This computer's address in the phones' network, if they take part.
-    pub lan: Option<Ipv4Addr>,
+    pub lan_ip: Option<Ipv4Addr>,
     /// The only address to listen at, if it is none of the printed ones.
     interface: Option<Ipv4Addr>,
 }
@@ -85,7 +85,7 @@ impl Proxy {
         Ok(Self {
             listeners,
             ports,
-            lan,
+            lan_ip: lan,
             interface,
         })
     }
@@ -93,7 +93,7 @@ impl Proxy {
     /// Where a server must listen so that its [public address](Self::public_address) leads to it.
     pub fn listen_address(&self, local: SocketAddr) -> SocketAddr {
         self.interface
-            .or(self.lan)
+            .or(self.lan_ip)
             .map_or(local, |ip| (ip, local.port()).into())
     }
 
@@ -109,7 +109,7 @@ impl Proxy {
 
     /// The same port at the address that phones reach, if there is one.
     pub fn public_address(&self, local: SocketAddr) -> SocketAddr {
-        self.lan.map_or(local, |lan| (lan, local.port()).into())
+        self.lan_ip.map_or(local, |lan| (lan, local.port()).into())
     }
 
     /// Forwards connections until it is dropped.

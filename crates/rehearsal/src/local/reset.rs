@@ -13,13 +13,13 @@ use setup::folder::Folder;
 use tlog::SignedNote;
 
 use super::{DRILL_FOLDER, DRILL_OUTBOX, Rehearsal, SETTINGS_FILE, START_STEP};
-use crate::notes::{deliver, unanswered};
+use crate::notes::{deliver, no_receipt_failure};
 use crate::units::PLAYED_FILE;
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
 pub fn read_acts_to_keep(folder: &Folder) -> CliResult<Vec<(String, Leaf)>> {
     let mut changes = Vec::new();
-    for file in folder.list("outbox") {
+    for file in folder.names_in("outbox") {
         let Some(name) = file.strip_suffix(".receipt") else {
             continue;
         };
@@ -62,8 +62,8 @@ impl Rehearsal {
             narrator.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
         }
         let folder = &self.folder;
-        folder.mark_undone(START_STEP)?;
-        for file in folder.list("outbox") {
+        folder.mark_step_undone(START_STEP)?;
+        for file in folder.names_in("outbox") {
             let name = file.strip_suffix(".note");
             let is_kept = |name_to_keep: &String| Some(name_to_keep.as_str()) == name;
             if !self.settings.kept_acts.iter().any(is_kept) {
@@ -106,7 +106,7 @@ impl Rehearsal {
                 Delivery::Refused { .. } => narrator.warn(&format!(
                     "the nodes refused `{name}`; `tally outbox list` says why"
                 )),
-                Delivery::NotYet(status) => return Err(unanswered(FAILED, &status)),
+                Delivery::NoReceiptYet(status) => return Err(no_receipt_failure(FAILED, &status)),
             }
         }
         let fetched = bundle::fetch(client.connections(), self.fingerprint()).await;

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use tlog::SignerKey;
 
 use super::Rehearsal;
-use crate::notes::unanswered;
+use crate::notes::no_receipt_failure;
 use crate::units::read_key;
 
 const FAILED: &str = "headquarters' cards do not work";
@@ -91,7 +91,7 @@ async fn enrol(client: &Client, card: &Card, registrars: [&SignerKey; 2]) -> Cli
     let Some(key) = card.signing_key(election) else {
         return Ok(());
     };
-    let header = chair::header(election, &mut SystemRandom, SystemClock::start().unix());
+    let header = chair::new_header(election, &mut SystemRandom, SystemClock::start().unix());
     let leaf = enrolment_leaf(header, card.role, key.verifier().clone());
     let note = chair::sign(&leaf, &registrars).or_fail(Exit::Failed, FAILED)?;
     match client.submit_signed(&note).await {
@@ -99,6 +99,6 @@ async fn enrol(client: &Client, card: &Card, registrars: [&SignerKey; 2]) -> Cli
         Delivery::Refused { refusal, .. } => {
             Err(CliError::new(Exit::Refused, FAILED).why(refusal.message))
         }
-        Delivery::NotYet(status) => Err(unanswered(FAILED, &status)),
+        Delivery::NoReceiptYet(status) => Err(no_receipt_failure(FAILED, &status)),
     }
 }

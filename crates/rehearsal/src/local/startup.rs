@@ -30,7 +30,7 @@ impl Rehearsal {
             self.resend_kept_acts(narrator, &client).await?;
             self.folder.run_if_changed(START_STEP, "", || Ok(()))?;
         }
-        let view = View::settle(&connections, is_healthy).await;
+        let view = View::fetch_until(&connections, is_healthy).await;
         for problem in Verdict::of_nodes(&view).faults() {
             narrator.warn(&problem);
         }
@@ -46,9 +46,9 @@ impl Rehearsal {
             election: &self.election,
             key: &read_key(&self.key_file("admin", 1))?,
         };
-        View::settle(connections, |view| view.silent().next().is_none()).await;
+        View::fetch_until(connections, |view| view.silent_addresses().next().is_none()).await;
         start.initialize(&SystemClock::start()).await?;
-        View::settle(connections, is_healthy).await;
+        View::fetch_until(connections, is_healthy).await;
         Ok(())
     }
 
@@ -79,7 +79,7 @@ impl Rehearsal {
         let ca_pem = file_io::read(&self.folder.path("ca.crt"))?;
         let plans = self.settings.ports.node_plans().into_iter();
         let nodes: Result<Vec<NodeAddress>, _> =
-            plans.map(|it| it.api.to_string().parse()).collect();
+            plans.map(|it| it.api_address.to_string().parse()).collect();
         let nodes = nodes.or_fail(Exit::Usage, NO_CONNECTIONS)?;
         let connections =
             Connections::open(&nodes, &ca_pem).or_fail(Exit::Usage, NO_CONNECTIONS)?;

@@ -24,7 +24,7 @@ fn log_id_at(term: u64, index: u64) -> LogId {
 
 /// A log of term 1 that has dropped its first entries, on a disk without a state.
 async fn purged_log(disk: &SimDisk) -> SimLog {
-    let log = disk.log();
+    let log = disk.open_log();
     let record = |index| Record {
         position: Position { index, term: 1 },
         bytes: wire::entry_to_bytes(Entry {
@@ -69,12 +69,12 @@ struct FetchOutcome {
 async fn run_fetch(others: &[(u64, LogId)]) -> FetchOutcome {
     let disk = SimDisk::new(1, 0..1);
     let log = purged_log(&disk).await;
-    let state: Arc<SimState> = Arc::new(disk.state());
+    let state: Arc<SimState> = Arc::new(disk.open_state());
     assert_eq!(missing_entry(&log, &*state), Ok(Some(log_id_at(1, PURGED))));
     let recorder = Arc::new(EventRecorder::default());
     let observer: Arc<dyn Observer> = Arc::<EventRecorder>::clone(&recorder);
     let mut config = ReplicaConfig::new(1, 1);
-    config.blocking = BlockingExecutor::InPlace;
+    config.executor = BlockingExecutor::InPlace;
     config.observer = observer;
     // The node's own snapshot would do, if the node called itself by mistake.
     let own = [(1, log_id_at(1, LAST))].into_iter();
@@ -130,8 +130,8 @@ async fn a_member_that_is_away_or_behind_is_passed_over() {
 #[tokio::test(start_paused = true)]
 async fn fetch_asks_no_member_if_the_log_is_whole() {
     let disk = SimDisk::new(1, 0..1);
-    let log = disk.log();
-    let state = Arc::new(disk.state());
+    let log = disk.open_log();
+    let state = Arc::new(disk.open_state());
     let config = ReplicaConfig::new(1, 1);
     let others = OtherMembers::default();
     let reply = fetch_missing_state(&config, &log, &state, &others).await;

@@ -54,7 +54,7 @@ fn to_status(from: u64, refusal: &RefusedMessage) -> Status {
             tracing::warn!(peer = from, error = %refusal, "snapshot from a peer not stored");
             Status::internal(refusal.to_string())
         }
-        RefusedMessage::TornLog | RefusedMessage::CutOff | RefusedMessage::Behind => {
+        RefusedMessage::TornLog | RefusedMessage::CutOff | RefusedMessage::SnapshotNotApplied => {
             Status::failed_precondition(refusal.to_string())
         }
         RefusedMessage::Stopped => Status::unavailable(refusal.to_string()),

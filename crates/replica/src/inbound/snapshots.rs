@@ -38,7 +38,7 @@ impl<S: State> Inbound<S> {
             let state = Arc::clone(&self.state);
             // The cluster may have committed more than this, which is all that this node knows of.
             let last_committed = self.raft.metrics().borrow_watched().local_committed;
-            let check = |header| snapshot::check_sent(header, from, last_committed);
+            let check = |header| snapshot::check_sent_header(header, from, last_committed);
             let received = snapshot::receive(state, self.blocking, frames, check).await?;
             self.install(received, guard).await
         };
@@ -98,7 +98,7 @@ impl<S: State> Inbound<S> {
         let build = self.snapshot_covering(request.reach);
         let snapshot = timeout(self.snapshot_deadline, build)
             .await
-            .unwrap_or(Err(RefusedMessage::Behind))?;
+            .unwrap_or(Err(RefusedMessage::SnapshotNotApplied))?;
         let header = snapshot::header(None, &snapshot.meta);
         let image = snapshot.snapshot;
         let failure = snapshot::ErrorSlot::default();
@@ -130,7 +130,7 @@ impl<S: State> Inbound<S> {
         }
         let mut metrics = self.raft.metrics();
         if !covers(metrics.borrow_watched().last_applied) {
-            return Err(RefusedMessage::Behind);
+            return Err(RefusedMessage::SnapshotNotApplied);
         }
         let trigger = self.raft.trigger();
         let build = self.rng.run_seeded(trigger.snapshot());
@@ -139,7 +139,7 @@ impl<S: State> Inbound<S> {
             let changed = metrics.changed().await;
             changed.map_err(|_| RefusedMessage::Stopped)?;
         }
-        current().await?.ok_or(RefusedMessage::Behind)
+        current().await?.ok_or(RefusedMessage::SnapshotNotApplied)
     }
 }
 

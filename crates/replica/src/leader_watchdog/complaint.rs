@@ -24,7 +24,7 @@ pub(super) struct Complaint {
 
 impl Complaint {
     /// Ends the wait, because work was done.
-    pub(super) fn end(&mut self) {
+    pub(super) fn end_wait(&mut self) {
         *self = Self {
             last_deposed: self.last_deposed,
             ..Self::default()
@@ -32,7 +32,7 @@ impl Complaint {
     }
 
     /// Gives the leader its whole time again.
-    pub(super) fn restart(&mut self) {
+    pub(super) fn restart_wait(&mut self) {
         self.waited = Duration::ZERO;
     }
 
@@ -52,16 +52,16 @@ impl Complaint {
             && deposed_node.is_some()
         {
             self.doublings = MAX_DOUBLINGS.min(self.doublings + 1);
-            self.restart();
+            self.restart_wait();
         }
         if std::mem::replace(&mut self.term, term) != term {
-            self.restart();
+            self.restart_wait();
         }
         self.waited = self.waited.saturating_add(step);
         if self.waited >= max_wait.saturating_mul(1 << self.doublings) {
             // If no other node has won since the majority agreed, the deposed one may lead again.
             self.accused = leader.filter(|_| leader != deposed_node);
-            self.restart();
+            self.restart_wait();
         }
     }
 }

@@ -17,7 +17,7 @@ pub struct LinkMap {
     /// longest log can win an election and then record, without the other nodes.
     linked_voters: BTreeSet<u64>,
     /// The node that a majority accuses, if the accusers can elect a leader that is fit.
-    pub(crate) deposed: Option<u64>,
+    pub(crate) deposed_leader: Option<u64>,
 }
 
 impl LinkMap {
@@ -35,7 +35,7 @@ impl LinkMap {
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
         Self {
-            deposed: deposed_node,
+            deposed_leader: deposed_node,
             ..map
         }
     }
@@ -54,8 +54,8 @@ impl LinkMap {
     }
 
     pub fn probes_fail(&self, from: u64, to: u64) -> bool {
-        let caller = self.report(from);
-        let callee = self.report(to);
+        let caller = self.link_report(from);
+        let callee = self.link_report(to);
         caller.is_some_and(|it| it.unreached.contains(&to))
             || callee.is_some_and(|it| it.unreached_by.contains(&from))
     }
@@ -85,7 +85,7 @@ impl LinkMap {
     pub fn should_not_lead(&self, node: u64) -> bool {
         let helps = |voter| self.can_vote(voter) && self.is_linked(node, voter);
         let lacks_majority = !self.linked_voters.contains(&node) && !self.is_majority(helps);
-        self.deposed == Some(node) || (lacks_majority && !self.linked_voters.is_empty())
+        self.deposed_leader == Some(node) || (lacks_majority && !self.linked_voters.is_empty())
     }
 
     /// Whether `node` could use the lead, as far as it has said.
@@ -95,16 +95,19 @@ impl LinkMap {
 
     /// Whether a report waits at any node.
     pub(crate) fn has_waiting_submission(&self) -> bool {
-        self.reports.values().any(|it| it.watchdog.is_waiting)
+        self.reports
+            .values()
+            .any(|it| it.watchdog.has_waiting_report)
     }
 
     fn watchdog(&self, node: u64) -> WatchdogStatus {
-        self.report(node).map_or_default(|it| it.watchdog)
+        self.link_report(node).map_or_default(|it| it.watchdog)
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
     pub(crate) fn flush_time(&self, node: u64) -> Duration {
-        self.report(node).map_or(Duration::ZERO, |it| it.flush_time)
+        self.link_report(node)
+            .map_or(Duration::ZERO, |it| it.flush_time)
     }
 
     /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
@@ -114,19 +117,19 @@ impl LinkMap {
                 .values()
                 .any(|it| it.unable_to_vote.contains(&node))
         };
-        self.report(node)
+        self.link_report(node)
             .map_or_else(|| !is_reported_unable(), LinkReport::can_vote)
     }
 
     pub(crate) fn has_torn_log(&self, node: u64) -> bool {
-        self.report(node).is_some_and(|it| it.has_torn_log)
+        self.link_report(node).is_some_and(|it| it.has_torn_log)
     }
 
     pub(crate) fn votes(&self) -> impl Iterator<Item = Vote> {
         self.reports.values().filter_map(|report| report.vote)
     }
 
-    pub(super) fn report(&self, node: u64) -> Option<&LinkReport> {
+    pub(super) fn link_report(&self, node: u64) -> Option<&LinkReport> {
         self.reports.get(&node)
     }
 
@@ -150,13 +153,13 @@ mod tests {
         let report = |node: u64| LinkReport {
             unreached: failing
                 .iter()
-                .filter(|it| it.0 == node)
-                .map(|it| it.1)
+                .filter(|&&(from, _)| from == node)
+                .map(|&(_, to)| to)
                 .collect(),
             unreached_by: failing
                 .iter()
-                .filter(|it| it.1 == node)
-                .map(|it| it.0)
+                .filter(|&&(_, to)| to == node)
+                .map(|&(from, _)| from)
                 .collect(),
             has_torn_log: torn.contains(&node),
             unable_to_vote: torn.iter().copied().collect(),
@@ -220,7 +223,7 @@ mod tests {
                 report.watchdog.accused_leader = accusers.contains(node).then_some(1);
                 report.watchdog.cannot_lead = unfit.contains(node);
             }
-            LinkMap::new(vec![(1..=3).collect()], reports).deposed
+            LinkMap::new(vec![(1..=3).collect()], reports).deposed_leader
         };
         assert_eq!(deposed(&[2, 3], &[], &[]), Some(1));
         assert_eq!(deposed(&[2, 3], &[3], &[]), Some(1));
@@ -237,7 +240,7 @@ mod tests {
             for (node, report) in &mut reports {
                 report.watchdog.accused_leader = accusers.contains(node).then_some(5);
             }
-            LinkMap::new(vec![(1..=5).collect()], reports).deposed
+            LinkMap::new(vec![(1..=5).collect()], reports).deposed_leader
         };
         assert_eq!(deposed(&[3, 4]), Some(5));
         assert_eq!(deposed(&[]), None);

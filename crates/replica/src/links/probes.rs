@@ -28,8 +28,8 @@ const MAX_PROBES: u32 = 10;
 /// This node's report, as a probe or as the answer to one.
 pub(crate) fn own_link_report<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
     let map = links.link_map();
-    let mut report = map.report(links.ordinal).cloned().unwrap_or_default();
-    report.flush_time = links.disk_flushes.delay();
+    let mut report = map.link_report(links.ordinal).cloned().unwrap_or_default();
+    report.flush_time = links.disk_flushes.current_delay();
     report.vote = Some(raft.metrics().borrow_watched().vote);
     wire::encode_link_report(&report, Bytes::from_static(&PADDING))
 }

@@ -55,7 +55,7 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
         cluster.block_calls(&[]);
         cluster.drop_large_messages_of(None);
         sleep(Duration::from_secs(2)).await;
-        assert_eq!(first.status().applied, second.status().applied);
+        assert_eq!(first.status().applied_index, second.status().applied_index);
         assert!(!first.links().is_cut_off(1) && !second.links().is_cut_off(1));
     }
 }

@@ -27,7 +27,7 @@ pub(super) type Answers = BoxStream<'static, Result<AppendResult, RpcError>>;
 pub(super) struct Follower {
     pub(super) ordinal: u64,
     /// A stream with pending requests must make progress within this time, if the follower's disk is quick.
-    pub(super) max_wait: Duration,
+    pub(super) stall_timeout: Duration,
     pub(super) acknowledged: Arc<Acknowledgements>,
     pub(super) links: Arc<Links>,
 }
@@ -49,7 +49,7 @@ impl Follower {
         // A request may wait for the flush before its own.
         let flush_time = self.links.link_map().flush_time(self.ordinal);
         let disk_time = flush_time.min(SLOWEST_FLUSH) * 2;
-        let progress = Arc::new(AppendProgress::new(self.max_wait + disk_time));
+        let progress = Arc::new(AppendProgress::new(self.stall_timeout + disk_time));
         let on_request = Arc::clone(&progress);
         let on_end = Arc::clone(&progress);
         let requests = input.map(move |request| {
@@ -59,7 +59,7 @@ impl Follower {
         });
         let end = stream::once(async move { on_end.mark_ended() });
         let requests = requests.chain(end.filter_map(|()| future::ready(None)));
-        let answers = timeout(self.max_wait, peer.append(requests.boxed())).await;
+        let answers = timeout(self.stall_timeout, peer.append(requests.boxed())).await;
         let answers = answers.map_err(|_| unreachable("the append stream did not open in time"))?;
         let answers = answers.map_err(rpc_error)?;
         let to = self.ordinal;

@@ -25,7 +25,7 @@ async fn write_until_log_is_purged(leader: &Replica<SimState>) {
 }
 
 async fn wait_until_applied(replica: &Replica<SimState>, index: u64) {
-    let reached = replica.wait_for_status(|status| status.applied >= Some(index));
+    let reached = replica.wait_for_status(|status| status.applied_index >= Some(index));
     let reached = timeout(Duration::from_mins(1), reached).await;
     assert!(reached.is_ok(), "{:?}", replica.status());
 }

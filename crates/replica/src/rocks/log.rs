@@ -59,7 +59,7 @@ impl Log for RocksLog {
         let purged_to = bounds.purged.as_ref().map(|purged| purged.position);
         Ok(Bounds {
             last: bounds.last.filter(|last| Some(*last) != purged_to),
-            purged: bounds.purged.map(|purged| purged.caller_data),
+            purged_log_id: bounds.purged.map(|purged| purged.caller_data),
         })
     }
 

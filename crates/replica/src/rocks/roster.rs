@@ -45,12 +45,15 @@ mod tests {
         assert_eq!(roster(), Ok(None));
 
         let fixture = Fixture::small();
-        let report = fixture.submission(&fixture.night.reports[0]);
+        let report = fixture.first_report_note(&fixture.night.reports[0]);
         let now = UnixMillis::new(1);
-        let apply = |command| commit(ledger::apply(&state, &command).unwrap().1);
+        let apply = |command| {
+            let (_, changes) = ledger::apply(&state, &command).unwrap();
+            commit(changes);
+        };
         apply(Command::manifest(
             now,
-            fixture.manifest.bytes(),
+            fixture.manifest_note.bytes(),
             fixture.files.clone(),
         ));
         let first = roster().unwrap().unwrap();

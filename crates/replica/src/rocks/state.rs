@@ -245,7 +245,7 @@ impl TablesSnapshot<'_> {
 impl Tables for TablesSnapshot<'_> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         let cached = self.state.cache.read(self.commits, table, key);
-        cached.or_else(|NotCached| match self.pending.change(table, key) {
+        cached.or_else(|NotCached| match self.pending.newest_change(table, key) {
             Some(value) => Ok(value.clone()),
             None => self.stored.read(table, key),
         })
@@ -255,7 +255,7 @@ impl Tables for TablesSnapshot<'_> {
         let cached = self.state.cache.scan(self.commits, table, prefix, visit);
         cached.or_else(|NotCached| {
             let mut overlay = Overlay::new(&self.stored);
-            overlay.absorb(self.pending.changes(table, prefix));
+            overlay.absorb(self.pending.changes_with_prefix(table, prefix));
             overlay.scan(table, prefix, visit)
         })
     }
@@ -439,7 +439,7 @@ impl IncomingImage for RocksIncomingImage {
         self.open_file = Some(File::create_new(path)?);
         self.files.push(ImageFile {
             name: name.to_owned(),
-            bytes: 0,
+            size_bytes: 0,
         });
         Ok(())
     }
@@ -450,7 +450,7 @@ impl IncomingImage for RocksIncomingImage {
         };
         open.write_all(chunk)?;
         let length = u64::try_from(chunk.len()).map_err(io::Error::other)?;
-        file.bytes = file.bytes.saturating_add(length);
+        file.size_bytes = file.size_bytes.saturating_add(length);
         Ok(())
     }
 
@@ -508,7 +508,7 @@ mod tests {
         let fixture = testkit::Fixture::small();
         let time = ledger::UnixMillis::new(1);
         let manifest =
-            ledger::Command::manifest(time, fixture.manifest.bytes(), fixture.files.clone());
+            ledger::Command::manifest(time, fixture.manifest_note.bytes(), fixture.files.clone());
         let state = open(0);
         let (_, changes) = ledger::apply(&state, &manifest).unwrap();
         state.commit(changes, Bytes::from_static(b"1")).unwrap();

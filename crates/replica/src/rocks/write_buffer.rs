@@ -83,7 +83,7 @@ impl PendingCommits {
     }
 
     /// The newest change of a row: its value, or `None` if it is deleted.
-    pub(super) fn change(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
+    pub(super) fn newest_change(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
         self.0.iter().rev().find_map(|commit| {
             let row = commit.rows_from(table, key).next()?;
             (row.key == key).then_some(&row.value)
@@ -91,7 +91,7 @@ impl PendingCommits {
     }
 
     /// The changes of all rows whose keys begin with `prefix`, oldest first.
-    pub(super) fn changes(&self, table: Table, prefix: &[u8]) -> Changes {
+    pub(super) fn changes_with_prefix(&self, table: Table, prefix: &[u8]) -> Changes {
         let rows = self.0.iter().flat_map(|commit| {
             let rows = commit.rows_from(table, prefix);
             rows.take_while(|row| row.key.starts_with(prefix)).cloned()

@@ -11,7 +11,8 @@ use proto::raft::snapshot_frame::Frame;
 use proto::raft::{FileEnd, SnapshotEnd, SnapshotFrame};
 
 use super::{
-    CHUNK_BYTES, ErrorSlot, ReceivedSnapshot, check_fetched, check_sent, frames, header, receive,
+    CHUNK_BYTES, ErrorSlot, ReceivedSnapshot, check_fetched_header, check_sent_header, frames,
+    header, receive,
 };
 use crate::config::BlockingExecutor;
 use crate::error::RefusedMessage;
@@ -45,7 +46,7 @@ fn meta() -> SnapshotMeta {
 
 /// A state with a table that takes several chunks, one that takes part of one, and empty ones.
 fn state() -> SimState {
-    let state = SimDisk::new(1, 0..1).state();
+    let state = SimDisk::new(1, 0..1).open_state();
     let row = |table, number: u32, length: usize| Row {
         table,
         key: number.to_be_bytes().to_vec(),
@@ -79,9 +80,9 @@ async fn receive_frames(
     frames: Vec<SnapshotFrame>,
     committed: Option<LogId>,
 ) -> Result<ReceivedSnapshot<Vote, SimImage>, RefusedMessage> {
-    let state = Arc::new(SimDisk::new(2, 0..1).state());
+    let state = Arc::new(SimDisk::new(2, 0..1).open_state());
     let frames = stream::iter(frames.into_iter().map(Ok::<_, RefusedMessage>));
-    let check = |header| check_sent(header, LEADER, committed);
+    let check = |header| check_sent_header(header, LEADER, committed);
     receive(state, BlockingExecutor::InPlace, frames, check).await
 }
 
@@ -96,7 +97,7 @@ async fn a_snapshot_arrives_as_it_was_sent() {
     assert_eq!(chunks.max(), Some(CHUNK_BYTES));
     let received = receive_frames(frames, None).await.unwrap();
     assert_eq!(received.meta, meta());
-    let follower = SimDisk::new(3, 0..1).state();
+    let follower = SimDisk::new(3, 0..1).open_state();
     follower.install(received.image).unwrap();
     assert_eq!(follower.rows(), leader.rows());
     assert_eq!(follower.applied().unwrap(), leader.applied().unwrap());
@@ -221,7 +222,7 @@ async fn a_snapshot_that_no_leader_would_send_is_refused() {
 
 #[test]
 fn a_snapshot_that_was_fetched_has_to_go_on_from_what_was_purged() {
-    let fetched = |last_purged| check_fetched(header(None, &meta()), last_purged);
+    let fetched = |last_purged| check_fetched_header(header(None, &meta()), last_purged);
     for last_purged in [log_id_at(3, 40), log_id_at(3, 39), log_id_at(2, 39)] {
         let (last, found) = fetched(last_purged).unwrap();
         assert_eq!((last, found), (log_id_at(3, 40), meta()), "{last_purged}");

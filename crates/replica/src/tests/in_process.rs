@@ -42,15 +42,15 @@ impl InProcessCluster {
         let disk = SimDisk::new(ordinal, 100..101);
         self.lock().disks.insert(ordinal, disk.clone());
         let mut config = ReplicaConfig::new(ordinal, ordinal);
-        config.blocking = BlockingExecutor::InPlace;
-        config.snapshot_every = 15;
+        config.executor = BlockingExecutor::InPlace;
+        config.entries_per_snapshot = 15;
         config.keep_entries = 15;
         let transport = Arc::new(InProcessTransport {
             from: ordinal,
             cluster: self.clone(),
         });
-        let log = Arc::new(disk.log());
-        let state = Arc::new(disk.state());
+        let log = Arc::new(disk.open_log());
+        let state = Arc::new(disk.open_state());
         let replica = Replica::start(config, log, state, transport).await.unwrap();
         self.lock().running.insert(ordinal, replica.inbound());
         if ordinal == 1 {

@@ -124,7 +124,7 @@ impl Peer for OtherMember {
         let Some(last) = self.snapshot else {
             return no_answer();
         };
-        let frames = snapshot_up_to(&SimDisk::new(2, 0..1).state(), None, last);
+        let frames = snapshot_up_to(&SimDisk::new(2, 0..1).open_state(), None, last);
         Ok(frames.map(Ok).boxed())
     }
 }

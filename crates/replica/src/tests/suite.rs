@@ -38,8 +38,8 @@ const HIDDEN_PURGE: &[u8] = b"the beginning that never was";
 impl<L: Log> Log for AnyStartLog<L> {
     fn bounds(&self) -> io::Result<Bounds> {
         let mut bounds = self.0.bounds()?;
-        if bounds.purged.as_deref() == Some(HIDDEN_PURGE) {
-            bounds.purged.clone_from(&self.1.lock());
+        if bounds.purged_log_id.as_deref() == Some(HIDDEN_PURGE) {
+            bounds.purged_log_id.clone_from(&self.1.lock());
         }
         Ok(bounds)
     }
@@ -47,7 +47,7 @@ impl<L: Log> Log for AnyStartLog<L> {
     fn append(&self, records: Vec<Record>, on_flushed: FlushCallback) {
         let bounds = self.0.bounds().unwrap();
         let first = records.first().map_or(0, |record| record.position.index);
-        if bounds.last.is_none() && bounds.purged.is_none() && first > 0 {
+        if bounds.last.is_none() && bounds.purged_log_id.is_none() && first > 0 {
             let to = Position {
                 index: first - 1,
                 term: 0,
@@ -114,7 +114,7 @@ impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<SimLog>>, StateMachine<SimSta
     ) -> Result<((), LogStore<AnyStartLog<SimLog>>, StateMachine<SimState>), StorageError<TypeConfig>>
     {
         let disk = SimDisk::new(1, 100..900);
-        let (log, machine) = stores(disk.log(), disk.state());
+        let (log, machine) = stores(disk.open_log(), disk.open_state());
         Ok(((), log, machine))
     }
 }

@@ -15,7 +15,7 @@ use crate::{Error, RefusedMessage, Replica, ReplicaConfig, wire};
 /// A disk with the founding membership and a vote for the first leader, whose log is torn.
 async fn torn_disk() -> SimDisk {
     let disk = SimDisk::new(1, 100..200);
-    let log = disk.log();
+    let log = disk.open_log();
     let record = Record {
         position: Position { index: 0, term: 1 },
         bytes: wire::entry_to_bytes(founding_entry()),
@@ -33,8 +33,8 @@ async fn start_node_three(
     disk: &SimDisk,
     others: OtherMembers,
 ) -> Result<Replica<SimState>, Error> {
-    let log = Arc::new(disk.log());
-    let state = Arc::new(disk.state());
+    let log = Arc::new(disk.open_log());
+    let state = Arc::new(disk.open_state());
     let config = ReplicaConfig::new(3, 1);
     Replica::start(config, log, state, Arc::new(others)).await
 }
@@ -148,8 +148,8 @@ async fn a_torn_log_does_not_vote_before_it_goes_as_far_as_the_leaders() {
 #[tokio::test(start_paused = true)]
 async fn a_torn_log_may_be_accepted_by_a_person() {
     let disk = torn_disk().await;
-    let log = Arc::new(disk.log());
-    let state = Arc::new(disk.state());
+    let log = Arc::new(disk.open_log());
+    let state = Arc::new(disk.open_state());
     let mut config = ReplicaConfig::new(3, 1);
     config.accept_torn_log = true;
     let replica = Replica::start(config, log, state, Arc::new(OtherMembers::default()))

@@ -221,7 +221,7 @@ impl SimDisk {
     }
 
     /// How many fsyncs have failed.
-    pub fn failures(&self) -> u64 {
+    pub fn failed_fsyncs(&self) -> u64 {
         self.lock().failed_fsyncs
     }
 
@@ -387,18 +387,18 @@ impl SimDisk {
     }
 
     /// The tree size that the state would have, at least, after a power cut now.
-    pub fn synced_size(&self) -> u64 {
+    pub fn durable_tree_size(&self) -> u64 {
         let data = self.lock();
         let size = ledger::View::new(&data.state.memory).tree_size();
         size.unwrap().get()
     }
 
     /// Opens the log; its writer runs on the current host until the log is dropped.
-    pub fn log(&self) -> SimLog {
+    pub fn open_log(&self) -> SimLog {
         SimLog::open(self.clone())
     }
 
-    pub fn state(&self) -> SimState {
+    pub fn open_state(&self) -> SimState {
         SimState::open(self.clone())
     }
 }

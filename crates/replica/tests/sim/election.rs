@@ -17,12 +17,12 @@ pub fn commands() -> Vec<Bytes> {
     static COMMANDS: OnceLock<Vec<Bytes>> = OnceLock::new();
     let make = || {
         let fixture = Fixture::new(Night::small(UNITS), 3, 1);
-        let manifest = fixture.manifest.bytes().to_vec();
+        let manifest = fixture.manifest_note.bytes().to_vec();
         let manifest_command =
             Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
         let reports = fixture.night.reports.iter().map(|report| {
             let at = UnixMillis::new(1_000 + report.arrival_ms);
-            Command::note(at, fixture.submission(report).bytes())
+            Command::note(at, fixture.first_report_note(report).bytes())
         });
         std::iter::once(manifest_command)
             .chain(reports)

@@ -321,7 +321,7 @@ async fn answer_proposal<S: State>(
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CommandReply {
     /// It was recorded as this leaf.
-    Leaf(u64),
+    Recorded(u64),
     /// Call that node instead, or any node if none is named.
     Elsewhere(Option<u64>),
     /// No answer in time, so the result is unknown.
@@ -347,7 +347,7 @@ pub async fn propose(to: u64, command: Bytes, max_wait: std::time::Duration) -> 
     match answer.ok().and_then(|answer| answer.result) {
         Some(Wire::Outcome(bytes)) => {
             let index = bytes.first_chunk().copied().map(u64::from_be_bytes);
-            index.map_or(CommandReply::Unknown, CommandReply::Leaf)
+            index.map_or(CommandReply::Unknown, CommandReply::Recorded)
         }
         Some(Wire::NotLeader(0)) => CommandReply::Elsewhere(None),
         Some(Wire::NotLeader(leader)) => CommandReply::Elsewhere(Some(leader)),
@@ -356,4 +356,4 @@ pub async fn propose(to: u64, command: Bytes, max_wait: std::time::Duration) -> 
 }
 
 /// A replica's handle, kept where a test can use it.
-pub type Handle<S> = Arc<std::sync::Mutex<Option<Replica<S>>>>;
+pub type ReplicaSlot<S> = Arc<std::sync::Mutex<Option<Replica<S>>>>;

@@ -53,10 +53,10 @@ pub(crate) enum Fault {
 pub(crate) fn plan(seed: u64) -> Plan {
     let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
     let mut config = ReplicaConfig::new(0, seed);
-    config.blocking = BlockingExecutor::InPlace;
+    config.executor = BlockingExecutor::InPlace;
     config.max_apply_entries = [1, 4, 128][generator.below(3) as usize];
-    config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
-    config.keep_entries = config.snapshot_every;
+    config.entries_per_snapshot = [15, 60, 5_000][generator.below(3) as usize];
+    config.keep_entries = config.entries_per_snapshot;
     config.proposal_deadline = Duration::from_secs(1);
     let fsync_micros = [50..200, 400..1_500, 3_000..9_000][generator.below(3) as usize].clone();
     let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);
@@ -110,8 +110,8 @@ async fn run_node(node: SimNode, config: ReplicaConfig) -> Result<(), Box<dyn st
         .seed
         .wrapping_mul(1_000)
         .wrapping_add(node.ordinal * 100 + start_number);
-    let log = Arc::new(node.disk.log());
-    let state = Arc::new(node.disk.state());
+    let log = Arc::new(node.disk.open_log());
+    let state = Arc::new(node.disk.open_state());
     let transport = Arc::new(SimTransport { from: node.ordinal });
     while let Err(error) = fetch_missing_state(&config, &*log, &state, &*transport).await {
         if !matches!(error, Error::Unavailable { .. }) {
@@ -149,7 +149,7 @@ async fn run_node(node: SimNode, config: ReplicaConfig) -> Result<(), Box<dyn st
 pub(crate) struct Cluster<'a> {
     pub(crate) sim: turmoil::Sim<'a>,
     pub(crate) nodes: Vec<SimNode>,
-    pub(crate) down: Vec<u64>,
+    pub(crate) down_nodes: Vec<u64>,
 }
 
 impl Cluster<'_> {
@@ -159,7 +159,7 @@ impl Cluster<'_> {
     }
 
     pub(crate) fn find_by_leadership(&self, leads: bool) -> Option<SimNode> {
-        let is_up = |node: &&SimNode| !self.down.contains(&node.ordinal);
+        let is_up = |node: &&SimNode| !self.down_nodes.contains(&node.ordinal);
         let mut nodes = self.nodes.iter().filter(is_up);
         nodes
             .find(|node| (Self::role(node) == Some(Role::Leader)) == leads)
@@ -170,7 +170,7 @@ impl Cluster<'_> {
         self.sim.crash(host(node.ordinal));
         node.running_replica.lock().unwrap().take();
         node.disk.lose_power();
-        self.down.push(node.ordinal);
+        self.down_nodes.push(node.ordinal);
     }
 
     pub(crate) fn isolate(&mut self, ordinal: u64) {
@@ -189,13 +189,13 @@ impl Cluster<'_> {
             }
             Fault::CrashAll => {
                 for node in self.nodes.clone() {
-                    if !self.down.contains(&node.ordinal) {
+                    if !self.down_nodes.contains(&node.ordinal) {
                         self.crash(&node);
                     }
                 }
             }
             Fault::RestartAll => {
-                for ordinal in std::mem::take(&mut self.down) {
+                for ordinal in std::mem::take(&mut self.down_nodes) {
                     self.sim.bounce(host(ordinal));
                 }
             }
@@ -238,7 +238,7 @@ impl Cluster<'_> {
                 && flushed > 0
             {
                 let durable = node.disk.durable_index();
-                let synced = node.disk.synced_size();
+                let synced = node.disk.durable_tree_size();
                 assert!(
                     durable >= Some(*index) || synced >= flushed,
                     "node {} would cosign size {flushed} (entry {index}) with {durable:?} on disk",
@@ -261,7 +261,7 @@ pub(crate) fn cluster(plan: &Plan) -> Cluster<'static> {
     let mut cluster = Cluster {
         sim: builder.build(),
         nodes: Vec::new(),
-        down: Vec::new(),
+        down_nodes: Vec::new(),
     };
     for ordinal in NODES {
         let node = SimNode {

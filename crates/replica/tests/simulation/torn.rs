@@ -24,7 +24,7 @@ const ISOLATED_STEPS: usize = 4_000;
 fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
     for seed in 1..=4 {
         let mut plan = plan(seed);
-        plan.config.snapshot_every = 5_000;
+        plan.config.entries_per_snapshot = 5_000;
         plan.config.keep_entries = 5_000;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));

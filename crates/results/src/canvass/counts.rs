@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{UnitId, counted, counted_as, with_commas};
+use caucus::{UnitId, count_with_noun, count_with_plural, with_commas};
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
 use tlog::LeafIndex;
@@ -50,7 +50,7 @@ impl PaperCounts {
 
     /// One sentence about the units that agree, and one for each other state that occurs.
     pub(super) fn summary(&self) -> String {
-        let precincts = counted(with_commas(&self.units), "precinct");
+        let precincts = count_with_noun(with_commas(&self.units), "precinct");
         let verb = if self.agrees == 1 { "agrees" } else { "agree" };
         let agreeing_count = with_commas(&self.agrees);
         let mut sentences = vec![format!(
@@ -69,7 +69,7 @@ impl PaperCounts {
             (self.missing, "is", "are", " missing"),
         ] {
             if count > 0 {
-                let subject = counted_as(with_commas(&count), singular, plural);
+                let subject = count_with_plural(with_commas(&count), singular, plural);
                 sentences.push(format!("{subject}{suffix}."));
             }
         }
@@ -116,14 +116,15 @@ impl PaperStates {
             .retain(|id, _| !changed_units.contains(id) && roster.unit(id).is_some());
         for unit in roster.real_units() {
             if !self.states.contains_key(&unit.id) {
-                self.states.insert(unit.id.clone(), view.paper(unit)?.state);
+                self.states
+                    .insert(unit.id.clone(), view.paper_check(unit)?.state);
             }
         }
         self.size = size;
         Ok(())
     }
 
-    pub fn of(&self, unit: &UnitId) -> PaperState {
+    pub fn state_of(&self, unit: &UnitId) -> PaperState {
         let state = self.states.get(unit).copied();
         state.unwrap_or(PaperState::Missing)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, Standing, UnitId, UnitInput,
-    Worksheet, counted, listed, with_commas,
+    Worksheet, count_with_noun, list_in_words, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -85,7 +85,7 @@ pub(super) fn contest_outlooks<T: Tables>(
     let mut contests = Vec::new();
     let mut open_count = 0;
     for summary in summaries {
-        let Some(contest) = summary.rules().contest() else {
+        let Some(contest) = summary.rules().contest_heading() else {
             continue;
         };
         let has_contest = |it: &&UnitRecords<'_>| summary.roster.unit(&it.unit.id).is_some();
@@ -112,7 +112,7 @@ pub(super) fn area_outlooks<T: Tables>(
     let rules = summary.rules();
     let open_precincts = OpenPrecincts::read(view, summary)?;
     let sheets = units.iter();
-    let sheets = sheets.map(|unit| unit.sheet.as_ref()?.part(rules));
+    let sheets = sheets.map(|unit| unit.sheet.as_ref()?.of_contest(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().zip(&sheets);
     // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
@@ -165,7 +165,7 @@ impl Lead {
         match self.outlook.split_once(VOTERS_UNKNOWN) {
             Some((verdict, _)) => format!(
                 "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
-                counted(self.unbounded, "such precinct")
+                count_with_noun(self.unbounded, "such precinct")
             ),
             None => self.outlook.clone(),
         }
@@ -228,7 +228,7 @@ impl Lead {
 
 /// Names the open questions, and says whether they could change the outcome.
 fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
-    let causes = match listed(&causes(outlook, units), "and") {
+    let causes = match list_in_words(&causes(outlook, units), "and") {
         list if list.is_empty() && !outlook.can_change => {
             return "No open question can change that.".to_owned();
         }
@@ -240,7 +240,7 @@ fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
         (true, 0) => format!("The {causes} could change the outcome."),
         (true, count) => format!(
             "The {causes} could change the outcome.{VOTERS_UNKNOWN} for {}, so there is no limit.",
-            counted(with_commas(&count), "open precinct")
+            count_with_noun(with_commas(&count), "open precinct")
         ),
     }
 }

@@ -204,17 +204,20 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         },
         election: publication.election.as_str(),
         title: &publication.title,
-        contest: publication.rules.contest().map(|it| it.id.as_str()),
-        contest_name: publication.rules.contest().map(|it| it.name.as_str()),
+        contest: publication.rules.contest_heading().map(|it| it.id.as_str()),
+        contest_name: publication
+            .rules
+            .contest_heading()
+            .map(|it| it.name.as_str()),
         issuer: &publication.issuer.name,
         mode: publication.mode.as_str(),
         day: publication.day.to_string(),
         generated: publication.generated_at.to_string(),
         build: &publication.build,
         rules_hash: publication.rules_hash.to_hex(),
-        log: log_json(publication.log),
+        log: log_json(publication.log_head),
         result_status: publication.file_status(),
-        certified_at: publication.certified.map(|it| it.at.to_string()),
+        certified_at: publication.certification.map(|it| it.at.to_string()),
         outcome: publication
             .outcome(&publication.rules)
             .map(|it| JsonOutcome {
@@ -231,7 +234,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .map(|group| Group {
                 group: group.id.as_str(),
                 name: &group.name,
-                withdrawn: publication.withdrawn.contains(&group.id),
+                withdrawn: publication.withdrawn_groups.contains(&group.id),
             })
             .collect(),
         areas: areas.map(|area| area_row(publication, &area)).collect(),
@@ -278,7 +281,7 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
 fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
     let columns = match &row.group {
         Some(_) => rules.form().group_columns(),
-        None => rules.form().room(),
+        None => rules.form().room_columns(),
     };
     let columns = columns.iter().map(|column| column.id);
     GroupRow {
@@ -316,12 +319,14 @@ pub(crate) fn unit_json<'a>(
 }
 
 fn unit_figures<'a>(rules: &'a SheetRules, figures: &Figures) -> UnitFigures<'a> {
-    let room = rules.form().room().iter().map(|column| column.id);
+    let room = rules.form().room_columns().iter().map(|column| column.id);
     let number = |column| (column, figures.number(rules, Basis::Reported, column, None));
     let groups = rules.groups().iter();
     UnitFigures {
         sheet_wide: Numbers(room.map(number).collect()),
-        undecided: rules.award().map(|_| figures.recomputed.undecided.get()),
+        undecided: rules
+            .award()
+            .map(|_| figures.recomputed_award.undecided.get()),
         groups: groups.map(|it| group_row(rules, figures, &it.id)).collect(),
     }
 }

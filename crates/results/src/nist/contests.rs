@@ -32,13 +32,13 @@ impl<'a> Contest<'a> {
             rules,
             units: publication.units_of(rules).collect(),
         };
-        publication.rules.parts().map(contest).collect()
+        publication.rules.contests_in_order().map(contest).collect()
     }
 
     /// The heading, if the publication has several contests.
     fn heading(&self) -> Option<&'a ContestHeading> {
         let has_several = self.publication.rules.has_contests();
-        self.rules.contest().filter(|_| has_several)
+        self.rules.contest_heading().filter(|_| has_several)
     }
 
     /// The place of its own district, if some units do not have it.
@@ -50,7 +50,7 @@ impl<'a> Contest<'a> {
 
     fn row_id(&self, group: &Group) -> GroupId {
         match self.heading() {
-            Some(_) => self.rules.whole_group(&group.id),
+            Some(_) => self.rules.group_in_report(&group.id),
             None => group.id.clone(),
         }
     }
@@ -85,7 +85,7 @@ impl<'a> Contest<'a> {
         if self.rules.is_question() {
             return Vec::new();
         }
-        let withdrawn = &self.publication.withdrawn;
+        let withdrawn = &self.publication.withdrawn_groups;
         let winners = self.publication.certified_winners(self.rules);
         let candidate = |group: &'a Group| {
             let id = self.row_id(group);
@@ -128,7 +128,7 @@ impl<'a> Contest<'a> {
             election_district_id: self
                 .own_district()
                 .map_or_else(|| STATE_ID.to_owned(), gp_id),
-            votes_allowed: has_candidates.then(|| method.marks().into()),
+            votes_allowed: has_candidates.then(|| method.marks_per_ballot().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
             passage_threshold: threshold.filter(|_| !has_candidates).map(text),
             vote_variation: variation.unwrap_or("other"),
@@ -189,7 +189,9 @@ impl<'a> Contest<'a> {
 
 /// The name of a contest, or the title of an election without contests.
 pub(super) fn contest_name(rules: &SheetRules) -> &str {
-    rules.contest().map_or_else(|| rules.title(), |it| &it.name)
+    rules
+        .contest_heading()
+        .map_or_else(|| rules.title(), |it| &it.name)
 }
 
 /// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.

@@ -34,7 +34,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let units =
         units.map(|(roster_unit, row)| roster_gp_unit(&publication.rules, roster_unit, row));
     let unit_ids = unit_ids_by_area(publication);
-    let log = publication.log;
+    let log = publication.log_head;
     let rules_hash = publication.rules_hash.to_hex();
     let report = OutputReport {
         format: "precinct-level",
@@ -99,14 +99,16 @@ fn notes(publication: &Publication) -> String {
          state-delegate-equivalents are rounded to four decimals from exact sums, and \
          county-delegates are what they are made of; none of them is a total of the others"
     });
-    let certified = publication.certified.map_or_else(String::new, |certified| {
-        format!("; certified_at={}", certified.at)
-    });
+    let certified = publication
+        .certification
+        .map_or_else(String::new, |certified| {
+            format!("; certified_at={}", certified.at)
+        });
     format!(
         "log_size={}; log_root_sha256={}; corrected_units={}; recounted_units={}; counts are as \
          reported{data_sets_note}{certified}",
-        publication.log.size,
-        publication.log.root.to_hex(),
+        publication.log_head.size,
+        publication.log_head.root.to_hex(),
         count_marked(publication, Mark::Corrected),
         count_marked(publication, Mark::Recounted),
     )
@@ -114,10 +116,13 @@ fn notes(publication: &Publication) -> String {
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
 fn outcome_lines(publication: &Publication) -> String {
-    let lines = publication.rules.parts().filter_map(|contest_rules| {
-        let text = publication.outcome(contest_rules)?.text();
-        Some(format!("\n{}: {text}", contest_name(contest_rules)))
-    });
+    let lines = publication
+        .rules
+        .contests_in_order()
+        .filter_map(|contest_rules| {
+            let text = publication.outcome(contest_rules)?.text();
+            Some(format!("\n{}: {text}", contest_name(contest_rules)))
+        });
     lines.collect()
 }
 
@@ -221,7 +226,7 @@ fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> O
 
 fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
     let total = match row.report.publish_state() {
-        PublishState::Silent => "not-processed",
+        PublishState::NotReported => "not-processed",
         PublishState::Withheld => "in-process",
         PublishState::Released => "completed",
     };
@@ -284,10 +289,12 @@ fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBal
     let numbers = |name| sheet_wide_numbers(publication, areas, name);
     let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
     for (place, cast) in numbers(BALLOTS) {
-        totals.entry(place).or_default().0 = Some(cast);
+        let (total_cast, _) = totals.entry(place).or_default();
+        *total_cast = Some(cast);
     }
     for (place, rejected_ballots) in numbers(REJECTED) {
-        totals.entry(place).or_default().1 = Some(rejected_ballots);
+        let (_, total_rejected) = totals.entry(place).or_default();
+        *total_rejected = Some(rejected_ballots);
     }
     let totals =
         totals.into_iter().map(
@@ -299,7 +306,7 @@ fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBal
                 ballots_rejected: rejected_ballots,
             },
         );
-    let sheet_wide_columns = publication.rules.form().room().iter();
+    let sheet_wide_columns = publication.rules.form().room_columns().iter();
     let other_counts = sheet_wide_columns.map(|column| column.id.as_str());
     let other_counts = other_counts.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
     let other_counts = other_counts.map(|name| (name.to_owned(), numbers(name)));
@@ -327,7 +334,10 @@ fn contest_numbers(
 ) -> Vec<(String, Vec<(String, u64)>)> {
     let rules = &publication.rules;
     let mut named_numbers = Vec::new();
-    for contest in rules.parts().filter_map(|it| it.contest()) {
+    for contest in rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading())
+    {
         for column in rules.columns_in_row(&contest.id.row_id()) {
             let cell = Cell::of(column.id, &contest.id.row_id());
             let numbers = cell_numbers(publication, areas, &cell);
@@ -343,7 +353,7 @@ fn sheet_wide_numbers(
     areas: &[Area<'_>],
     name: &str,
 ) -> Vec<(String, u64)> {
-    let mut room = publication.rules.form().room().iter();
+    let mut room = publication.rules.form().room_columns().iter();
     let column = room.find(|column| column.id.as_str() == name);
     column.map_or_default(|it| cell_numbers(publication, areas, &Cell::total(it.id)))
 }

@@ -45,7 +45,7 @@ impl Colours {
             return Ok(());
         };
         let size = view.tree_size()?;
-        while self.size < size && rules.parts().any(|it| self.can_assign(it)) {
+        while self.size < size && rules.contests_in_order().any(|it| self.can_assign(it)) {
             for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
                 if let (None, Some(head)) = (change.before.head, change.after.head)
                     && !change.unit.is_canary()
@@ -67,17 +67,17 @@ impl Colours {
 
     /// Whether a later report can still give a colour in this contest. Write-ins and abstentions never get one.
     fn can_assign(&self, rules: &ContestRules) -> bool {
-        let palette = self.palettes.get(&rules.contest().map(|it| it.id));
+        let palette = self.palettes.get(&rules.contest_heading().map(|it| it.id));
         let assigned = palette.map_or_default(|it| it.assigned.as_slice());
         let mut candidates = rules.groups().iter().filter(|it| rules.can_lead(&it.id));
         assigned.len() < MAX_COLOURS
-            && candidates.any(|it| !assigned.contains(&rules.whole_group(&it.id)))
+            && candidates.any(|it| !assigned.contains(&rules.group_in_report(&it.id)))
     }
 
     fn add_sheet(&mut self, rules: &ElectionRules, sheet: &Worksheet) {
-        for contest_rules in rules.parts() {
-            if let Some(contest_sheet) = sheet.part(contest_rules) {
-                let contest = contest_rules.contest().map(|it| it.id);
+        for contest_rules in rules.contests_in_order() {
+            if let Some(contest_sheet) = sheet.of_contest(contest_rules) {
+                let contest = contest_rules.contest_heading().map(|it| it.id);
                 let palette = self.palettes.entry(contest).or_default();
                 palette.add_sheet(contest_rules, &contest_sheet);
             }
@@ -99,7 +99,7 @@ impl Palette {
         let mut ranked_groups: Vec<_> = self.votes.iter().filter(|(_, it)| **it > 0).collect();
         ranked_groups.sort_by_key(|(_, votes)| Reverse(**votes));
         for (group, _) in ranked_groups.into_iter().take(leaders) {
-            let row_id = rules.whole_group(group);
+            let row_id = rules.group_in_report(group);
             if self.assigned.len() < MAX_COLOURS && !self.assigned.contains(&row_id) {
                 self.assigned.push(row_id);
             }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::colours::Colours;
 use super::data_sets::to_fixed_point;
 use super::headline::Headline;
-use crate::{Announcement, Summary, Visibility, precincts};
+use crate::{Announcement, Summary, Visibility, precinct_summaries};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]
@@ -72,7 +72,7 @@ impl Contests {
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             embargoed: view.awaits_first_publication()?,
-            listed: list(view, &rules, &precincts(view, &roster)?, colours)?,
+            listed: list(view, &rules, &precinct_summaries(view, &roster)?, colours)?,
         }))
     }
 }
@@ -88,7 +88,7 @@ pub(super) fn list<T: Tables>(
         return Ok(Vec::new());
     }
     let mut contests = Vec::new();
-    for view in view.contests()? {
+    for view in view.contest_views()? {
         let summary = Summary::from_precincts(&view, Visibility::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
         let Some((mut contest, summary)) =
@@ -108,18 +108,18 @@ impl ListedContest {
     fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
         let rules = summary.contest_rules()?;
         let progress = summary.progress();
-        let heading = rules.contest()?;
+        let heading = rules.contest_heading()?;
         let ranking = summary.ranking();
         let ranking = ranking.unwrap_or_else(|| Ranking::of(rules, &[], withdrawn));
         // Colours follow from all reports, and would tell who leads before anything is published.
-        let is_shown = progress.included() > 0;
+        let is_shown = progress.included_count() > 0;
         let candidates = ranking.lines().iter().map(|line| Candidate {
             id: line.group.to_string(),
             name: line.name.clone(),
             votes: to_fixed_point(&line.total, 0),
             share: Some(ranking.share_of(&line.group).unwrap_or_default()),
             withdrawn: line.withdrawn,
-            colour: (colours.number_of(&rules.whole_group(&line.group))).filter(|_| is_shown),
+            colour: (colours.number_of(&rules.group_in_report(&line.group))).filter(|_| is_shown),
         });
         let (leaders, _) = ranking.first_place();
         let mut leaders: Vec<String> = leaders.iter().map(|it| it.group.to_string()).collect();
@@ -129,7 +129,7 @@ impl ListedContest {
             name: heading.name.clone(),
             question: rules.is_question(),
             precincts: progress.units,
-            released_precincts: progress.included(),
+            released_precincts: progress.included_count(),
             impossible: progress.impossible,
             leader: (leaders.len() == 1).then(|| leaders.pop()).flatten(),
             tied: leaders,
@@ -141,7 +141,10 @@ impl ListedContest {
 
 /// The ids of the contests of a whole election or of a sheet.
 pub(super) fn ids(rules: &ElectionRules) -> impl Iterator<Item = ContestId> {
-    rules.parts().filter_map(|it| it.contest()).map(|it| it.id)
+    rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading())
+        .map(|it| it.id)
 }
 
 /// Whether an act that names these cells concerns a contest. One that names none, or the room, concerns all.

@@ -243,7 +243,7 @@ impl RecordedChange {
 impl ChangedCell {
     /// `None` for a cell of another contest.
     fn new(rules: &SheetRules, difference: &Difference) -> Option<Self> {
-        let cell = rules.part_cell(&difference.cell)?;
+        let cell = rules.cell_in_contest(&difference.cell)?;
         let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
         Some(Self {
             column: cell.column.to_string(),
@@ -282,7 +282,7 @@ fn delegate_moves<T: Tables>(
             break;
         }
         let after = leaves.next_if_eq(&leaf).and_then(|_| scenario.ranking());
-        view.undo(&mut scenario, leaf)?;
+        view.undo_leaf(&mut scenario, leaf)?;
         let sentence = after.and_then(|it| it.delegate_moves(&scenario.ranking()?));
         moves.extend(sentence.map(|it| (leaf, it.into())));
     }
@@ -337,10 +337,10 @@ pub(super) fn in_order_of_paper(
     mut differences: Vec<Difference>,
 ) -> Vec<Difference> {
     let mut row_ids = Vec::new();
-    for contest_rules in rules.parts() {
+    for contest_rules in rules.contests_in_order() {
         let groups = contest_rules.groups().iter();
-        row_ids.extend(groups.map(|it| contest_rules.whole_group(&it.id)));
-        row_ids.extend(contest_rules.contest().map(|it| it.id.row_id()));
+        row_ids.extend(groups.map(|it| contest_rules.group_in_report(&it.id)));
+        row_ids.extend(contest_rules.contest_heading().map(|it| it.id.row_id()));
     }
     let position = |id: &Option<GroupId>| row_ids.iter().position(|row| Some(row) == id.as_ref());
     // The differences are sorted by column, so they are sorted by group here.

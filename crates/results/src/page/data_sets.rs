@@ -58,7 +58,8 @@ impl GroupOrder {
     pub(super) fn all(rules: &ContestRules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
         let sets = DataSet::all(rules).into_iter().enumerate();
         let orders = sets.map(|(index, set)| {
-            let value = |row: &ResultRow| values(rules, row).get(index).copied().unwrap_or(0);
+            let value =
+                |row: &ResultRow| data_set_values(rules, row).get(index).copied().unwrap_or(0);
             let ranking = match index {
                 0 => result.clone(),
                 _ => Ranking::by_number(rules, rows, value),
@@ -81,7 +82,7 @@ pub(super) fn to_fixed_point(value: &Score, decimals: u8) -> u64 {
 }
 
 /// A group's values, in the order of [`DataSet::all`].
-pub(super) fn values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
+pub(super) fn data_set_values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
             to_fixed_point(&row.sde, SDE_DECIMALS),

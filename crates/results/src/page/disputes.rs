@@ -224,7 +224,7 @@ impl DisputeLog {
                 Entry::Vacant(new) => new.insert(view.unit(&logged_act.unit)?),
             };
             let Some(unit) = unit else { continue };
-            if contest.is_some_and(|id| rules.of_unit(&unit.unit).part(id).is_none()) {
+            if contest.is_some_and(|id| rules.of_unit(&unit.unit).contest_rules(id).is_none()) {
                 continue;
             }
             let about = AboutUnit::new(&roster, &rules, unit, visibility);

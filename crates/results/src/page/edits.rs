@@ -39,13 +39,17 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     };
     let roster = view.of_contest(None).shared_roster()?;
     for amend in view.amendments()?.into_iter().rev() {
-        for AppliedEdit { edit, before } in amend.edits {
+        for AppliedEdit {
+            edit,
+            replaced_text: before,
+        } in amend.edits
+        {
             let (contest, renames_contest) = contest_of(&rules, edit.subject()).unzip();
             if contest.is_some() && selected_contest.is_some() && contest != selected_contest {
                 continue;
             }
             let renames_contest = renames_contest.unwrap_or_default();
-            let heading = contest.and_then(|id| rules.part(id)?.contest());
+            let heading = contest.and_then(|id| rules.contest_rules(id)?.contest_heading());
             let unit_name = match (edit.subject(), &roster) {
                 (EditSubject::District(id), Some(roster)) => {
                     roster.unit(id).map(|it| it.name.clone())
@@ -84,22 +88,26 @@ fn withdrawals<T: Tables>(
     let selected_contest = view.contest();
     for (row_id, leaf) in view.withdrawals()? {
         let contest = contest_of(rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
-        let contest_rules = contest.map_or_else(|| rules.only_contest(), |id| rules.part(id));
+        let contest_rules =
+            contest.map_or_else(|| rules.only_contest(), |id| rules.contest_rules(id));
         let contest_rules =
             contest_rules.filter(|_| selected_contest.is_none() || selected_contest == contest);
         let Some((contest_rules, group)) =
-            contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row_id)?)?)))
+            contest_rules.and_then(|it| Some((it, it.group(&it.group_in_contest(&row_id)?)?)))
         else {
             continue;
         };
-        let signed_at = view.changes(leaf, 1)?.pop().and_then(|it| it.signed_at);
+        let signed_at = view
+            .leaf_changes_from(leaf, 1)?
+            .pop()
+            .and_then(|it| it.signed_at);
         let reason = view.public_reason_of(leaf)?;
         entries.push(ListedEdit {
             leaf: leaf.get(),
             time: signed_at.unwrap_or_default().get(),
             kind: "withdraw",
             id: Some(row_id.to_string()),
-            contest_name: contest_rules.contest().map(|it| it.name.clone()),
+            contest_name: contest_rules.contest_heading().map(|it| it.name.clone()),
             unit_name: None,
             before: None,
             after: group.name.clone(),

@@ -99,7 +99,7 @@ impl CountySupport {
         let threshold = ranking.votes_needed()?;
         let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
-            reaches: ranking.winners().passed?,
+            reaches: ranking.winners().question_passed?,
             share: ranking.share_of_base(answer)?,
             points: distance.saturating_mul(100).checked_div(threshold.base)?,
         })
@@ -115,7 +115,7 @@ impl PageOutcome {
         let lines = ranking.lines().iter();
         (!method.is_plurality()).then(|| Self {
             seats: method.seats(),
-            marks: method.marks(),
+            marks: method.marks_per_ballot(),
             lines: lines.clone().map(|it| it.seat.as_str()).collect(),
             threshold: threshold.map(|(rule, threshold)| Threshold {
                 inclusive: rule.is_inclusive,

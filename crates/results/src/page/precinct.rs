@@ -155,7 +155,7 @@ impl Precincts {
         };
         let contest = rules.only_contest();
         let mut units = Vec::new();
-        for summary in crate::precincts(view, &roster)? {
+        for summary in crate::precinct_summaries(view, &roster)? {
             let unit = summary.unit;
             let is_published = is_published(&summary);
             let sheet =
@@ -227,9 +227,11 @@ impl Precinct {
             }
         };
         let unit = &unit_view.unit;
-        let paper = view.paper(unit)?;
+        let paper = view.paper_check(unit)?;
         let rules = worth_inputs.rules.of_unit(unit);
-        let contests = rules.parts().filter_map(|it| it.contest());
+        let contests = rules
+            .contests_in_order()
+            .filter_map(|it| it.contest_heading());
         let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -262,7 +264,7 @@ impl PageSheet {
         worth_inputs: &WorthInputs,
         unit_view: &UnitView,
     ) -> Result<Option<Self>, Fault> {
-        let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {
+        let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.head_source) else {
             return Ok(None);
         };
         let numbers = worksheet.cells().iter().map(|(cell, number)| {
@@ -283,17 +285,19 @@ impl PageSheet {
         let rules = worth_inputs.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
-        let questions = rules.parts().filter(|question| question.is_question());
+        let questions = rules
+            .contests_in_order()
+            .filter(|question| question.is_question());
         let answers = questions.flat_map(|question| {
             let groups = question.groups().iter();
-            groups.map(|it| question.whole_group(&it.id).to_string())
+            groups.map(|it| question.group_in_report(&it.id).to_string())
         });
         let trail = recent_trail(view, &unit_view.unit.id)?;
         Ok(Some(Self {
             answers: answers.collect(),
             rules: rules.to_string(),
             withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
-            size: unit_view.unit.size(),
+            size: unit_view.unit.delegates_or_voters(),
             numbers: numbers.collect(),
             worth: equivalents
                 .map(|(group, sde)| (group.to_string(), sde.decimal(SDE_DECIMALS)))

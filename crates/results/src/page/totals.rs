@@ -20,7 +20,7 @@ use super::is_published;
 use crate::canvass::PaperCounts;
 use crate::map::CountyMap;
 use crate::summary::current_sheet;
-use crate::{Announcement, District, Progress, Summary, Visibility, precincts};
+use crate::{Announcement, District, Progress, Summary, Visibility, precinct_summaries};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -205,7 +205,7 @@ impl Totals {
         ) else {
             return Ok(None);
         };
-        let units = precincts(view, &roster)?;
+        let units = precinct_summaries(view, &roster)?;
         let Some(summary) = Summary::from_precincts(view, Visibility::Released, &units)? else {
             return Ok(None);
         };
@@ -221,15 +221,15 @@ impl Totals {
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
-            contest: rules.contest().map(|it| it.id.to_string()),
-            contest_name: rules.contest().map(|it| it.name.clone()),
+            contest: rules.contest_heading().map(|it| it.id.to_string()),
+            contest_name: rules.contest_heading().map(|it| it.name.clone()),
             contests,
             each_contest: Vec::new(),
             rehearsal: manifest.kind == ElectionKind::Rehearsal,
             tree_size: size.get(),
             time_zone: None,
             paper: None,
-            first_results: rules.first_results().map(ToString::to_string),
+            first_results: rules.first_results_time().map(ToString::to_string),
             embargoed: view.awaits_first_publication()?,
             log_closed: view.is_embargoed()?,
             all_or_nothing: view.is_wholly_embargoed()?,
@@ -240,7 +240,7 @@ impl Totals {
             }),
             revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
             recovered: view.recovery()?.map(|it| it.signed_at.get()),
-            official: summary.official().as_str(),
+            official: summary.official_status().as_str(),
             question: contest.is_some_and(ContestRules::is_question),
             split: contest.is_some_and(ContestRules::is_split),
             sets: DataSet::all(&rules),
@@ -264,7 +264,7 @@ impl Totals {
         let colours = Colours::default();
         let mut totals = Self::read(view, &colours)?;
         if let Some(whole_area) = totals.as_mut().filter(|it| !it.contests.is_empty()) {
-            for contest_view in view.contests()? {
+            for contest_view in view.contest_views()? {
                 let totals = Self::read(&contest_view, &colours)?;
                 whole_area.each_contest.extend(totals);
             }
@@ -273,7 +273,7 @@ impl Totals {
     }
 
     /// Adds the reasons of holds, which the public does not get under an embargo.
-    pub fn add_reasons<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+    pub fn add_hold_reasons<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
         for hold in &mut self.withheld {
             if let Some(reason) = view.reason_of(LeafIndex::new(hold.leaf))? {
                 hold.reason = reason.to_string();
@@ -290,7 +290,7 @@ impl Counties {
             return Ok(None);
         };
         let mut units: BTreeMap<(&str, &str), Vec<&UnitSummary<'_>>> = BTreeMap::new();
-        let unit_summaries = precincts(view, &roster)?;
+        let unit_summaries = precinct_summaries(view, &roster)?;
         let Some(summary) = Summary::from_precincts(view, Visibility::Released, &unit_summaries)?
         else {
             return Ok(None);
@@ -332,7 +332,7 @@ impl Counties {
         let closed_units = view.closed_units()?;
         let not_met = closed_units.iter().zip(whole_roster.iter().cycle());
         let not_met = not_met.map(|(unit, roster)| name_with_area(roster, &rules, unit));
-        let is_shown = summary.progress().included() > 0;
+        let is_shown = summary.progress().included_count() > 0;
         Ok(Some(Self {
             districts: if is_shown {
                 District::all(&summary)
@@ -372,11 +372,13 @@ impl Area {
             let progress = &mut area.progress;
             progress.add_unit(unit.standing, is_published(unit), unit.is_impossible);
         }
-        if area.progress.included() > 0
+        if area.progress.included_count() > 0
             && let Some((rules, (rows, ranking))) = contest.zip(ranked_rows)
         {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
-            area.values = group_rows.map(|it| data_sets::values(rules, it)).collect();
+            area.values = group_rows
+                .map(|it| data_sets::data_set_values(rules, it))
+                .collect();
             area.rankings = GroupOrder::all(rules, &ranking, rows);
             area.headline = Headline::new(rules, &ranking);
         }
@@ -387,9 +389,9 @@ impl Area {
 fn column_names(rules: &SheetRules) -> BTreeMap<String, String> {
     let form = rules.form();
     let all_columns = form
-        .room()
+        .room_columns()
         .iter()
-        .chain(form.each())
+        .chain(form.per_contest_columns())
         .chain(form.group_columns());
     let custom_columns = all_columns.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
     custom_columns
@@ -411,7 +413,7 @@ fn groups<T: Tables>(
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
-        colour: colours.and_then(|colours| colours.number_of(&rules.whole_group(&group.id))),
+        colour: colours.and_then(|colours| colours.number_of(&rules.group_in_report(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
         can_lead: rules.can_lead(&group.id),
         national: national
@@ -440,7 +442,7 @@ fn sheet_wide_totals<T: Tables>(
             sheets.extend(current_sheet(view, &precinct.unit.id, rules)?);
         }
     }
-    let columns = rules.form().room().iter().enumerate();
+    let columns = rules.form().room_columns().iter().enumerate();
     let columns = columns.filter(|(_, column)| rules.has_total_of(column.id));
     let totals = columns.map(|(index, column)| {
         let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
@@ -463,7 +465,7 @@ fn active_holds<T: Tables>(
         return Ok(Vec::new());
     };
     let all_units = match view.contest() {
-        Some(_) => precincts(view, &roster)?,
+        Some(_) => precinct_summaries(view, &roster)?,
         None => Vec::new(),
     };
     let other_units = all_units.iter().map(|unit| (unit, false));

@@ -8,7 +8,7 @@ use results::{Announcement, Download, Format, Visibility};
 use serde_json::{Value, json};
 use testkit::Person;
 
-use crate::poll::{Poll, id, reason};
+use crate::poll::{Poll, reason, unit_id};
 
 pub(crate) const BASE_RULES: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
     column votes Votes\nresult votes\nmust votes + rejected = ballots\n";
@@ -59,9 +59,9 @@ pub(crate) fn certify(poll: &mut Poll) {
             reason,
         })
     };
-    poll.sign(&close(poll, reason("all is in")), Role::Publisher);
+    poll.record_by_role(&close(poll, reason("all is in")), Role::Publisher);
     let totals = poll.view().newest_totals().unwrap().unwrap();
-    poll.sign(&close(poll, totals.reason()), Role::Publisher);
+    poll.record_by_role(&close(poll, totals.reason()), Role::Publisher);
 }
 
 fn revoke(poll: &mut Poll, role: Role) {
@@ -72,7 +72,7 @@ fn revoke(poll: &mut Poll, role: Role) {
         earlier: Earlier::Doubt,
         reason: reason("it was stolen"),
     };
-    poll.sign(&Leaf::Revoke(revoke), Role::Registrar);
+    poll.record_by_role(&Leaf::Revoke(revoke), Role::Registrar);
 }
 
 pub(crate) fn outcome_text(poll: &Poll) -> String {
@@ -261,7 +261,7 @@ fn hold_hides_the_certified_and_the_corrected_outcome() {
     report(&mut poll, "library", [30, 170]);
     report(&mut poll, "depot", [20, 10]);
     certify(&mut poll);
-    poll.set_gate(Leaf::Hold, Scope::Unit(id("library")));
+    poll.set_gate(Leaf::Hold, Scope::Unit(unit_id("library")));
     for status in ["unofficial", "corrected"] {
         assert_eq!(
             outcome_text(&poll),
@@ -319,7 +319,7 @@ fn impossible_ballots_move_no_threshold() {
         poll.review("depot", Decision::Hold, &[]);
         let mut finding_codes = poll
             .view()
-            .unit(&id("depot"))
+            .unit(&unit_id("depot"))
             .unwrap()
             .unwrap()
             .review_codes;

@@ -17,7 +17,7 @@ use serde_json::json;
 use testkit::{Person, shared_data};
 use tlog::{LeafHash, LeafIndex};
 
-use crate::poll::{Poll, id, reason};
+use crate::poll::{Poll, reason, unit_id};
 
 /// The votes that Polk 1 has reported, and others.
 const REPORTED: [u64; 3] = [7, 5, 0];
@@ -33,14 +33,14 @@ impl Poll {
         let evidence = Vec::new();
         let attest = Attest {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             channel,
             figures: Figures {
                 worksheet,
                 evidence,
             },
         };
-        self.sign_by(
+        self.record_signed_by(
             &Leaf::Attest(Box::new(attest)),
             &[Person::Staff(Role::Operator, operator)],
         )
@@ -72,14 +72,14 @@ impl Poll {
         };
         let report = Submission {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             seq: 1,
             supersedes: None,
             channel: Some(Channel::Paper),
             voucher: None,
             figures,
         };
-        self.sign(&report.into(), Role::Operator);
+        self.record_by_role(&report.into(), Role::Operator);
     }
 
     fn revoke_with_doubt(&mut self, role: Role) {
@@ -90,7 +90,7 @@ impl Poll {
             earlier: Earlier::Doubt,
             reason: reason("stolen"),
         };
-        self.sign(&Leaf::Revoke(revoke), Role::Registrar);
+        self.record_by_role(&Leaf::Revoke(revoke), Role::Registrar);
     }
 
     fn canvass(&self, visibility: Visibility) -> Canvass {
@@ -145,7 +145,7 @@ fn check_steps(unit: &str, steps: &[(Step, PaperState)]) {
         let listed = canvass.units.iter().find(|it| it.unit == unit).unwrap();
         states.update(&poll.view()).unwrap();
         assert_eq!(
-            [listed.paper, states.of(&id(unit))],
+            [listed.paper, states.state_of(&unit_id(unit))],
             [expected; 2],
             "{step:?}"
         );
@@ -236,14 +236,14 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     poll.type_votes("p1", (Channel::Paper, 1), SWAPPED);
     poll.review("p1", Decision::Accept, &[FindingCode::AttestDiffers]);
     let reasons = |poll: &Poll| {
-        let page = Precinct::read(&poll.view(), &id("p1")).unwrap();
+        let page = Precinct::read(&poll.view(), &unit_id("p1")).unwrap();
         let public = json!([page, poll.canvass(Visibility::Released)]).to_string();
         public.matches(r#"reason":"the cards say 7"#).count()
     };
     assert_eq!(reasons(&poll), 3);
     let before = poll.canvass(Visibility::Released);
     assert_eq!(before.lead.margin.as_deref(), Some("16"));
-    poll.set_gate(Leaf::Hold, Scope::Unit(id("p1")));
+    poll.set_gate(Leaf::Hold, Scope::Unit(unit_id("p1")));
     assert_eq!(reasons(&poll), 0);
     assert_eq!(
         poll.outlook(),

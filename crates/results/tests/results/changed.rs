@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ColumnId, GroupId, Worksheet};
 use proptest::prelude::*;
-use results::{Difference, Format, Publication, reimport, write_checked};
+use results::{Difference, Format, Publication, check_file, write_checked};
 use testkit::Night;
 
 use crate::common::{all_confirmed, mixed_stages};
@@ -23,7 +23,7 @@ fn with_cells_moved(night: &Night, move_cell: impl Fn(&mut Cell)) -> Night {
 fn assert_refused(expected: &Publication, written: &Publication) {
     for format in Format::ALL {
         let bytes = write_checked(format, written).unwrap();
-        let fault = reimport(format, expected, &bytes).unwrap_err();
+        let fault = check_file(format, expected, &bytes).unwrap_err();
         assert_eq!(fault.format, format);
         assert!(matches!(fault.what, Difference::Differs { .. }), "{fault}");
     }
@@ -78,7 +78,7 @@ fn names_that_changed_places_are_refused() {
             .replace(two, one)
             .replace('\u{0}', two);
         assert!(
-            reimport(format, &publication, swapped.as_bytes()).is_err(),
+            check_file(format, &publication, swapped.as_bytes()).is_err(),
             "{format} {one}"
         );
     }
@@ -95,7 +95,7 @@ fn a_file_without_a_unit_is_refused_and_the_unit_is_named() {
             .split_inclusive('\n')
             .filter(|line| !line.contains(&unit_marker))
             .collect();
-        let fault = reimport(format, &publication, text_without_unit.as_bytes()).unwrap_err();
+        let fault = check_file(format, &publication, text_without_unit.as_bytes()).unwrap_err();
         assert_eq!(fault.place, format!("unit {unit}"));
         assert!(matches!(fault.what, Difference::Missing { .. }), "{fault}");
     }
@@ -104,11 +104,11 @@ fn a_file_without_a_unit_is_refused_and_the_unit_is_named() {
     let unit_marker = format!("{unit}\"");
     let text_without_unit: Vec<&str> = rows.filter(|row| !row.starts_with(&unit_marker)).collect();
     let text_without_unit = text_without_unit.join("{\"unit\":\"");
-    let fault = reimport(Format::Json, &publication, text_without_unit.as_bytes()).unwrap_err();
+    let fault = check_file(Format::Json, &publication, text_without_unit.as_bytes()).unwrap_err();
     assert_eq!(fault.place, format!("unit {unit}"));
     let text = String::from_utf8(write_checked(Format::Nist, &publication).unwrap()).unwrap();
     let text_without_unit = text.replace(&format!("gp-unit-{unit}\""), "gp-unit-gone\"");
-    let fault = reimport(Format::Nist, &publication, text_without_unit.as_bytes()).unwrap_err();
+    let fault = check_file(Format::Nist, &publication, text_without_unit.as_bytes()).unwrap_err();
     assert_eq!(fault.place, "unit gone");
 }
 
@@ -118,7 +118,7 @@ fn a_line_that_stands_twice_is_refused() {
     for format in [Format::CsvTidy, Format::CsvWide] {
         let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         let last = text.lines().last().unwrap();
-        let fault = reimport(format, &publication, format!("{text}{last}\n").as_bytes());
+        let fault = check_file(format, &publication, format!("{text}{last}\n").as_bytes());
         assert_eq!(fault.unwrap_err().what, Difference::Twice);
     }
 }
@@ -160,6 +160,6 @@ proptest! {
         let mut bytes = write_checked(format, &publication).unwrap();
         let position = *which.get(&digit_positions(format, &bytes));
         bytes[position] = b'0' + (bytes[position] - b'0' + by) % 10;
-        prop_assert!(reimport(format, &publication, &bytes).is_err());
+        prop_assert!(check_file(format, &publication, &bytes).is_err());
     }
 }

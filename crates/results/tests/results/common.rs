@@ -15,7 +15,7 @@ use tlog::{LeafHash, LeafIndex, TreeSize, sha256};
 /// The stage of a unit in its night.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UnitStage {
-    Silent,
+    NotReported,
     Withheld(Standing),
     Released(Standing),
 }
@@ -23,7 +23,7 @@ pub(crate) enum UnitStage {
 impl UnitStage {
     const fn standing(self) -> Standing {
         match self {
-            Self::Silent => Standing::NotReported,
+            Self::NotReported => Standing::NotReported,
             Self::Withheld(standing) | Self::Released(standing) => standing,
         }
     }
@@ -37,7 +37,7 @@ pub(crate) fn all_confirmed(night: &Night) -> Publication {
 /// A publication with units in every stage.
 pub(crate) fn mixed_stages(night: &Night) -> Publication {
     publication(night, |position| match position % 7 {
-        0 => UnitStage::Silent,
+        0 => UnitStage::NotReported,
         1 => UnitStage::Withheld(Standing::Confirmed),
         2 => UnitStage::Released(Standing::ReportedOnce),
         3 => UnitStage::Released(Standing::UnderReview),
@@ -56,7 +56,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
     let sheets = sheets(night, &stages);
     let totals = totals(night, &stages, &sheets);
     let units = night.roster.units().map(|unit| {
-        let (position, stage) = *stages.get(&unit.id).unwrap_or(&(0, UnitStage::Silent));
+        let (position, stage) = *stages.get(&unit.id).unwrap_or(&(0, UnitStage::NotReported));
         let report = report(
             night,
             &totals,
@@ -93,7 +93,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         generated_at: Moment::from_unix(1_896_405_300).unwrap(),
         build: "tally 0.0.0".to_owned(),
         rules_hash: sha256(night.rules.to_string().as_bytes()),
-        log: LogHead {
+        log_head: LogHead {
             size: TreeSize::new(2411),
             root: sha256(b"root"),
         },
@@ -102,10 +102,10 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
         units,
         results,
         national_delegates: BTreeMap::new(),
-        certified: None,
+        certification: None,
         outcomes: Vec::new(),
         county_map: None,
-        withdrawn: Vec::new(),
+        withdrawn_groups: Vec::new(),
     }
 }
 
@@ -177,7 +177,7 @@ fn report(
         seq: u64::try_from(position % 3).unwrap() + 1,
     };
     match (stage, sheet) {
-        (UnitStage::Silent, _) => ShownReport::Silent,
+        (UnitStage::NotReported, _) => ShownReport::NotReported,
         (UnitStage::Withheld(_), _) | (UnitStage::Released(_), None) => ShownReport::Withheld(head),
         (UnitStage::Released(_), Some(sheet)) => {
             let unit = night.roster.unit(id).unwrap();
@@ -193,7 +193,7 @@ fn report(
             let figures = Figures {
                 worksheet: sheet.worksheet.clone(),
                 sde: worth(Basis::Reported, sheet.worksheet),
-                recomputed: sheet.award.clone(),
+                recomputed_award: sheet.award.clone(),
                 recomputed_sde: worth(Basis::Recomputed, &sheet.recomputed),
             };
             ShownReport::Released(head, Box::new(figures))
@@ -202,7 +202,7 @@ fn report(
 }
 
 fn marks(stage: UnitStage, position: usize) -> BTreeSet<Mark> {
-    if stage == UnitStage::Silent {
+    if stage == UnitStage::NotReported {
         return BTreeSet::new();
     }
     let all = Mark::ALL.into_iter().enumerate();
@@ -214,7 +214,7 @@ fn marks(stage: UnitStage, position: usize) -> BTreeSet<Mark> {
 fn finding_codes(night: &Night, id: &UnitId, stage: UnitStage) -> BTreeSet<FindingCode> {
     let report = night.reports.iter().find(|report| report.unit == *id);
     match (report, stage) {
-        (None, _) | (_, UnitStage::Silent) => BTreeSet::new(),
+        (None, _) | (_, UnitStage::NotReported) => BTreeSet::new(),
         (Some(report), UnitStage::Withheld(_) | UnitStage::Released(_)) => {
             let found = findings(night.unit(report), &night.rules, &report.worksheet);
             found.into_iter().map(|finding| finding.code).collect()

@@ -36,8 +36,8 @@ fn publication(poll: &Poll, contest: &str) -> Publication {
             abbreviation: "AP".to_owned(),
             state: "A state".to_owned(),
         },
-        day: generated.day(),
-        generated,
+        day: generated.utc_day(),
+        generated_at: generated,
         build: "tally".to_owned(),
     };
     let view = poll.view().of_contest(ContestId::parse(contest));
@@ -104,7 +104,7 @@ fn files_of_a_contest_have_its_precincts_and_name_it() {
 
     let name = Download::Press.file_name(&house);
     let election = &house.election;
-    let size = house.log.size;
+    let size = house.log_head.size;
     assert_eq!(name, format!("{election}-house13-{size}.press.csv"));
     let page = feed::page(&house, &[], LeafIndex::new(0), LeafIndex::new(1));
     let page: Value = serde_json::from_slice(&page.unwrap()).unwrap();
@@ -117,7 +117,7 @@ fn reimport_refuses_json_that_names_another_contest() {
     let file = text(Download::Data(Format::Json), &house);
     for (right, wrong) in [("\"house13\"", "\"levy\""), ("district 13", "district 12")] {
         let changed = file.replace(right, wrong);
-        assert!(results::reimport(Format::Json, &house, changed.as_bytes()).is_err());
+        assert!(results::check_file(Format::Json, &house, changed.as_bytes()).is_err());
     }
 }
 
@@ -198,12 +198,12 @@ fn reimport_finds_changes_in_the_contests_of_a_nist_file() {
     ];
     let valid_file = nist(&whole);
     let reimport =
-        |file: &Value| results::reimport(Format::Nist, &whole, file.to_string().as_bytes());
+        |file: &Value| results::check_file(Format::Nist, &whole, file.to_string().as_bytes());
     reimport(&valid_file).unwrap();
     let as_cast = valid_file
         .to_string()
         .replace("BallotsRejected", "BallotsCast");
-    assert!(results::reimport(Format::Nist, &whole, as_cast.as_bytes()).is_err());
+    assert!(results::check_file(Format::Nist, &whole, as_cast.as_bytes()).is_err());
     for (number, change) in changes.into_iter().enumerate() {
         let mut file = valid_file.clone();
         change(&mut file);

@@ -16,7 +16,7 @@ use crate::announcement::{
     BASE_RULES, RACE, outcome_fields, outcome_text, published_poll, published_poll_with, report,
     sheet,
 };
-use crate::poll::{Poll, id, reason};
+use crate::poll::{Poll, reason, unit_id};
 
 fn records(poll: &Poll) -> Vec<String> {
     let all = poll.view().contrary_records().unwrap().into_iter();
@@ -44,38 +44,38 @@ fn uphold(poll: &mut Poll, dispute_hash: LeafHash) {
         upheld: YesNo::Yes,
         reason: reason("it is so"),
     };
-    poll.sign(&Leaf::Answer(answer), Role::Reviewer);
+    poll.record_by_role(&Leaf::Answer(answer), Role::Reviewer);
 }
 
 fn count_without_adopting(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
     let count = NewCount {
         header: poll.header(),
-        unit: id(unit),
+        unit: unit_id(unit),
         figures: figures(poll, votes),
         adopt: YesNo::No,
         reason: reason("cards counted"),
     };
-    poll.sign(&Leaf::Recount(Box::new(count)), Role::Reviewer);
+    poll.record_by_role(&Leaf::Recount(Box::new(count)), Role::Reviewer);
 }
 
 fn type_paper(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
     let attest = Attest {
         header: poll.header(),
-        unit: id(unit),
+        unit: unit_id(unit),
         channel: Channel::Paper,
-        figures: figures(poll, votes).attested(),
+        figures: figures(poll, votes).to_attested(),
     };
     let operator = [Person::Staff(Role::Operator, 1)];
-    poll.sign_by(&Leaf::Attest(Box::new(attest)), &operator);
+    poll.record_signed_by(&Leaf::Attest(Box::new(attest)), &operator);
 }
 
 fn close_unit(poll: &mut Poll, unit: &str) {
     let close = RosterChange {
         header: poll.header(),
-        edit: RosterEdit::Close(id(unit)),
+        edit: RosterEdit::Close(unit_id(unit)),
         reason: reason("flooded"),
     };
-    poll.sign(&Leaf::Roster(close), Role::Registrar);
+    poll.record_by_role(&Leaf::Roster(close), Role::Registrar);
 }
 
 #[test]
@@ -119,8 +119,8 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
         false,
         "5 votes cannot close a gap of 21"
     );
-    let note = poll.fixture.report(
-        &id("hall"),
+    let note = poll.fixture.report_note(
+        &unit_id("hall"),
         sheet(&poll, &[50, 0, 45, 5]),
         2,
         Some(poll.head("depot")),
@@ -172,7 +172,7 @@ fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election
         dispute(&mut poll, "library", 80);
         dispute(&mut poll, "library", 90);
         poll.adopt("library", figures(&poll, [80, 60]).worksheet);
-        let unit = poll.view().unit(&id("library")).unwrap().unwrap();
+        let unit = poll.view().unit(&unit_id("library")).unwrap().unwrap();
         let answers = unit.disputes.iter().map(|it| it.answer.map(|it| it.1));
         assert_eq!(
             (unit.standing, answers.collect()),
@@ -191,7 +191,7 @@ fn story_compares_an_entry_with_the_next_report_and_says_when_reviewers_keep_it(
     type_paper(&mut poll, "library", [60, 40]);
     poll.review("library", Decision::Accept, &[FindingCode::AttestDiffers]);
     let view = poll.view();
-    let unit = id("library");
+    let unit = unit_id("library");
     let story = Story::read(&view, &view.unit(&unit).unwrap().unwrap()).unwrap();
     let kinds: Vec<&str> = story.events.iter().map(|it| it.kind).collect();
     assert_eq!(kinds[2..], ["agrees", "reported", "differs", "kept"]);

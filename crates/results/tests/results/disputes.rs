@@ -23,7 +23,7 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<YesNo>) {
             upheld,
             reason: reason("the sheet says 8"),
         };
-        poll.sign_by(&Leaf::Answer(answer), &[Person::Staff(Role::Reviewer, 2)]);
+        poll.record_signed_by(&Leaf::Answer(answer), &[Person::Staff(Role::Reviewer, 2)]);
     }
 }
 

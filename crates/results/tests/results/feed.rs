@@ -50,7 +50,7 @@ impl Consumer {
 /// Applies one leaf to a unit of the night.
 fn step(stage: &mut UnitStage, act: u8) -> Option<ChangeKind> {
     let (next, kind) = match (*stage, act % 6) {
-        (UnitStage::Silent, _) => (
+        (UnitStage::NotReported, _) => (
             UnitStage::Released(Standing::ReportedOnce),
             ChangeKind::Report,
         ),
@@ -65,7 +65,7 @@ fn step(stage: &mut UnitStage, act: u8) -> Option<ChangeKind> {
         (UnitStage::Withheld(standing), 0..=2) => {
             (UnitStage::Released(standing), ChangeKind::Released)
         }
-        (_, 3) => (UnitStage::Silent, ChangeKind::Void),
+        (_, 3) => (UnitStage::NotReported, ChangeKind::Void),
         _ => return None,
     };
     *stage = next;
@@ -82,7 +82,7 @@ proptest! {
     ) {
         // Enough units for a pool with more than one site.
         let night = Night::small(45);
-        let mut stages = vec![UnitStage::Silent; night.reports.len()];
+        let mut stages = vec![UnitStage::NotReported; night.reports.len()];
         let mut changes: Vec<LoggedChange> = Vec::new();
         let mut consumer = Consumer::default();
         for (which, act, pull) in acts {
@@ -110,7 +110,7 @@ proptest! {
 
 fn snapshot(night: &Night, stages: &[UnitStage], leaves: usize) -> Publication {
     let mut publication = publication(night, |position| stages[position]);
-    publication.log.size = TreeSize::new(u64::try_from(leaves).unwrap());
+    publication.log_head.size = TreeSize::new(u64::try_from(leaves).unwrap());
     publication
 }
 

@@ -2,7 +2,7 @@
 
 use caucus::Standing;
 use results::{
-    Certified, Difference, Format, Moment, Publication, PublishState, reimport, write_checked,
+    Certified, Difference, Format, Moment, Publication, PublishState, check_file, write_checked,
 };
 use testkit::Night;
 
@@ -15,7 +15,7 @@ fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
         for publication in [
             mixed_stages(&night),
             all_confirmed(&night),
-            publication(&night, |_| UnitStage::Silent),
+            publication(&night, |_| UnitStage::NotReported),
         ] {
             for format in Format::ALL {
                 let bytes = write_checked(format, &publication).unwrap();
@@ -39,7 +39,7 @@ fn files_say_whether_the_results_are_certified() {
         (false, "certified", "\"Status\":\"certified\""),
         (true, "corrected", "\"Status\":\"correction\""),
     ] {
-        publication.certified = Some(Certified { at, is_corrected });
+        publication.certification = Some(Certified { at, is_corrected });
         for format in Format::ALL {
             let bytes = write_checked(format, &publication).unwrap();
             let text = String::from_utf8(bytes.clone()).unwrap();
@@ -52,7 +52,7 @@ fn files_say_whether_the_results_are_certified() {
                 text.contains(word) && text.contains("2030-02-09T18:00:00Z"),
                 "{format}: {text}"
             );
-            let read = reimport(format, &unofficial, &bytes);
+            let read = check_file(format, &unofficial, &bytes);
             assert!(read.is_err() || format == Format::Nist, "{format}");
         }
     }
@@ -117,7 +117,7 @@ fn a_zero_is_written_and_silence_is_not_a_zero() {
     for row in &publication.units {
         let rows = tidy_rows(&publication, row.unit.as_str());
         match row.report.publish_state() {
-            PublishState::Silent | PublishState::Withheld => assert_eq!(rows.len(), 1),
+            PublishState::NotReported | PublishState::Withheld => assert_eq!(rows.len(), 1),
             // Attendance, undecided, and six figures of each group, most of them 0.
             PublishState::Released => {
                 assert_eq!(rows.len(), 2 + 6 * publication.rules.groups().len());
@@ -125,7 +125,7 @@ fn a_zero_is_written_and_silence_is_not_a_zero() {
             }
         }
     }
-    let empty_publication = self::publication(&Night::small(5), |_| UnitStage::Silent);
+    let empty_publication = self::publication(&Night::small(5), |_| UnitStage::NotReported);
     let nist = String::from_utf8(write_checked(Format::Nist, &empty_publication).unwrap()).unwrap();
     assert!(!nist.contains("ElectionResults.VoteCounts"));
 }

@@ -45,7 +45,7 @@ fn a_whole_generated_night_is_valid_by_the_official_schema() {
     assert_valid(&schema, &all_confirmed(&Night::small(100)));
     assert_valid(
         &schema,
-        &publication(&Night::small(4), |_| UnitStage::Silent),
+        &publication(&Night::small(4), |_| UnitStage::NotReported),
     );
 }
 
@@ -81,7 +81,7 @@ fn question_file(precincts: &[&str]) -> Value {
         edit: RosterEdit::Withdraw(GroupId::parse("against").unwrap()),
         reason: reason("by mistake"),
     };
-    poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
+    poll.record_by_role(&Leaf::Roster(withdrawal), Role::Registrar);
     poll.set_gate(Leaf::Publish, Scope::All);
     serde_json::from_str(&poll.file(Download::Data(Format::Nist))).unwrap()
 }
@@ -123,8 +123,8 @@ fn official_schema_accepts_question() {
 fn nist_status_follows_certification_despite_missing_precinct() {
     let night = Night::small(4);
     for (first, is_corrected, status) in [
-        (UnitStage::Silent, false, "certified"),
-        (UnitStage::Silent, true, "correction"),
+        (UnitStage::NotReported, false, "certified"),
+        (UnitStage::NotReported, true, "correction"),
         (
             UnitStage::Withheld(Standing::Confirmed),
             false,
@@ -136,7 +136,7 @@ fn nist_status_follows_certification_despite_missing_precinct() {
             _ => UnitStage::Released(Standing::Confirmed),
         });
         let at = publication.generated_at;
-        publication.certified = Some(Certified { at, is_corrected });
+        publication.certification = Some(Certified { at, is_corrected });
         let file = write_checked(Format::Nist, &publication).unwrap();
         let file: Value = serde_json::from_slice(&file).unwrap();
         assert_eq!(file["Status"], status);
@@ -147,7 +147,7 @@ fn nist_status_follows_certification_despite_missing_precinct() {
 fn file() -> Value {
     let night = Night::small(12);
     let publication = publication(&night, |position| match position {
-        0 => UnitStage::Silent,
+        0 => UnitStage::NotReported,
         1 => UnitStage::Released(Standing::UnderReview),
         _ => UnitStage::Released(Standing::Confirmed),
     });

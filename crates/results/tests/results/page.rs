@@ -124,7 +124,7 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
         edit: RosterEdit::Withdraw(GroupId::parse("ames").unwrap()),
         reason: StatedReason::parse("she said so").unwrap(),
     };
-    poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
+    poll.record_by_role(&Leaf::Roster(withdrawal), Role::Registrar);
     let json = |format| serde_json::from_str::<Value>(&poll.file(Download::Data(format))).unwrap();
     let own_json = json(Format::Json);
     let nist = json(Format::Nist);

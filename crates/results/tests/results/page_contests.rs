@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use testkit::Person;
 use tlog::LeafIndex;
 
-use crate::poll::{Poll, id, reason};
+use crate::poll::{Poll, reason, unit_id};
 
 const RULES: &str = "\
 precinct-tally/rules/v1
@@ -49,7 +49,9 @@ unit canary precinct canary/east - Test line
 /// Ballots, then for each contest the votes and the rejected ballots.
 fn sheet(poll: &Poll, unit: &str, numbers: [u64; 8]) -> Worksheet {
     let night = &poll.fixture.night;
-    let rules = night.rules.of_unit(night.roster.unit(&id(unit)).unwrap());
+    let rules = night
+        .rules
+        .of_unit(night.roster.unit(&unit_id(unit)).unwrap());
     Worksheet::new(rules.cells().zip(numbers), Vec::new())
 }
 
@@ -130,7 +132,7 @@ fn contests_have_no_leader_without_a_vote_for_a_candidate() {
     let mut poll = published_poll();
     poll.set_gate(Leaf::Hold, Scope::All);
     report(&mut poll, "a1", [9, 0, 0, 9, 0, 0, 0, 9]);
-    poll.set_gate(Leaf::Publish, Scope::Unit(id("a1")));
+    poll.set_gate(Leaf::Publish, Scope::Unit(unit_id("a1")));
     let expected = json!([
         ["governor", 1, 4, null, []],
         ["house", 1, 1, null, []],
@@ -220,7 +222,7 @@ fn documents_without_contests_have_no_new_field() {
     let documents = json!([
         Totals::for_publishers(&view).unwrap(),
         Counties::read(&view).unwrap(),
-        Precinct::read(&view, &id("d1")).unwrap()
+        Precinct::read(&view, &unit_id("d1")).unwrap()
     ]);
     assert!(!documents.to_string().contains("contest"), "{documents}");
 }
@@ -228,7 +230,7 @@ fn documents_without_contests_have_no_new_field() {
 #[test]
 fn precinct_has_all_contests_of_its_sheet_and_no_other() {
     let poll = published_poll();
-    let precinct = json!(Precinct::read(&view(&poll, "governor"), &id("a1")).unwrap());
+    let precinct = json!(Precinct::read(&view(&poll, "governor"), &unit_id("a1")).unwrap());
     assert_eq!(precinct["contests"], json!(["Governor", "House"]));
     assert_eq!(precinct["sheet"]["numbers"]["house.oak votes"], 49);
     assert_eq!(precinct["sheet"]["numbers"]["house rejected"], 2);
@@ -268,7 +270,7 @@ fn change_roster(poll: &mut Poll, roster_edit: RosterEdit) {
         edit: roster_edit,
         reason,
     };
-    poll.sign(&Leaf::Roster(change), Role::Registrar);
+    poll.record_by_role(&Leaf::Roster(change), Role::Registrar);
 }
 
 #[test]
@@ -276,10 +278,10 @@ fn corrections_list_everything_that_changes_a_result_after_the_close() {
     let mut poll = published_poll();
     let header = poll.header();
     let reason = reason("the night is over");
-    poll.sign(&Leaf::Close(Close { header, reason }), Role::Publisher);
+    poll.record_by_role(&Leaf::Close(Close { header, reason }), Role::Publisher);
     report(&mut poll, "b2", [9, 9, 0, 0, 0, 4, 5, 0]);
     poll.void("a2");
-    change_roster(&mut poll, RosterEdit::Close(id("a2")));
+    change_roster(&mut poll, RosterEdit::Close(unit_id("a2")));
     change_roster(
         &mut poll,
         RosterEdit::Withdraw(GroupId::parse("house.oak").unwrap()),
@@ -324,7 +326,7 @@ fn disputes_of_a_contest_leave_out_the_others() {
     let rejected = ColumnId::parse("rejected").unwrap();
     let dispute = Dispute {
         header: poll.header(),
-        unit: id("a1"),
+        unit: unit_id("a1"),
         of: poll.head("a1"),
         cells: vec![ClaimedCell {
             cell: Cell::of(rejected, &GroupId::parse("house").unwrap()),
@@ -332,7 +334,7 @@ fn disputes_of_a_contest_leave_out_the_others() {
         }],
         reason: reason("one ballot is valid"),
     };
-    poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
+    poll.record_signed_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
     let log = DisputeLog::read(&poll.view()).unwrap();
     let list = |contest| {
         log.list(&view(&poll, contest), Visibility::Released)

@@ -65,15 +65,15 @@ impl Poll {
             rules,
             roster,
             reports: Vec::new(),
-            corrections: Vec::new(),
-            remarks: Vec::new(),
+            correction_batches: Vec::new(),
+            unsupported_events: Vec::new(),
             published_units: BTreeMap::new(),
         };
         let fixture = Fixture::new(night, 3, 1);
         let state = Memory::new();
         let manifest = Command::manifest(
             UnixMillis::new(1),
-            fixture.manifest.bytes(),
+            fixture.manifest_note.bytes(),
             fixture.files.clone(),
         );
         let mut poll = Self { fixture, state };
@@ -103,23 +103,23 @@ impl Poll {
 
     /// The chair's first report, or her correction.
     pub(crate) fn submit(&mut self, unit: &str, sheet: Worksheet) {
-        let head = self.view().head(&id(unit)).unwrap();
+        let head = self.view().head(&unit_id(unit)).unwrap();
         let seq = head.map_or(1, |head| head.seq + 1);
         let note = self
             .fixture
-            .report(&id(unit), sheet, seq, head.map(|head| head.hash));
+            .report_note(&unit_id(unit), sheet, seq, head.map(|head| head.hash));
         self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
     }
 
-    pub(crate) fn sign(&mut self, leaf: &Leaf, role: Role) -> LeafHash {
-        self.sign_by(leaf, &[Person::Staff(role, 1), Person::Staff(role, 2)])
+    pub(crate) fn record_by_role(&mut self, leaf: &Leaf, role: Role) -> LeafHash {
+        self.record_signed_by(leaf, &[Person::Staff(role, 1), Person::Staff(role, 2)])
     }
 
-    pub(crate) fn sign_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {
+    pub(crate) fn record_signed_by(&mut self, leaf: &Leaf, signers: &[Person]) -> LeafHash {
         let mut leaf = leaf.clone();
         if self.view().has_safeguards().unwrap() {
             let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
-            leaf = leaf.naming(&newest_leaf.hash);
+            leaf = leaf.naming_seen_leaf(&newest_leaf.hash);
         }
         let note = self.fixture.sign(&leaf, signers);
         self.apply(&Command::note(UnixMillis::new(2), note.bytes()));
@@ -137,7 +137,7 @@ impl Poll {
     }
 
     pub(crate) fn head(&self, unit: &str) -> LeafHash {
-        self.view().head(&id(unit)).unwrap().unwrap().hash
+        self.view().head(&unit_id(unit)).unwrap().unwrap().hash
     }
 
     /// Two reviewers decide about these findings.
@@ -147,19 +147,19 @@ impl Poll {
             .map(|code| FindingName::parse(code.as_str()).unwrap());
         let review = Review {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             of: self.head(unit),
             decision,
             findings: names.collect(),
             reason: reason("the cards say 7"),
         };
-        self.sign(&Leaf::Review(review), Role::Reviewer);
+        self.record_by_role(&Leaf::Review(review), Role::Reviewer);
     }
 
     pub(crate) fn adopt(&mut self, unit: &str, worksheet: Worksheet) {
         let count = NewCount {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             figures: Figures {
                 worksheet,
                 evidence: Vec::new(),
@@ -167,29 +167,29 @@ impl Poll {
             adopt: YesNo::Yes,
             reason: reason("as on paper"),
         };
-        self.sign(&Leaf::Recanvass(Box::new(count)), Role::Reviewer);
+        self.record_by_role(&Leaf::Recanvass(Box::new(count)), Role::Reviewer);
     }
 
     /// An observer claims another number for one cell.
     pub(crate) fn dispute(&mut self, unit: &str, cell: Cell, claimed: u64) -> LeafHash {
         let dispute = Dispute {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             of: self.head(unit),
             cells: vec![ClaimedCell { cell, claimed }],
             reason: reason("we counted more"),
         };
-        self.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)])
+        self.record_signed_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)])
     }
 
     pub(crate) fn void(&mut self, unit: &str) {
         let void = Void {
             header: self.header(),
-            unit: id(unit),
+            unit: unit_id(unit),
             of: self.head(unit),
             reason: reason("the form is lost"),
         };
-        self.sign(&Leaf::Void(void), Role::Registrar);
+        self.record_by_role(&Leaf::Void(void), Role::Registrar);
     }
 
     pub(crate) fn set_gate(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
@@ -198,7 +198,7 @@ impl Poll {
             scope,
             reason: reason("a box was opened"),
         };
-        self.sign(&act(gate), Role::Publisher);
+        self.record_by_role(&act(gate), Role::Publisher);
     }
 
     pub(crate) fn totals(&self) -> Value {
@@ -216,8 +216,8 @@ impl Poll {
                 abbreviation: "AP".to_owned(),
                 state: "A state".to_owned(),
             },
-            day: generated.day(),
-            generated,
+            day: generated.utc_day(),
+            generated_at: generated,
             build: "tally".to_owned(),
         };
         Publication::of(&self.view(), info).unwrap().unwrap()
@@ -229,7 +229,7 @@ impl Poll {
     }
 }
 
-pub(crate) fn id(unit: &str) -> UnitId {
+pub(crate) fn unit_id(unit: &str) -> UnitId {
     UnitId::parse(unit).unwrap()
 }
 

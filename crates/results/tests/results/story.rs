@@ -6,11 +6,11 @@ use results::page::{Precinct, Story};
 use serde_json::{Value, json};
 
 use crate::announcement::certify;
-use crate::poll::{Poll, id};
+use crate::poll::{Poll, unit_id};
 
 fn story(poll: &Poll, unit: &str) -> Story {
     let view = poll.view();
-    Story::read(&view, &view.unit(&id(unit)).unwrap().unwrap()).unwrap()
+    Story::read(&view, &view.unit(&unit_id(unit)).unwrap().unwrap()).unwrap()
 }
 
 fn kinds(story: &Story) -> Vec<(&str, &str)> {
@@ -78,7 +78,8 @@ fn story_is_certified_only_while_the_certified_figures_count() {
 fn page_of_a_withheld_precinct_has_no_story() {
     let mut poll = Poll::new();
     poll.adopt("p1", poll.sheet(12, [5, 7, 0]));
-    let page = |poll: &Poll| json!(Precinct::read(&poll.view(), &id("p1")).unwrap()).to_string();
+    let page =
+        |poll: &Poll| json!(Precinct::read(&poll.view(), &unit_id("p1")).unwrap()).to_string();
     assert!(page(&poll).contains("outdated"));
     poll.set_gate(Leaf::Hold, Scope::All);
     assert!(!page(&poll).contains("outdated") && !page(&poll).contains("as on paper"));

@@ -13,7 +13,7 @@ use serde_json::json;
 use tlog::LeafIndex;
 
 use crate::announcement::certify;
-use crate::poll::{Poll, id};
+use crate::poll::{Poll, unit_id};
 
 const RULES: &str = "precinct-tally/rules/v1\ntitle Poll\nembargo\nsafeguards\nlevel 5\nroom ballots Ballots\n\
     column votes Votes\nresult votes\nmust votes = ballots\ndelegates at-large 7\ndelegates rounding up-from-top\n\
@@ -72,13 +72,13 @@ fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
 /// The act of a preview is no leaf. A node that cannot read its state ends, so no preview may look for that leaf.
 fn check_previews(poll: &Poll) {
     let county = Scope::County(CountyId::parse("birch").unwrap());
-    for scope in [Scope::All, county, Scope::Unit(id("depot"))] {
+    for scope in [Scope::All, county, Scope::Unit(unit_id("depot"))] {
         for release in [Release::Released, Release::Withheld] {
             let state = ledger::as_if_gates_set(&poll.state, [&scope], release).unwrap();
             let view = View::new(&state);
             let mut totals = Totals::for_publishers(&view).unwrap().unwrap();
-            totals.add_reasons(&view).unwrap();
-            Precinct::read(&view, &id("depot")).unwrap();
+            totals.add_hold_reasons(&view).unwrap();
+            Precinct::read(&view, &unit_id("depot")).unwrap();
         }
     }
 }
@@ -96,7 +96,9 @@ fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
         }
     }
     let publication = poll.publication();
-    let changes = view.changes(LeafIndex::new(0), usize::MAX).unwrap();
+    let changes = view
+        .leaf_changes_from(LeafIndex::new(0), usize::MAX)
+        .unwrap();
     let changes = results::feed_changes(&changes, &publication.roster);
     let feed = results::feed::page(
         &publication,
@@ -112,7 +114,9 @@ fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
         json!(Precincts::read(&view).unwrap()),
         json!(corrections.newest(&view, usize::MAX).unwrap()),
         json!(disputes.list(&view, Visibility::Released).unwrap()),
-        json!(["depot", "hall", "library"].map(|unit| Precinct::read(&view, &id(unit)).unwrap())),
+        json!(
+            ["depot", "hall", "library"].map(|unit| Precinct::read(&view, &unit_id(unit)).unwrap())
+        ),
     ];
     let downloads = Format::ALL
         .map(Download::Data)

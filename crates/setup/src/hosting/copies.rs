@@ -61,7 +61,7 @@ impl<N: Narrator> Installer<'_, N> {
             let (Some(ssh), label) = (server.ssh(), server.label()) else {
                 continue;
             };
-            if needs_files && self.hosting.watchers.contains(&server.name.text) {
+            if needs_files && self.hosting.watchers.contains(&server.dns_name.text) {
                 let fetched = run(ssh, NEWEST_BACKUP_SCRIPT)
                     .and_then(|bytes| folder.write(UNVERIFIED_BACKUP, bytes))
                     .and_then(|()| self.keep_if_better(&mut best));
@@ -82,10 +82,10 @@ impl<N: Narrator> Installer<'_, N> {
         Ok(format!(
             "The best backup on this computer is {}, with {} leaves. {} has {} of this run, and {}.",
             folder.quoted_path(&best.name),
-            best.inventory.size,
+            best.inventory.leaf_count,
             folder.quoted_path("private"),
-            caucus::counted(journal_count, "journal"),
-            caucus::counted(folder.list(IMAGES).len(), "photograph"),
+            caucus::count_with_noun(journal_count, "journal"),
+            caucus::count_with_noun(folder.names_in(IMAGES).len(), "photograph"),
         ))
     }
 
@@ -117,7 +117,7 @@ impl<N: Narrator> Installer<'_, N> {
     /// A photograph's name is its hash.
     fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
         let folder = self.folder();
-        let node = shell::word(id);
+        let node = shell::quote_word(id);
         let enter_folder = format!("cd /var/lib/tally/{node}/images 2>/dev/null || exit 0");
         let listing = run(
             ssh,
@@ -153,8 +153,8 @@ impl<N: Narrator> Installer<'_, N> {
     fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> CliResult<()> {
         let folder = self.folder();
         let now = SystemClock::start().unix();
-        let journal_folder = format!("{JOURNALS}/{}", server.name.text);
-        let times = folder.list(&journal_folder).into_iter();
+        let journal_folder = format!("{JOURNALS}/{}", server.dns_name.text);
+        let times = folder.names_in(&journal_folder).into_iter();
         let last = times
             .filter_map(|it| it.strip_suffix(".log")?.parse::<u64>().ok())
             .max();
@@ -169,7 +169,7 @@ impl<N: Narrator> Installer<'_, N> {
 
 /// The last backup that can be read. Warns of each later one, because it may have had more of the log.
 fn best_backup(folder: &Folder, warn: impl Fn(&str)) -> Option<Backup> {
-    let files = folder.list(BACKUPS).into_iter().rev();
+    let files = folder.names_in(BACKUPS).into_iter().rev();
     for file in files.filter(|it| it.starts_with("tally-")) {
         let name = format!("{BACKUPS}/{file}");
         match backup::read(&folder.path(&name), FileRetention::Discard) {

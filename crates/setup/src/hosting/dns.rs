@@ -48,13 +48,13 @@ impl DnsName {
     }
 
     /// Its only IPv4 address.
-    pub(super) fn address(&self) -> Option<Ipv4Addr> {
+    pub(super) fn only_ipv4(&self) -> Option<Ipv4Addr> {
         self.ipv4.first().copied().filter(|_| self.ipv4.len() == 1)
     }
 
     /// Whether both lead to the same, single machine.
-    pub(super) fn same_machine(&self, other: &Self) -> bool {
-        self.address().is_some() && self.address() == other.address()
+    pub(super) fn is_same_machine(&self, other: &Self) -> bool {
+        self.only_ipv4().is_some() && self.only_ipv4() == other.only_ipv4()
     }
 
     pub(super) fn host_name_fault(&self) -> Option<String> {
@@ -84,14 +84,14 @@ impl DnsName {
 }
 
 pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
-    let is_on_cards = |name: &DnsName| card_hosts.iter().any(|it| it.same_machine(name));
+    let is_on_cards = |name: &DnsName| card_hosts.iter().any(|it| it.is_same_machine(name));
     let is_unused = |it: &&PageServer<'_>| it.ipv6_addresses.is_some() && !is_on_cards(it.name);
     let mut unused_servers = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
     for (index, card_host) in card_hosts.iter().enumerate() {
-        let server = servers.iter().find(|it| card_host.same_machine(it.name));
+        let server = servers.iter().find(|it| card_host.is_same_machine(it.name));
         let mut earlier = card_hosts.iter().take(index);
-        let is_duplicate = earlier.any(|it| it.same_machine(card_host));
+        let is_duplicate = earlier.any(|it| it.is_same_machine(card_host));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
             None if card_host.ipv4.is_empty() => "leads nowhere".to_owned(),
             None if card_host.ipv4.len() > 1 => "leads to several machines".to_owned(),
@@ -126,7 +126,7 @@ pub(super) fn public_name_faults(public: &DnsName, servers: &[PageServer<'_>]) -
     let name = &public.text;
     let nodes = servers
         .iter()
-        .filter_map(|it| Some((it, it.name.address()?)));
+        .filter_map(|it| Some((it, it.name.only_ipv4()?)));
     if !public.ipv4.is_empty() && nodes.clone().all(|(_, it)| !public.ipv4.contains(&it)) {
         return Vec::new();
     }

@@ -38,7 +38,7 @@ impl<N: Narrator> Installer<'_, N> {
         if self.has_cluster_started() {
             self.mark_lost_nodes(&mut inspection);
         } else {
-            let mut faults = inspection.required_faults();
+            let mut faults = inspection.blocking_faults();
             let port_fault = self.deployment.port_fault();
             faults.extend(port_fault.map(|it| format!("{it}; install by hand")));
             if !faults.is_empty() {
@@ -83,7 +83,7 @@ impl<N: Narrator> Installer<'_, N> {
     /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
     fn servers(&self) -> CliResult<Vec<Server>> {
         let mut servers = Vec::new();
-        for id in self.folder().list(MACHINES) {
+        for id in self.folder().names_in(MACHINES) {
             if let Some(host) = self.deployment.read_host(&id)? {
                 let is_required = self.hosting.nodes.contains(&id);
                 servers.push(Server::new(Some(id), &host, is_required));
@@ -91,7 +91,7 @@ impl<N: Narrator> Installer<'_, N> {
         }
         let monitor = self.hosting.monitor.as_ref();
         servers.extend(monitor.map(|host| Server::new(None, host, true)));
-        servers.retain(|it| it.is_required || !it.name.ipv4.is_empty());
+        servers.retain(|it| it.is_required || !it.dns_name.ipv4.is_empty());
         servers.sort_by_key(|it| !it.is_required);
         Ok(servers)
     }
@@ -102,16 +102,16 @@ impl<N: Narrator> Installer<'_, N> {
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut *servers {
-            let duplicate = names.iter().find(|it| it.same_machine(&server.name));
+            let duplicate = names.iter().find(|it| it.is_same_machine(&server.dns_name));
             let duplicate = duplicate.map(|it| {
                 format!(
                     "{} leads to the same machine as {}; correct its A record",
-                    server.name.text, it.text
+                    server.dns_name.text, it.text
                 )
             });
-            let fault = server.name.host_name_fault().or(duplicate);
+            let fault = server.dns_name.host_name_fault().or(duplicate);
             server.faults.extend(fault);
-            names.push(server.name.clone());
+            names.push(server.dns_name.clone());
             let prober = server
                 .faults
                 .is_empty()
@@ -128,7 +128,7 @@ impl<N: Narrator> Installer<'_, N> {
         arguments: &[String],
     ) -> Option<Prober> {
         let user = &self.hosting.ssh_user;
-        let host = &server.name.text;
+        let host = &server.dns_name.text;
         let login = Ssh::new(user, host, self.is_interactive).and_then(|ssh| {
             let (text, prober) = ssh.inspect(arguments)?;
             let facts = toml::from_str(&text).map_err(|it| SshError::Command(it.to_string()))?;
@@ -145,7 +145,7 @@ impl<N: Narrator> Installer<'_, N> {
         let faults = facts.faults(package, &self.genesis, server.node_id.as_deref(), now);
         server.faults.extend(faults);
         server.has_other_election = facts.has_other_election(&self.genesis);
-        let ipv6_fault = server.name.ipv6_fault(&facts.ipv6_addresses);
+        let ipv6_fault = server.dns_name.ipv6_fault(&facts.ipv6_addresses);
         server.faults.extend(ipv6_fault);
         server.session = Some((ssh, facts));
         Some(prober)
@@ -167,7 +167,7 @@ pub(super) fn recheck_ports(servers: &mut [Server], package: &Package) {
 }
 
 fn inspect_arguments(servers: &[Server], package: &Package) -> Vec<String> {
-    let addresses = servers.iter().flat_map(|it| it.name.addresses());
+    let addresses = servers.iter().flat_map(|it| it.dns_name.addresses());
     let mut arguments = vec![package.version.clone(), package.depends.clone()];
     arguments.extend(addresses.map(|it| it.to_string()));
     arguments
@@ -175,7 +175,7 @@ fn inspect_arguments(servers: &[Server], package: &Package) -> Vec<String> {
 
 impl Inspection {
     /// The faults that keep the cluster from starting.
-    pub fn required_faults(&self) -> Vec<String> {
+    pub fn blocking_faults(&self) -> Vec<String> {
         self.faults(|it| it.is_required)
     }
 
@@ -224,7 +224,7 @@ impl Inspection {
             };
             let mut fault = format!("{address} does not open at {} ({reason})", machine.ip());
             let mut servers = self.servers.iter();
-            let server = servers.find(|it| it.name.addresses().any(|it| it == machine.ip()));
+            let server = servers.find(|it| it.dns_name.addresses().any(|it| it == machine.ip()));
             let refusal = server.and_then(|it| it.ssh()?.run(CA_REFUSAL_SCRIPT).ok());
             if let Some(refusal) = refusal.filter(|it| !it.is_empty()) {
                 fault.extend([
@@ -235,7 +235,7 @@ impl Inspection {
             faults.push(fault);
         }
         if faults.is_empty() && !machines.is_empty() {
-            let count = caucus::counted(machines.len(), "machine");
+            let count = caucus::count_with_noun(machines.len(), "machine");
             return vec![format!(
                 "{address} opens on {count}. Give this address to the press and the public."
             )];
@@ -247,7 +247,7 @@ impl Inspection {
         let servers = self.servers.iter();
         let nodes = servers.filter(|it| it.is_required && it.node_id.is_some());
         let nodes = nodes.map(|it| PageServer {
-            name: &it.name,
+            name: &it.dns_name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
         });
         nodes.collect()

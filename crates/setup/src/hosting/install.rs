@@ -5,7 +5,7 @@ use cluster_client::{CliError, CliResult, Exit, Narrator, file_io, shell};
 use super::dns::DnsName;
 use super::inspection::{Inspection, recheck_ports};
 use super::server::Server;
-use super::settings::{PACKAGE, Package};
+use super::settings::{PACKAGE_FILE, Package};
 use super::ssh::SentFile;
 use super::{Installer, READ_KEY_FILE};
 use crate::deployment::files_with_own_passphrase;
@@ -22,10 +22,10 @@ impl<N: Narrator> Installer<'_, N> {
     ) -> CliResult<()> {
         for server in inspection.servers.iter().filter(|it| it.is_usable()) {
             let sources = server.facts().into_iter().flat_map(|it| it.sources.clone());
-            let host = server.name.text.clone();
+            let host = server.dns_name.text.clone();
             self.hosting.machines.insert(host, sources.collect());
         }
-        self.save()?;
+        self.save_settings()?;
         for index in 0..inspection.servers.len() {
             let Some(server) = inspection.servers.get(index).filter(|it| it.is_usable()) else {
                 continue;
@@ -39,7 +39,7 @@ impl<N: Narrator> Installer<'_, N> {
                 it.version != package.version && it.unmet_dependencies.is_empty()
             });
             if is_other_version && (server.is_new() || is_upgrade) {
-                files.push(self.read_file(PACKAGE, PACKAGE)?);
+                files.push(self.read_file(PACKAGE_FILE, PACKAGE_FILE)?);
             }
             if let (Some(id), Some(passphrase), true) =
                 (&server.node_id, passphrase, server.is_new())
@@ -99,7 +99,7 @@ impl<N: Narrator> Installer<'_, N> {
         self.narrator.say(&message);
         self.hosting.installed.extend(server.node_id.clone());
         server.is_prepared = true;
-        self.save()
+        self.save_settings()
     }
 
     /// The machines with a canary, backups and alerts. There are none until the cluster has started.
@@ -112,7 +112,7 @@ impl<N: Narrator> Installer<'_, N> {
     }
 
     fn is_watcher(&self, server: &Server) -> bool {
-        self.watchers().contains(&server.name.text)
+        self.watchers().contains(&server.dns_name.text)
     }
 
     fn read_file(&self, name: &str, path: &str) -> CliResult<SentFile> {
@@ -122,7 +122,7 @@ impl<N: Narrator> Installer<'_, N> {
     fn common_files(&self, server: &Server, inspection: &Inspection) -> CliResult<Vec<SentFile>> {
         let folder = self.folder();
         let is_watcher = self.is_watcher(server);
-        let bundle = folder.list("bundle");
+        let bundle = folder.names_in("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
         names.extend(is_watcher.then(|| "canary.key".to_owned()));
         names.extend((is_watcher && folder.has(READ_KEY_FILE)).then(|| READ_KEY_FILE.to_owned()));
@@ -138,9 +138,15 @@ impl<N: Narrator> Installer<'_, N> {
     fn settings(&self, server: &Server, inspection: &Inspection) -> CliResult<String> {
         let deployment = self.deployment;
         let servers = inspection.servers.iter();
-        let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
+        let hosts: Vec<&str> = servers.map(|it| it.dns_name.text.as_str()).collect();
         let word_if = |is_set: bool, word: &str| if is_set { word } else { "" }.to_owned();
-        let page = |index: usize| deployment.pages.get(index).cloned().unwrap_or_default();
+        let page = |index: usize| {
+            deployment
+                .page_addresses
+                .get(index)
+                .cloned()
+                .unwrap_or_default()
+        };
         let names = certificate_names(server, &inspection.card_hosts).join(" ");
         let variables = [
             ("FINGERPRINT", self.fingerprint().to_string()),
@@ -148,25 +154,29 @@ impl<N: Narrator> Installer<'_, N> {
             ("NODES", self.node_addresses()?.join(",")),
             ("MACHINES", hosts.join(" ")),
             ("SOURCES", self.source_addresses(inspection).join(" ")),
-            ("READERS", deployment.readers.clone().unwrap_or_default()),
+            (
+                "READERS",
+                deployment.readers_address.clone().unwrap_or_default(),
+            ),
             ("PAGES", page(0)),
             ("SECOND_PAGES", page(1)),
             ("ID", server.node_id.clone().unwrap_or_default()),
-            ("HOST", server.name.text.clone()),
+            ("HOST", server.dns_name.text.clone()),
             ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
             ("WATCH", word_if(self.is_watcher(server), "canary")),
             ("WATCHERS", self.watchers().join(" ")),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
-        let lines = variables.map(|(name, value)| format!("{name}={}\n", shell::word(&value)));
+        let lines =
+            variables.map(|(name, value)| format!("{name}={}\n", shell::quote_word(&value)));
         Ok(lines.concat())
     }
 
     /// The addresses from which the machines call, also those that do not answer now.
     fn source_addresses(&self, inspection: &Inspection) -> Vec<String> {
         let servers = inspection.servers.iter();
-        let sources = servers.filter_map(|it| self.hosting.machines.get(&it.name.text));
+        let sources = servers.filter_map(|it| self.hosting.machines.get(&it.dns_name.text));
         sources.flatten().map(ToString::to_string).collect()
     }
 
@@ -174,7 +184,10 @@ impl<N: Narrator> Installer<'_, N> {
         let mut networks = self.hosting.desk_networks.clone();
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
-            let addresses = inspection.servers.iter().filter_map(|it| it.name.address());
+            let addresses = inspection
+                .servers
+                .iter()
+                .filter_map(|it| it.dns_name.only_ipv4());
             networks.extend(addresses.map(|it| it.to_string()));
             networks.extend(self.source_addresses(inspection));
         }
@@ -193,7 +206,8 @@ fn certificate_names<'s>(server: &'s Server, card_hosts: &'s [DnsName]) -> Vec<&
     if !can_decide_names || server.node_id.is_none() {
         return Vec::new();
     }
-    let is_own = |it: &&DnsName| it.same_machine(&server.name) && it.text != server.name.text;
-    let names = card_hosts.iter().filter(is_own).chain([&server.name]);
+    let is_own =
+        |it: &&DnsName| it.is_same_machine(&server.dns_name) && it.text != server.dns_name.text;
+    let names = card_hosts.iter().filter(is_own).chain([&server.dns_name]);
     names.map(|it| it.text.as_str()).collect()
 }

@@ -77,7 +77,7 @@ impl MachineFacts {
         if !self.has_firewall && is_small {
             faults.push(format!(
                 "it has only {}, {} MiB of memory and {} GiB free on its disk; rent 4 cores, 4 GiB and a disk of 20 GiB",
-                caucus::counted(self.cores, "core"),
+                caucus::count_with_noun(self.cores, "core"),
                 self.memory_mib,
                 self.free_mib / 1024
             ));

@@ -71,7 +71,7 @@ impl<N: Narrator> Installer<'_, N> {
 
     fn ids_on(&self, host: &str) -> CliResult<Vec<String>> {
         let mut ids = Vec::new();
-        for id in self.folder().list(MACHINES) {
+        for id in self.folder().names_in(MACHINES) {
             let its_host = self.deployment.read_host(&id)?;
             if its_host.is_some_and(|it| it.eq_ignore_ascii_case(host)) {
                 ids.push(id);
@@ -174,16 +174,16 @@ impl<N: Narrator> Installer<'_, N> {
             lines += &self.deployment.manifest_line(machine)?;
         }
         self.hosting.nodes = machines.into_iter().map(|it| it.id).collect();
-        self.save()?;
+        self.save_settings()?;
         folder.write("machines.txt", lines)?;
         folder.write("election.toml", plan)?;
-        self.retire(&folder.list(MACHINES))?;
+        self.retire(&folder.names_in(MACHINES))?;
         Ok(&self.hosting.nodes)
     }
 
     /// An ordinal is never used twice.
     fn next_ordinal(&self) -> u64 {
-        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.folder().list(name));
+        let ids = [MACHINES, RETIRED_FOLDER].map(|name| self.folder().names_in(name));
         let ordinals = ids.iter().flatten().filter_map(|id| ordinal_of(id));
         ordinals.max().unwrap_or_default().saturating_add(1)
     }
@@ -195,7 +195,9 @@ fn ordinal_of(id: &str) -> Option<u64> {
 
 /// A node that does not answer may be lost, or may have more than the copy. Only the organiser knows which.
 fn unasked_nodes_warning(view: &View) -> Option<String> {
-    let nodes = view.silent().map(|(at, why)| format!("{at}: {why}"));
+    let nodes = view
+        .silent_addresses()
+        .map(|(at, why)| format!("{at}: {why}"));
     let nodes = nodes.reduce(|all, next| format!("{all}; {next}"))?;
     Some(format!(
         "not checked whether these nodes have more than the copy: {nodes}. If one of them still has its disk, \

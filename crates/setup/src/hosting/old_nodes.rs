@@ -34,7 +34,10 @@ impl<N: Narrator> Installer<'_, N> {
             for id in self.nodes_to_stop(&listing, &old_ids) {
                 self.narrator
                     .say(&format!("stopping the old node {id} on {host}"));
-                let script = format!("systemctl disable --now tally-node@{}", shell::word(id));
+                let script = format!(
+                    "systemctl disable --now tally-node@{}",
+                    shell::quote_word(id)
+                );
                 match ssh.run(&script) {
                     Ok(_) => sentences.push(format!(
                         "The old node {id} on {host} is stopped, and does not start again."

@@ -26,12 +26,12 @@ pub(super) enum Phase {
 
 /// Adds the faults to the servers, which have these probers. Returns the slowest round trip in milliseconds.
 pub(super) fn check(servers: &mut [Server], mut probers: Vec<Option<Prober>>, phase: Phase) -> u64 {
-    let hosts: Vec<String> = servers.iter().map(|it| it.name.text.clone()).collect();
+    let hosts: Vec<String> = servers.iter().map(|it| it.dns_name.text.clone()).collect();
     let mut slowest = 0;
     for server in servers.iter_mut().filter(|it| it.node_id.is_some()) {
         let should_probe = phase == Phase::AfterInstall && server.is_prepared
             || phase == Phase::BeforeInstall && server.is_new();
-        let (Some(address), true) = (server.name.address(), should_probe) else {
+        let (Some(address), true) = (server.dns_name.only_ipv4(), should_probe) else {
             continue;
         };
         for port in PUBLIC_PORTS {
@@ -42,7 +42,7 @@ pub(super) fn check(servers: &mut [Server], mut probers: Vec<Option<Prober>>, ph
             }
         }
         for (prober, source) in probers.iter_mut().zip(&hosts) {
-            if let Some(prober) = prober.as_mut().filter(|_| *source != server.name.text) {
+            if let Some(prober) = prober.as_mut().filter(|_| *source != server.dns_name.text) {
                 slowest =
                     slowest.max(check_private_ports(server, prober, source, phase).unwrap_or(0));
             }
@@ -92,7 +92,7 @@ fn check_private_ports(
     source: &str,
     phase: Phase,
 ) -> Option<u64> {
-    let address = server.name.address()?;
+    let address = server.dns_name.only_ipv4()?;
     let mut times = Vec::new();
     for port in PRIVATE_PORTS {
         let pings = (0..PING_COUNT).map(|_| prober.round_trip(address, port));

@@ -10,7 +10,7 @@ pub struct Server {
     pub(super) node_id: Option<String>,
     /// False for a spare, and for a new node that does not vote yet.
     pub(super) is_required: bool,
-    pub(super) name: DnsName,
+    pub(super) dns_name: DnsName,
     /// `None` until it has answered.
     pub(super) session: Option<(Ssh, MachineFacts)>,
     pub has_other_election: bool,
@@ -23,7 +23,7 @@ impl Server {
         Self {
             node_id: id,
             is_required,
-            name: DnsName::resolve(host),
+            dns_name: DnsName::resolve(host),
             session: None,
             has_other_election: false,
             is_prepared: false,
@@ -32,11 +32,11 @@ impl Server {
     }
 
     pub fn host(&self) -> &str {
-        &self.name.text
+        &self.dns_name.text
     }
 
     pub fn label(&self) -> &str {
-        self.node_id.as_deref().unwrap_or(&self.name.text)
+        self.node_id.as_deref().unwrap_or(&self.dns_name.text)
     }
 
     pub fn ssh(&self) -> Option<&Ssh> {

@@ -14,7 +14,7 @@ use crate::folder::Folder;
 pub const HOSTING_FILE: &str = "hosting.toml";
 
 /// The copy of the Debian package in the election's folder.
-pub(super) const PACKAGE: &str = "tally.deb";
+pub(super) const PACKAGE_FILE: &str = "tally.deb";
 
 /// Where the organiser's image has the package from which it was made.
 const IMAGE_PACKAGE: &str = "/usr/share/tally/tally.deb";
@@ -97,7 +97,7 @@ impl Package {
     ) -> CliResult<Self> {
         let file = match file_option {
             Some(file) => file.to_owned(),
-            None if folder.has(PACKAGE) => return Self::read(&folder.path(PACKAGE)),
+            None if folder.has(PACKAGE_FILE) => return Self::read(&folder.path(PACKAGE_FILE)),
             None => Self::find().ok_or_else(|| {
                 CliError::usage("Tally's Debian package is missing")
                     .advise("put it into the current folder, or give --package FILE")
@@ -107,13 +107,13 @@ impl Package {
         let version = &package.version;
         let from = file.display();
         narrator.say(&format!("the machines get Tally {version}, from `{from}`"));
-        folder.write(PACKAGE, file_io::read(&file)?)?;
+        folder.write(PACKAGE_FILE, file_io::read(&file)?)?;
         Ok(package)
     }
 
     /// The newest package in the current folder, or else that of the image.
     fn find() -> Option<PathBuf> {
-        let mut files = Folder::at(".").list("");
+        let mut files = Folder::at(".").names_in("");
         files.retain(|it| {
             it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
         });

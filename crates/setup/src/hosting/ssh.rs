@@ -80,7 +80,7 @@ impl Ssh {
 
     /// Starts `inspect.sh`, and returns the text of the machine's facts.
     pub(super) fn inspect(&self, arguments: &[String]) -> Result<(String, Prober), SshError> {
-        let words: Vec<String> = arguments.iter().map(|it| shell::word(it)).collect();
+        let words: Vec<String> = arguments.iter().map(|it| shell::quote_word(it)).collect();
         let script = format!("set -- {}\n{}", words.join(" "), include_str!("inspect.sh"));
         let mut child = self.start(&script)?;
         let stdout = child.stdout.take();
@@ -120,7 +120,7 @@ impl Ssh {
     }
 
     fn command(&self, options: &[&str]) -> Command {
-        let socket_path = shell::path(self.sockets.path().join("ssh"));
+        let socket_path = shell::quote_path(self.sockets.path().join("ssh"));
         let batch = if self.is_interactive { "no" } else { "yes" };
         let settings: [&str; 6] = [
             &format!("ControlPath={socket_path}"),

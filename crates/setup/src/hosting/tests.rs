@@ -64,10 +64,10 @@ fn deployment(folder: Folder) -> Deployment {
         origin: "tally.example/poll".to_owned(),
         time_zone: "UTC".to_owned(),
         is_drill: false,
-        pages: vec!["https://report.example".to_owned()],
-        readers: None,
+        page_addresses: vec!["https://report.example".to_owned()],
+        readers_address: None,
         hosts: vec!["n1.example".to_owned()],
-        spare: None,
+        spare_host: None,
     }
 }
 
@@ -78,7 +78,7 @@ fn installer<'r>(deployment: &'r Deployment, nodes: [&str; 3]) -> Installer<'r, 
         hosting: HostingSettings::new("admin".to_owned(), nodes.map(str::to_owned).into()),
         genesis: tlog::sha256(b"ours"),
         is_interactive: false,
-        environment: &|_| Ok(String::new()),
+        environment_text: &|_| Ok(String::new()),
     }
 }
 
@@ -115,7 +115,7 @@ fn add_node_drops_the_lost_node_and_can_run_again() {
             .what
             .contains("the name of n1")
     );
-    assert_eq!(folder.list(MACHINES), ["n1", "n3"]);
+    assert_eq!(folder.names_in(MACHINES), ["n1", "n3"]);
 
     let mut new_lines = Vec::new();
     for (lost, expected) in [("n2", ["n1", "n3", "n4"]), ("n1", ["n2", "n3", "n4"])] {

@@ -224,7 +224,7 @@ impl<'c> Credentials<'c> {
     /// Warns about certificates that expire before the election closes. Public certificates are short-lived and can be
     /// renewed, so this is not an error.
     pub(super) fn warn_of_expiry(&self, narrator: impl Narrator) {
-        let closes = self.election.latest().manifest().closes;
+        let closes = self.election.latest_version().manifest().closes_at;
         for name in ["api.crt", "peer.crt"] {
             let expiry = certificate::pem_expiry(self.text(name));
             if expiry.is_ok_and(|expiry| expiry < closes) {

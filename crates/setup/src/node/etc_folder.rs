@@ -54,8 +54,8 @@ impl EtcFolder {
         if !path.exists() {
             return Ok(());
         }
-        let from = shell::path(&path);
-        let to = shell::path(self.path(&format!("{name}.old")));
+        let from = shell::quote_path(&path);
+        let to = shell::quote_path(self.path(&format!("{name}.old")));
         let what = format!("`{}` exists", path.display());
         Err(CliError::usage(what).advise(format!(
             "nothing was changed; to set it up again, run `mv {from} {to}` first"
@@ -67,10 +67,10 @@ impl EtcFolder {
         self.require_absent(name)?;
         let path = self.path(name);
         let add = || {
-            let folder = Unfinished::empty_folder(&path, Access::Owner)?;
+            let folder = Unfinished::begin_empty_folder(&path, Access::Owner)?;
             for (name, bytes) in files {
                 let file = folder.path().join(name);
-                whole::write_inside(&file, bytes, Access::Owner)?;
+                whole::write_in_unfinished(&file, bytes, Access::Owner)?;
                 self.set_owner_and_mode(&File::open(file)?, FILE_MODE)?;
             }
             self.set_owner_and_mode(folder.handle(), FOLDER_MODE)?;
@@ -86,7 +86,7 @@ impl EtcFolder {
             self.require_absent(name)?;
             self.begin(&self.path(name), bytes)
         };
-        file_io::finish(&files.iter().map(begin).collect::<CliResult<Vec<_>>>()?)
+        file_io::finish_files(&files.iter().map(begin).collect::<CliResult<Vec<_>>>()?)
     }
 
     /// Replaces files when all new ones are written, so that a full disk does not part a key from its certificate.
@@ -106,7 +106,7 @@ impl EtcFolder {
 
     fn begin(&self, path: &Path, bytes: &[u8]) -> CliResult<Unfinished> {
         let failure = |error| cannot_write(path, &error);
-        let file = Unfinished::file(path, bytes, Access::Owner).map_err(failure)?;
+        let file = Unfinished::begin_file(path, bytes, Access::Owner).map_err(failure)?;
         self.set_owner_and_mode(file.handle(), FILE_MODE)
             .map_err(failure)?;
         Ok(file)

@@ -23,12 +23,12 @@ pub struct NodeSettings<'a> {
     pub port: u16,
     pub public_port: u16,
     pub listen: IpAddr,
-    pub pages: &'a [String],
+    pub page_addresses: &'a [String],
     pub round_trip_ms: u64,
     pub desk_networks: &'a [String],
     pub proxies: &'a [IpAddr],
     pub witnesses: &'a [WitnessAddress],
-    pub readers: Option<String>,
+    pub readers_address: Option<String>,
     pub day_and_zone: Option<(String, String)>,
 }
 
@@ -48,7 +48,7 @@ impl NodeSettings<'_> {
         from: &[PathBuf],
         ask_passphrase: impl Fn() -> CliResult<String>,
     ) -> CliResult<PathBuf> {
-        let manifest = election.latest().manifest();
+        let manifest = election.latest_version().manifest();
         let now = SystemClock::start().unix();
         let mut credentials = Credentials::find(narrator, from, self.id, election)?;
         let typed_passphrase = credentials.decrypt(&ask_passphrase)?;
@@ -89,7 +89,7 @@ impl NodeSettings<'_> {
             port = self.port,
             public_port = self.public_port,
             listen = bracket_ipv6(&self.listen.to_string()),
-            pages = toml::Value::from(self.pages.to_vec()),
+            pages = toml::Value::from(self.page_addresses.to_vec()),
             desks = self.desks_section(),
             raft = raft_timeouts(self.round_trip_ms),
             peers = self.port.saturating_add(1),
@@ -118,7 +118,7 @@ impl NodeSettings<'_> {
             Some((day, zone)) => format!("day = \"{day}\"\ntime_zone = \"{zone}\""),
             None => "# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\"".to_owned(),
         };
-        let readers = self.readers.as_deref().map(toml::Value::from);
+        let readers = self.readers_address.as_deref().map(toml::Value::from);
         let readers = readers.map_or_default(|it| format!("\nreaders = {it}"));
         format!("[publisher]\n{calendar}{readers}")
     }

@@ -17,7 +17,7 @@ pub struct ServiceSettings<'a> {
     pub fingerprint: Fingerprint,
     pub canary_key: Option<&'a Path>,
     /// The variables that say what a canary watches.
-    pub canary_lines: String,
+    pub canary_env_lines: String,
     pub read_key: Option<&'a Path>,
     /// True for backups, if a saved bundle shows an embargo.
     pub needs_read_key: bool,
@@ -54,7 +54,7 @@ impl ServiceSettings<'_> {
             secrets::read(key, warn)?;
             files.push(("canary.key", secrets::read_text(key, warn)?.into_bytes()));
             text.push_str("TALLY_KEY=/etc/tally/canary.key\n");
-            text.push_str(&self.canary_lines);
+            text.push_str(&self.canary_env_lines);
         }
         if let Some(key) = self.read_key {
             files.push(("backup.key", secrets::read_text(key, warn)?.into_bytes()));

@@ -67,7 +67,10 @@ impl<'p> PracticeNodes<'p> {
     }
 
     pub fn manifest_lines(&self) -> Vec<NodeLine> {
-        self.nodes.iter().map(|it| it.1.manifest_line()).collect()
+        self.nodes
+            .iter()
+            .map(|(_, keys)| keys.manifest_line())
+            .collect()
     }
 
     /// As many of the authority's keys as its threshold requires.
@@ -102,15 +105,21 @@ impl<'p> PracticeNodes<'p> {
         let Some(old) = &self.environment else {
             return Ok(None);
         };
-        let nodes: Vec<_> = self.nodes.iter().map(|it| it.0.api.to_string()).collect();
+        let nodes: Vec<_> = self
+            .nodes
+            .iter()
+            .map(|(plan, _)| plan.api_address.to_string())
+            .collect();
         let nodes = nodes.join(",");
-        let bundle = shell::path(
+        let bundle = shell::quote_path(
             std::path::absolute(output_folder.join("bundle")).or_unwritable(output_folder)?,
         );
         let text = format!("{old}\nexport TALLY_NODES={nodes}\nexport TALLY_BUNDLE={bundle}\n");
         let file = self.development.join("tally.env");
-        let unfinished_file = Unfinished::file(&file, text.as_bytes(), Access::Everyone);
-        unfinished_file.map(Some).map_err(file_io::unwritten(&file))
+        let unfinished_file = Unfinished::begin_file(&file, text.as_bytes(), Access::Everyone);
+        unfinished_file
+            .map(Some)
+            .map_err(file_io::write_error_for(&file))
     }
 
     fn write_nodes(&self, folder: &Path, election: &Election) -> CliResult<()> {
@@ -178,7 +187,7 @@ fn write_signed(
     let mut full_bundle = copy.bundle.clone();
     full_bundle.manifests.push(BundledManifest {
         note,
-        leaf: None,
+        leaf_index: None,
         receipt: None,
     });
     for file in &draft.policies {
@@ -205,12 +214,19 @@ pub async fn run_recovery_nodes(
             .or_fail(Exit::Failed, "cannot start `tally-node`")?;
         file_io::replace(&folder.join("pid"), format!("{pid}\n").as_bytes())?;
     }
-    let stop = format!("kill $(cat {}/nodes/*/pid)", shell::path(folder));
+    let stop = format!("kill $(cat {}/nodes/*/pid)", shell::quote_path(folder));
     narrator.say(&format!(
         "the new nodes run in the background; `{stop}` stops them"
     ));
     let find_stopped = async || match folders.iter().find(|it| !is_node_running(it)) {
-        None if View::fetch(connections).await.silent().next().is_some() => Err(()),
+        None if View::fetch(connections)
+            .await
+            .silent_addresses()
+            .next()
+            .is_some() =>
+        {
+            Err(())
+        }
         stopped => Ok(stopped.cloned()),
     };
     // The recovery itself names the nodes that run and do not answer.

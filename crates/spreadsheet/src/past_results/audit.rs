@@ -24,7 +24,7 @@ use super::{Equivalents, InferredSheets, Series, Step};
 pub struct Audit {
     pub name: String,
     /// How many units of the roster it shows.
-    pub units: MatchRate,
+    pub shown_units: MatchRate,
     /// Whether it has state delegate equivalents. If not, [`Self::reproduced_awards`] and [`Self::exact_sdes`] are 0
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
@@ -101,7 +101,7 @@ impl Audit {
         let findings = checks.all_findings();
         Ok(Some(Self {
             name: snapshot.name.clone(),
-            units: MatchRate {
+            shown_units: MatchRate {
                 matching: to_u64(snapshot.units.len()),
                 total: to_u64(roster.unit_count()),
             },
@@ -118,7 +118,7 @@ impl Audit {
     }
 
     /// How many places trip a check, counted as the published analysis counts them.
-    pub fn count(&self, code: FindingCode) -> u64 {
+    pub fn places_with_finding(&self, code: FindingCode) -> u64 {
         let located_findings = self.findings.get(&code).into_iter().flatten();
         to_u64(located_findings.filter(|it| it.is_in_analysis()).count())
     }
@@ -126,7 +126,7 @@ impl Audit {
     /// How many satellites trip a check that the published analysis counts only by precinct.
     pub fn satellites_outside_analysis(&self, code: FindingCode) -> u64 {
         let all = self.findings.get(&code).map_or(0, Vec::len);
-        to_u64(all).saturating_sub(self.count(code))
+        to_u64(all).saturating_sub(self.places_with_finding(code))
     }
 
     /// Units with any error, counted as the published analysis counts them.

@@ -49,7 +49,8 @@ fn best_attendance(rules: &SheetRules, pool: &Pool, sites: &[&PublishedUnit]) ->
     // Attendance and first alignment differ by a few percent. The search covers 20 percent in both
     // directions.
     let radius = head_count / 5;
-    let mut best = (0, head_count);
+    let mut best_count = 0;
+    let mut best_attendance = head_count;
     for distance in 0..=radius {
         for attendance in [
             head_count.saturating_sub(distance),
@@ -57,12 +58,13 @@ fn best_attendance(rules: &SheetRules, pool: &Pool, sites: &[&PublishedUnit]) ->
         ] {
             let is_explained = |site: &&&PublishedUnit| fits_site(rules, pool, attendance, site);
             let count = sites.iter().filter(is_explained).count();
-            if count > best.0 {
-                best = (count, attendance);
+            if count > best_count {
+                best_count = count;
+                best_attendance = attendance;
             }
         }
     }
-    best.1
+    best_attendance
 }
 
 /// Whether a pool of `attendance` people explains every figure of a site.

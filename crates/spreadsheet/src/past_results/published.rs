@@ -17,20 +17,20 @@ pub struct PublishedUnit {
 }
 
 impl PublishedUnit {
-    pub fn first_total(&self) -> People {
+    pub fn first_alignment_total(&self) -> People {
         self.total(|cell| cell.first)
     }
 
-    pub fn final_total(&self) -> People {
+    pub fn final_alignment_total(&self) -> People {
         self.total(|cell| cell.last)
     }
 
     /// The stated attendance. If there is none, the first alignment's total, or the final one's if
     /// the first is 0.
     pub fn head_count(&self) -> People {
-        match (self.attendees, self.first_total()) {
+        match (self.attendees, self.first_alignment_total()) {
             (Some(attendees), _) => attendees,
-            (None, People::ZERO) => self.final_total(),
+            (None, People::ZERO) => self.final_alignment_total(),
             (None, first) => first,
         }
     }

@@ -89,7 +89,9 @@ impl RosterFiles {
         Ok(Self {
             roster,
             labels,
-            skipped_lines: tables.filter_map(|table| table.skipped.clone()).collect(),
+            skipped_lines: tables
+                .filter_map(|table| table.skipped_lines.clone())
+                .collect(),
         })
     }
 

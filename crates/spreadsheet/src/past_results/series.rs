@@ -22,11 +22,11 @@ pub struct Series {
 pub struct Step {
     pub snapshot: Snapshot,
     /// Units that it is the first to show.
-    pub added: Vec<UnitId>,
+    pub added_units: Vec<UnitId>,
     /// Units that the previous snapshot shows and this one does not.
-    pub gone: Vec<UnitId>,
+    pub removed_units: Vec<UnitId>,
     /// Units in both whose cells differ: their figures were changed after publication.
-    pub changed: BTreeMap<UnitId, Finding>,
+    pub changed_units: BTreeMap<UnitId, Finding>,
 }
 
 impl Series {
@@ -63,8 +63,8 @@ impl Series {
 
     /// Every unit with a cell that was changed after publication, the oldest first. In 2020 there was
     /// none before the review of 9 February.
-    pub fn changed(&self) -> impl Iterator<Item = (&UnitId, &Finding)> {
-        self.steps.iter().flat_map(|step| &step.changed)
+    pub fn changed_units(&self) -> impl Iterator<Item = (&UnitId, &Finding)> {
+        self.steps.iter().flat_map(|step| &step.changed_units)
     }
 }
 
@@ -124,9 +124,9 @@ impl Step {
             Some((unit.clone(), finding))
         });
         Self {
-            added: keys_only_in(after, before),
-            gone: keys_only_in(before, after),
-            changed: changed_units.collect(),
+            added_units: keys_only_in(after, before),
+            removed_units: keys_only_in(before, after),
+            changed_units: changed_units.collect(),
             snapshot,
         }
     }

@@ -86,15 +86,14 @@ fn infer_site(
     let site = explain_site(rules, pool, pool_attendance, &[], &published_unit.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
-        SiteExplanation::AsCounted { delegates } | SiteExplanation::Stale { delegates, .. } => {
-            (None, delegates)
-        }
+        SiteExplanation::AsCounted { delegates }
+        | SiteExplanation::EarlierPoolAttendance { delegates, .. } => (None, delegates),
         SiteExplanation::OtherAttendance {
             delegates,
             attendees,
             ..
         } => (Some(attendees), delegates),
-        SiteExplanation::NotMultiple => {
+        SiteExplanation::NoAttendanceFits => {
             let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published_unit);
             (None, nearest_delegates(worth, published_unit))
         }

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{
-    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedScore, SheetRules, UnitId,
+    GroupId, MAX_WRITTEN_COUNT, People, PublishedFigure, PublishedRow, RoundedScore, SheetRules,
+    UnitId,
 };
 use files::text::is_digits;
 
@@ -40,7 +41,7 @@ pub struct Snapshot {
     /// The units that it shows. All others had not reported.
     pub units: BTreeMap<UnitId, PublishedUnit>,
     pub equivalents: Equivalents,
-    pub skipped: Option<SkippedLines>,
+    pub skipped_lines: Option<SkippedLines>,
 }
 
 impl Snapshot {
@@ -51,7 +52,7 @@ impl Snapshot {
         roster_files: &RosterFiles,
         rules: &SheetRules,
     ) -> Result<Self, TableError> {
-        let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
+        let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimal_mark_from(SDE_COLUMN);
         let equivalents = if table.is_column_empty(SDE_COLUMN) {
             Equivalents::Absent
         } else {
@@ -84,11 +85,11 @@ impl Snapshot {
                 return Err(row.error("candidate", FieldError::GroupTwice(text)));
             }
             let totals = [
-                ("first_alignment", published_unit.first_total()),
-                ("final_alignment", published_unit.final_total()),
+                ("first_alignment", published_unit.first_alignment_total()),
+                ("final_alignment", published_unit.final_alignment_total()),
             ];
             for (field, total) in totals {
-                if total.get() > MAX_WRITTEN {
+                if total.get() > MAX_WRITTEN_COUNT {
                     return Err(row.error(field, FieldError::TooLarge(total.to_string())));
                 }
             }
@@ -106,7 +107,7 @@ impl Snapshot {
             name: stem_of(path),
             units: units.collect(),
             equivalents,
-            skipped: table.skipped,
+            skipped_lines: table.skipped_lines,
         })
     }
 }
@@ -178,7 +179,7 @@ fn parse_figures(
 pub struct Arrival {
     pub unit: UnitId,
     /// Milliseconds since the first batch.
-    pub ms: u64,
+    pub offset_ms: u64,
 }
 
 /// Returns the units in the order of their batches, with the real time between batches. Units of
@@ -192,7 +193,7 @@ pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
     let start = order.first().map_or(0, |(first_ms, _)| *first_ms);
     let arrival = |(position, (batch_ms, unit)): (u64, (u64, &UnitId))| Arrival {
         unit: unit.clone(),
-        ms: batch_ms.saturating_sub(start).saturating_add(position),
+        offset_ms: batch_ms.saturating_sub(start).saturating_add(position),
     };
     (0_u64..).zip(order).map(arrival).collect()
 }

@@ -5,7 +5,7 @@ use std::io::{self, Cursor, Read as _};
 
 use zip::ZipArchive;
 
-use crate::error::{Limit, WorkbookError, damaged};
+use crate::error::{ExceededLimit, WorkbookError, damaged};
 
 /// As many as one sheet of a spreadsheet has. A state's results, with a row for each precinct and candidate, have
 /// several 100,000 rows.
@@ -33,41 +33,41 @@ pub(super) struct Budget {
 }
 
 impl Budget {
-    pub(super) fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), Limit> {
+    pub(super) fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), ExceededLimit> {
         self.cells = self.cells.saturating_add(cells);
         self.bytes = self.bytes.saturating_add(bytes);
-        check_limit(self.cells, MAX_CELLS, Limit::Cells)?;
+        check_limit(self.cells, MAX_CELLS, ExceededLimit::Cells)?;
         check_bytes(self.bytes)
     }
 
-    pub(super) fn spend_cells(&mut self, cells: usize) -> Result<(), Limit> {
+    pub(super) fn spend_cells(&mut self, cells: usize) -> Result<(), ExceededLimit> {
         self.spend(cells, 0)
     }
 
-    pub(super) fn spend_bytes(&mut self, bytes: usize) -> Result<(), Limit> {
+    pub(super) fn spend_bytes(&mut self, bytes: usize) -> Result<(), ExceededLimit> {
         self.spend(0, bytes)
     }
 
-    pub(super) fn spend_rows(&mut self, rows: usize) -> Result<(), Limit> {
+    pub(super) fn spend_rows(&mut self, rows: usize) -> Result<(), ExceededLimit> {
         self.rows = self.rows.saturating_add(rows);
-        check_limit(self.rows, MAX_ROWS, Limit::Rows)
+        check_limit(self.rows, MAX_ROWS, ExceededLimit::Rows)
     }
 }
 
 pub(super) fn check_limit(
     count: usize,
     max: usize,
-    limit: fn(usize) -> Limit,
-) -> Result<(), Limit> {
+    limit: fn(usize) -> ExceededLimit,
+) -> Result<(), ExceededLimit> {
     if count > max { Err(limit(max)) } else { Ok(()) }
 }
 
-pub(super) fn check_bytes(bytes: usize) -> Result<(), Limit> {
-    check_limit(bytes, MAX_BYTES, |max| Limit::Mebibytes(max >> 20))
+pub(super) fn check_bytes(bytes: usize) -> Result<(), ExceededLimit> {
+    check_limit(bytes, MAX_BYTES, |max| ExceededLimit::Mebibytes(max >> 20))
 }
 
 /// How much must be read of a file to see that it is too large.
-pub(super) fn read_limit() -> u64 {
+pub(super) fn max_bytes_to_read() -> u64 {
     u64::try_from(MAX_BYTES + 1).unwrap_or(u64::MAX)
 }
 
@@ -76,7 +76,8 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
     let mut budget = Budget::default();
     for index in 0..archive.len() {
         let entry = archive.by_index(index).map_err(damaged)?;
-        let size = io::copy(&mut entry.take(read_limit()), &mut io::sink()).map_err(damaged)?;
+        let size =
+            io::copy(&mut entry.take(max_bytes_to_read()), &mut io::sink()).map_err(damaged)?;
         budget.spend_bytes(usize::try_from(size).unwrap_or(usize::MAX))?;
     }
     Ok(())
@@ -84,11 +85,15 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
 
 /// Counts the rows and cells of a CSV text whose lines end in LF. Empty ones count too, because they take time.
 /// Separators and line ends between quotation marks count as well, so the counts can be too high, but never too low.
-pub(super) fn check_text(text: &str, separator: u8) -> Result<(), Limit> {
+pub(super) fn check_text(text: &str, separator: u8) -> Result<(), ExceededLimit> {
     let rows = text.lines().count();
-    check_limit(rows, MAX_ROWS, Limit::Rows)?;
+    check_limit(rows, MAX_ROWS, ExceededLimit::Rows)?;
     let separators = text.bytes().filter(|byte| *byte == separator).count();
-    check_limit(rows.saturating_add(separators), MAX_CSV_CELLS, Limit::Cells)
+    check_limit(
+        rows.saturating_add(separators),
+        MAX_CSV_CELLS,
+        ExceededLimit::Cells,
+    )
 }
 
 #[cfg(test)]
@@ -100,9 +105,9 @@ mod tests {
         let check = |text: String| check_text(&text, b',');
         let rows = "a\n".repeat(MAX_ROWS);
         assert_eq!(check(rows.clone()), Ok(()));
-        assert_eq!(check(rows + "a"), Err(Limit::Rows(MAX_ROWS)));
+        assert_eq!(check(rows + "a"), Err(ExceededLimit::Rows(MAX_ROWS)));
         let cells = (",".repeat(9_999) + "\n").repeat(1_000);
         assert_eq!(check(cells.clone()), Ok(()));
-        assert_eq!(check(cells + "a"), Err(Limit::Cells(MAX_CSV_CELLS)));
+        assert_eq!(check(cells + "a"), Err(ExceededLimit::Cells(MAX_CSV_CELLS)));
     }
 }

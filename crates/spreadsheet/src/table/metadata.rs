@@ -28,7 +28,7 @@ pub(super) struct SheetMetadata {
     pub(super) hidden_rows: Vec<(usize, usize)>,
     pub(super) hidden_columns: Vec<(usize, usize)>,
     pub(super) formulas: Vec<Position>,
-    pub(super) merged: Vec<(Position, Position)>,
+    pub(super) merged_ranges: Vec<(Position, Position)>,
     /// The codes of formats that add zeros, where the library does not give them.
     pub(super) padding_formats: BTreeMap<Position, String>,
     /// For each topic the first changed value, and how many there are.

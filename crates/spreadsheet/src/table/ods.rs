@@ -6,7 +6,7 @@ use quick_xml::events::{BytesStart, Event};
 use super::limits::{Archive, Budget, MAX_COLUMNS, MAX_ROWS, MAX_SHEETS, check_limit};
 use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xml::{attribute, each_event};
-use crate::error::{Limit, WorkbookError, damaged};
+use crate::error::{ExceededLimit, WorkbookError, damaged};
 
 const TABLE_TAG: &str = "table:table";
 const ROW_TAG: &str = "table:table-row";
@@ -59,7 +59,7 @@ pub(super) fn scan(
             open_tags.pop();
             if name == TABLE_TAG && sheet.has_name {
                 sheets.push(std::mem::take(&mut sheet).metadata);
-                check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?;
+                check_limit(sheets.len(), MAX_SHEETS, ExceededLimit::Sheets)?;
             }
         } else if let Event::Text(text) = event {
             sheet.collect_format(text);
@@ -127,8 +127,8 @@ impl SheetScan {
             return Ok(());
         }
         // The library would drop what is beyond these two without an error.
-        check_limit(self.rows, MAX_ROWS, Limit::Rows)?;
-        check_limit(self.columns, MAX_COLUMNS, Limit::Columns)?;
+        check_limit(self.rows, MAX_ROWS, ExceededLimit::Rows)?;
+        check_limit(self.columns, MAX_COLUMNS, ExceededLimit::Columns)?;
         if !std::mem::replace(&mut self.row_has_value, true) {
             budget.spend_rows(self.row_repeats)?;
         }

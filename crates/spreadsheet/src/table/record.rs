@@ -3,7 +3,7 @@
 use files::text;
 
 use super::limits::{MAX_COLUMNS, check_limit};
-use crate::error::Limit;
+use crate::error::ExceededLimit;
 
 #[derive(Debug, Clone)]
 pub(super) struct Record {
@@ -68,7 +68,7 @@ impl Record {
 pub(super) fn csv_records(
     text: &str,
     separator: u8,
-) -> impl Iterator<Item = Result<Record, Limit>> {
+) -> impl Iterator<Item = Result<Record, ExceededLimit>> {
     let reader = csv::ReaderBuilder::new()
         .has_headers(false)
         .flexible(true)
@@ -76,7 +76,7 @@ pub(super) fn csv_records(
         .from_reader(text.as_bytes());
     // The reader cannot fail: the text is in memory and is UTF-8, and rows may have any length.
     let records = reader.into_records().flatten().map(move |record| {
-        check_limit(record.len(), MAX_COLUMNS, Limit::Columns)?;
+        check_limit(record.len(), MAX_COLUMNS, ExceededLimit::Columns)?;
         let start = record.position();
         let (line, byte) = start.map_or((1, 0), |it| (it.line(), it.byte()));
         // The reader skips empty lines before a record, but reports the position before them.
@@ -87,7 +87,7 @@ pub(super) fn csv_records(
         let cells = record.iter().map(clean_cell).collect();
         Ok(Record::new(line, cells))
     });
-    records.filter(|it: &Result<Record, Limit>| !it.as_ref().is_ok_and(Record::is_blank))
+    records.filter(|it: &Result<Record, ExceededLimit>| !it.as_ref().is_ok_and(Record::is_blank))
 }
 
 /// The value of a cell, without the spaces around it and without `="…"`, which keeps a spreadsheet from

@@ -9,7 +9,7 @@ use super::join_sheets::join;
 use super::limits;
 use super::record::{Record, csv_records};
 use super::workbook::{Workbook, WorkbookSheet, sheet_list};
-use crate::error::{Limit, WorkbookError};
+use crate::error::{ExceededLimit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
 /// and a tab in files saved as "Unicode text".
@@ -36,7 +36,10 @@ pub(super) struct TableSource {
 
 impl TableSource {
     /// Splits a text whose lines end in LF. Fails if it is too large.
-    pub(super) fn from_csv(text: &str, matcher: HeaderMatcher<'_>) -> Result<(Self, Body), Limit> {
+    pub(super) fn from_csv(
+        text: &str,
+        matcher: HeaderMatcher<'_>,
+    ) -> Result<(Self, Body), ExceededLimit> {
         let separator = detect_separator(text, matcher)?;
         limits::check_text(text, separator)?;
         let records = csv_records(text, separator).collect::<Result<_, _>>()?;
@@ -53,7 +56,10 @@ impl TableSource {
         sheet_name: Option<&str>,
         matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
-        let Workbook { sheets, hidden } = Workbook::read(bytes, matcher)?;
+        let Workbook {
+            sheets,
+            hidden_sheet_names: hidden,
+        } = Workbook::read(bytes, matcher)?;
         if sheets.is_empty() {
             return Err(WorkbookError::Empty);
         }
@@ -85,7 +91,7 @@ impl TableSource {
 }
 
 /// The separator that gives the best header, or else the most values.
-fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
+fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, ExceededLimit> {
     let start = text.get(..text.floor_char_boundary(SAMPLE_BYTES));
     let mut ranks = Vec::new();
     for separator in SEPARATORS {

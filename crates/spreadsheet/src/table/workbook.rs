@@ -16,14 +16,14 @@ use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
 use super::metadata::{MAX_LISTED, Position, SheetMetadata, short_list};
 use super::record::{Record, clean_cell};
 use super::{ods, xls, xlsx};
-use crate::error::{Limit, WorkbookError, damaged};
+use crate::error::{ExceededLimit, WorkbookError, damaged};
 
 /// The sheets of a file, in their order.
 #[derive(Default)]
 pub(super) struct Workbook {
     pub(super) sheets: Vec<WorkbookSheet>,
     /// The names of the hidden sheets, which are not read.
-    pub(super) hidden: Vec<String>,
+    pub(super) hidden_sheet_names: Vec<String>,
 }
 
 pub(super) struct WorkbookSheet {
@@ -70,7 +70,9 @@ fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookEr
         let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
-            workbook.hidden.extend(has_cells.then_some(name));
+            workbook
+                .hidden_sheet_names
+                .extend(has_cells.then_some(name));
             continue;
         }
         number = number.saturating_add(1);
@@ -105,7 +107,7 @@ fn open(bytes: &[u8]) -> Result<(OpenWorkbook<'_>, Vec<SheetMetadata>), Workbook
         options.max_cells = MAX_CELLS;
         return match Xls::new_with_options(Cursor::new(bytes), options) {
             Ok(reader) => Ok((Sheets::Xls(reader), metadata)),
-            Err(XlsError::CellLimitExceeded { .. }) => Err(Limit::Cells(MAX_CELLS).into()),
+            Err(XlsError::CellLimitExceeded { .. }) => Err(ExceededLimit::Cells(MAX_CELLS).into()),
             Err(_) => Err(WorkbookError::Damaged),
         };
     }
@@ -154,7 +156,7 @@ fn read_records(
     for record in rows.values_mut() {
         widen(&mut record.cells, width, budget)?;
     }
-    for range in &metadata.merged {
+    for range in &metadata.merged_ranges {
         fill_merged_cells(&mut rows, *range, budget)?;
     }
     Ok(rows)
@@ -165,7 +167,7 @@ fn fill_merged_cells(
     records: &mut BTreeMap<usize, Record>,
     ((top, column), (bottom, _)): (Position, Position),
     budget: &mut Budget,
-) -> Result<(), Limit> {
+) -> Result<(), ExceededLimit> {
     let text = records.get(&top).and_then(|row| row.cells.get(column));
     budget.spend_bytes(text.map_or(0, String::len))?;
     let name = text.filter(|text| text.contains(char::is_alphabetic));
@@ -179,8 +181,8 @@ fn fill_merged_cells(
     Ok(())
 }
 
-fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), Limit> {
-    check_limit(width, MAX_COLUMNS, Limit::Columns)?;
+fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), ExceededLimit> {
+    check_limit(width, MAX_COLUMNS, ExceededLimit::Columns)?;
     budget.spend_cells(width.saturating_sub(cells.len()))?;
     cells.resize(width.max(cells.len()), String::new());
     Ok(())

@@ -8,10 +8,10 @@
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read as _};
 
-use super::limits::{Budget, MAX_SHEETS, check_limit, read_limit};
+use super::limits::{Budget, MAX_SHEETS, check_limit, max_bytes_to_read};
 use super::metadata::{Position, SheetMetadata, is_zero_padding_format};
 use super::xls_strings::{read_u16, read_u32, string_lengths};
-use crate::error::{Limit, WorkbookError, damaged};
+use crate::error::{ExceededLimit, WorkbookError, damaged};
 
 // The kinds of records ([MS-XLS] 2.3).
 const FORMULA: usize = 0x0006;
@@ -72,7 +72,7 @@ fn workbook_stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     let is_excel_97 = file.is_stream("Workbook");
     let source = file.open_stream(if is_excel_97 { "Workbook" } else { "Book" })?;
     let mut stream = Vec::new();
-    source.take(read_limit()).read_to_end(&mut stream)?;
+    source.take(max_bytes_to_read()).read_to_end(&mut stream)?;
     Ok(stream)
 }
 
@@ -112,7 +112,7 @@ impl WorkbookGlobals {
             if kind != CONTINUE {
                 continued_kind = kind;
             }
-            check_limit(globals.sheets.len(), MAX_SHEETS, Limit::Sheets)?;
+            check_limit(globals.sheets.len(), MAX_SHEETS, ExceededLimit::Sheets)?;
         }
         for length in string_lengths(strings) {
             budget.spend_cells(1)?;
@@ -132,7 +132,11 @@ impl WorkbookGlobals {
         }
     }
 
-    fn scan_sheet(&self, sheet: &[u8], budget: &mut Budget) -> Result<SheetMetadata, Limit> {
+    fn scan_sheet(
+        &self,
+        sheet: &[u8],
+        budget: &mut Budget,
+    ) -> Result<SheetMetadata, ExceededLimit> {
         let mut metadata = SheetMetadata::default();
         // A chart has its own beginning and end within a sheet.
         let mut depth = 0_usize;
@@ -160,7 +164,12 @@ impl WorkbookGlobals {
     }
 
     /// The library copies a shared string into each cell, and reserves the length that a text declares.
-    fn charge_budget(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
+    fn charge_budget(
+        &self,
+        kind: usize,
+        body: &[u8],
+        budget: &mut Budget,
+    ) -> Result<(), ExceededLimit> {
         match kind {
             NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend_cells(1),
             NUMBERS => budget.spend_cells(body.len().saturating_sub(6) / 6),
@@ -201,7 +210,7 @@ impl WorkbookGlobals {
             MERGED => {
                 for range in bytes_from(body, 2).chunks(8) {
                     let [top, bottom, left, right] = [0, 2, 4, 6].map(|at| read_u16(range, at));
-                    metadata.merged.push(((top, left), (bottom, right)));
+                    metadata.merged_ranges.push(((top, left), (bottom, right)));
                 }
             }
             _ => {}

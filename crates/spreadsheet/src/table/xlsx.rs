@@ -7,7 +7,7 @@ use quick_xml::events::BytesStart;
 use super::limits::{Archive, Budget, MAX_SHEETS, check_limit};
 use super::metadata::{Position, SheetMetadata};
 use super::xml::{attribute, each_tag};
-use crate::error::{Limit, WorkbookError};
+use crate::error::{ExceededLimit, WorkbookError};
 
 /// About what the library takes for one style, font, fill or border, however short its tag is.
 const STYLE_BYTES: usize = 400;
@@ -108,7 +108,11 @@ fn sheet_entries(
             return Err(WorkbookError::Damaged);
         }
         sheets.push(entry);
-        Ok(check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?)
+        Ok(check_limit(
+            sheets.len(),
+            MAX_SHEETS,
+            ExceededLimit::Sheets,
+        )?)
     })?;
     Ok(sheets)
 }
@@ -136,10 +140,14 @@ fn read_metadata(archive: &mut Archive<'_>, entry: usize) -> Result<SheetMetadat
             }
             "c" => {
                 let stated_position = position(&attribute(tag, "r")?);
-                column = stated_position.map_or(column, |it| it.1).saturating_add(1);
+                column = stated_position
+                    .map_or(column, |(_, stated_column)| stated_column)
+                    .saturating_add(1);
             }
             "f" if follows_cell => metadata.formulas.push((to_index(row), to_index(column))),
-            "mergeCell" => metadata.merged.extend(parse_range(&attribute(tag, "ref")?)),
+            "mergeCell" => metadata
+                .merged_ranges
+                .extend(parse_range(&attribute(tag, "ref")?)),
             _ => {}
         }
         follows_cell = name == "c";

@@ -1,17 +1,17 @@
 //! Small files that would take gigabytes are refused with the limit that they are above.
 
-use spreadsheet::{HeaderMatch, Limit, Table, TableError, WorkbookError};
+use spreadsheet::{ExceededLimit, HeaderMatch, Table, TableError, WorkbookError};
 
 use super::builders::{archive, ods, record, sheet, text_record, xls, xlsx};
 use super::workbooks::{read, refusal};
 
-const ROWS: Limit = Limit::Rows(1_048_576);
-const COLUMNS: Limit = Limit::Columns(16_384);
-const CELLS: Limit = Limit::Cells(5_000_000);
-const BYTES: Limit = Limit::Mebibytes(128);
+const ROWS: ExceededLimit = ExceededLimit::Rows(1_048_576);
+const COLUMNS: ExceededLimit = ExceededLimit::Columns(16_384);
+const CELLS: ExceededLimit = ExceededLimit::Cells(5_000_000);
+const BYTES: ExceededLimit = ExceededLimit::Mebibytes(128);
 
 #[track_caller]
-fn assert_too_large(book: &[u8], limit: Limit) {
+fn assert_too_large(book: &[u8], limit: ExceededLimit) {
     assert_eq!(refusal(book, None), WorkbookError::TooLarge(limit));
 }
 
@@ -69,7 +69,7 @@ fn read_any_refuses_an_xlsx_file_that_unpacks_to_too_much() {
     let wide = format!("<sheetData>{rows}</sheetData>");
     assert_too_large(&xlsx(&[("List", wide)]), CELLS);
     let sheets = vec![("List", String::new()); 2_001];
-    assert_too_large(&xlsx(&sheets), Limit::Sheets(2_000));
+    assert_too_large(&xlsx(&sheets), ExceededLimit::Sheets(2_000));
 }
 
 #[test]

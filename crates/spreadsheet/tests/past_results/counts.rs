@@ -58,7 +58,7 @@ fn counts_alone_are_audited_for_what_they_are() {
         assert_eq!(found, expected);
         assert_eq!(
             (
-                audit.reproduced_awards.all.total,
+                audit.reproduced_awards.all_precincts.total,
                 audit.exact_sdes.precincts.total
             ),
             (0, 0)
@@ -78,17 +78,20 @@ fn counts_alone_are_audited_for_what_they_are() {
 #[test]
 fn missing_equivalents_are_no_change() {
     let (_dir, _, same) = series(&without_sdes(SNAPSHOT_2), SNAPSHOT_2);
-    assert_eq!(same.changed().count(), 0);
+    assert_eq!(same.changed_units().count(), 0);
     let (_dir, _, other) = series(
         &without_sdes(SNAPSHOT_2),
         &SNAPSHOT_2.replace("0.3922", "0.3138"),
     );
     let changed: Vec<String> = other
-        .changed()
+        .changed_units()
         .map(|(unit, finding)| format!("{unit}: {}", finding.detail))
         .collect();
     assert_eq!(changed, ["19001-2SE: sanders sde: 0.3922, now 0.3138"]);
     let (with_sdes, left_out) = other.only_with_equivalents();
     assert_eq!(left_out, ["03_counts"]);
-    assert_eq!((with_sdes.steps.len(), with_sdes.changed().count()), (3, 1));
+    assert_eq!(
+        (with_sdes.steps.len(), with_sdes.changed_units().count()),
+        (3, 1)
+    );
 }

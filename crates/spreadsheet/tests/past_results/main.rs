@@ -140,10 +140,10 @@ fn all_snapshots_are_read_in_order_with_what_each_adds() {
     let added: Vec<(&str, usize)> = series
         .steps
         .iter()
-        .map(|step| (step.snapshot.name.as_str(), step.added.len()))
+        .map(|step| (step.snapshot.name.as_str(), step.added_units.len()))
         .collect();
     assert_eq!(added, [("01_first", 1), ("02_second", 4)]);
-    assert_eq!(series.changed().count(), 0);
+    assert_eq!(series.changed_units().count(), 0);
     assert_eq!(
         snapshot_files(&dir.path().join("snapshots")).unwrap().len(),
         2
@@ -155,7 +155,7 @@ fn a_cell_that_changes_between_two_releases_is_named_with_both_figures() {
     let dir = edited_folder("snapshots/02_second.csv", "Biden,20,22", "Biden,20,23");
     let (_, series) = read(dir.path()).unwrap();
     let changed: Vec<String> = series
-        .changed()
+        .changed_units()
         .map(|(unit, finding)| format!("{unit} {}", finding.for_headquarters()))
         .collect();
     assert_eq!(
@@ -174,7 +174,7 @@ fn a_unit_that_vanishes_is_gone() {
     )
     .unwrap();
     let (_, series) = read(dir.path()).unwrap();
-    assert_eq!(series.steps.last().unwrap().gone.len(), 4);
+    assert_eq!(series.steps.last().unwrap().removed_units.len(), 4);
 }
 
 /// R9 backwards: the pool's 80 people are inferred. Of the three sites, only the mill's attendance

@@ -21,7 +21,7 @@ fn save_and_read(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
     let describe = |error| format!("{error}\n{}", String::from_utf8_lossy(bytes));
     let snapshot = snapshot.map_err(describe).unwrap();
     let skipped = snapshot
-        .skipped
+        .skipped_lines
         .map(|skipped| (skipped.first, skipped.last));
     let skipped = skipped.map(|(first, last)| format!("{first}-{last}"));
     (snapshot.units, skipped)

@@ -316,7 +316,8 @@ mod tests {
         let mut cache = LogCache::new(StoredBounds::default());
         cache.append(&entries(0..4, 1));
         assert_eq!(cache.purge(&purged(9, 3)), Some(0..10));
-        assert_eq!(cache.bounds().0.last, Some(Position { index: 9, term: 3 }));
+        let (bounds, _) = cache.bounds();
+        assert_eq!(bounds.last, Some(Position { index: 9, term: 3 }));
         assert!(cache.check_append(&[entry(4, 3)]).is_err());
         assert!(
             cache.check_append(&[entry(10, 2)]).is_err(),

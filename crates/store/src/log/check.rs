@@ -63,7 +63,7 @@ pub(super) fn open(
 
     let mut mark = LogMark::new(identity, boot);
     mark.position = stored_bounds.last_position();
-    mark.sequence = disk.sequence();
+    mark.change_count = disk.change_count();
     let was_torn = old_mark.is_some_and(|old| old.tail_state == TailState::TornTail);
     mark.tail_state = if was_torn {
         TailState::TornTail
@@ -101,7 +101,7 @@ fn open_database(
     boot: &BootId,
 ) -> Result<(LogDatabase, TailState), Error> {
     let path = directory.log_path();
-    let open = |create, tail| LogDatabase::open(&path, directory.cache(), create, tail);
+    let open = |create, tail| LogDatabase::open(&path, directory.block_cache(), create, tail);
     let open_error = |error| Error::database("open", &path, REPLACE_NODE, error);
     let damage_error = |what: &str| {
         let what = format!("write-ahead log in `{}` is damaged: {what}", path.display());
@@ -112,7 +112,7 @@ fn open_database(
         return Ok((disk, TailState::Clean));
     };
     let damage = match wal::check_condition(&path)? {
-        WalCondition::Lost(change) => {
+        WalCondition::LostChange(change) => {
             return Err(damage_error(&format!(
                 "change {change} is missing, which had been flushed"
             )));
@@ -164,7 +164,7 @@ fn read_all(
     disk: &LogDatabase,
     mark: Option<&LogMark>,
 ) -> Result<(StoredBounds, BTreeMap<String, Bytes>), Error> {
-    let purged = disk.purged()?;
+    let purged = disk.purge_point()?;
     let mut problem = None;
     let mut previous = purged.as_ref().map(|purged| purged.position);
     let mut last: Option<Entry> = None;
@@ -233,9 +233,9 @@ fn check_against_mark(
             "it {end}, but had durably reached entry {marked_index}"
         )));
     }
-    if disk.sequence() < mark.sequence {
-        let actual = disk.sequence();
-        let marked_sequence = mark.sequence;
+    if disk.change_count() < mark.change_count {
+        let actual = disk.change_count();
+        let marked_sequence = mark.change_count;
         return Err(disk.damaged(&format!(
             "it has {actual} changes, but had durably made {marked_sequence}"
         )));

@@ -72,7 +72,7 @@ impl LogDatabase {
     }
 
     /// RocksDB's count of changes, which never decreases unless changes were lost.
-    pub(super) fn sequence(&self) -> u64 {
+    pub(super) fn change_count(&self) -> u64 {
         self.database.latest_sequence_number()
     }
 
@@ -162,7 +162,7 @@ impl LogDatabase {
         Ok(metas)
     }
 
-    pub(super) fn purged(&self) -> Result<Option<PurgePoint>, Error> {
+    pub(super) fn purge_point(&self) -> Result<Option<PurgePoint>, Error> {
         let Some(value) = self.internal_value(PURGED)? else {
             return Ok(None);
         };
@@ -247,7 +247,7 @@ impl LogDatabase {
     }
 
     /// Rewrites all files, without removed or replaced rows. Returns false if it must be tried again.
-    pub(super) fn rewrite(&self) -> Result<bool, Error> {
+    pub(super) fn rewrite_files(&self) -> Result<bool, Error> {
         let tables = [self.family(ENTRIES)?, self.family(META)?];
         rewrite(&self.database, &self.path, &tables, REPLACE_NODE)
     }

@@ -58,7 +58,7 @@ pub(crate) struct LogMark {
     pub(crate) incarnation: Incarnation,
     pub(crate) boot: BootId,
     pub(crate) position: Option<Position>,
-    pub(crate) sequence: u64,
+    pub(crate) change_count: u64,
     pub(crate) tail_state: TailState,
 }
 
@@ -70,7 +70,7 @@ impl LogMark {
             incarnation: identity.incarnation,
             boot,
             position: None,
-            sequence: 0,
+            change_count: 0,
             tail_state: TailState::Clean,
         }
     }
@@ -110,7 +110,7 @@ impl LogMark {
         };
         format!(
             "{HEADER}\ngenesis {}\nordinal {}\nincarnation {}\nboot {}\nposition {position}\nsequence {}\ntail {tail}\n",
-            self.genesis, self.ordinal, self.incarnation, self.boot, self.sequence
+            self.genesis, self.ordinal, self.incarnation, self.boot, self.change_count
         )
     }
 
@@ -132,7 +132,7 @@ impl LogMark {
                     })
                 }
             },
-            sequence: parse_number(lines.next()?.strip_prefix("sequence ")?)?,
+            change_count: parse_number(lines.next()?.strip_prefix("sequence ")?)?,
             tail_state: match lines.next()?.strip_prefix("tail ")? {
                 "whole" => TailState::Clean,
                 "torn" => TailState::TornTail,
@@ -156,7 +156,7 @@ mod tests {
         };
         LogMark {
             position,
-            sequence: 99,
+            change_count: 99,
             ..LogMark::new(&identity, BootId::parse("b-1").unwrap())
         }
     }

@@ -52,8 +52,8 @@ impl Operation {
 pub(super) struct AcceptedOperation {
     pub(super) operation: Operation,
     /// The indexes that a truncation or a purge removes.
-    pub(super) removed: Range<u64>,
-    pub(super) done: Callback,
+    pub(super) removed_indexes: Range<u64>,
+    pub(super) on_done: Callback,
 }
 
 pub(super) enum NextWrite {
@@ -126,8 +126,8 @@ impl SharedQueue {
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
                 state.queue.push_back(AcceptedOperation {
                     operation,
-                    removed,
-                    done: on_done,
+                    removed_indexes: removed,
+                    on_done,
                 });
                 // Lowered under the lock. Otherwise the writer could raise it in between.
                 self.flushed_end

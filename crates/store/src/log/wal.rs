@@ -81,7 +81,7 @@ pub(super) enum WalCondition {
     /// Something is missing before a complete write, and no write says that it had been flushed.
     Torn,
     /// The change with this number is missing, although it had been flushed.
-    Lost(u64),
+    LostChange(u64),
 }
 
 /// Reads the write-ahead logs of the database in `folder`.
@@ -195,7 +195,7 @@ impl WalReader {
         let complete_to = complete_to.max(watermark.last_at_open);
         let missing = (complete_to < previous_change).then(|| complete_to.saturating_add(1));
         self.condition = match missing {
-            Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
+            Some(missing) if missing <= watermark.flushed => WalCondition::LostChange(missing),
             Some(_) => WalCondition::Torn,
             None if self.has_garbage => WalCondition::Torn,
             None => WalCondition::Intact,
@@ -322,8 +322,8 @@ mod tests {
             let mut bad = whole.clone();
             bad[offset] ^= 0x20;
             let expected = match offset / length {
-                0 => WalCondition::Lost(1),
-                1 => WalCondition::Lost(2),
+                0 => WalCondition::LostChange(1),
+                1 => WalCondition::LostChange(2),
                 2 => WalCondition::Torn,
                 // RocksDB judges how the file ends.
                 _ => WalCondition::Intact,
@@ -335,7 +335,7 @@ mod tests {
     #[test]
     fn a_sector_of_zeros_hides_nothing() {
         let lost = [write(1, 0), vec![0; 512], write(3, 2)].concat();
-        assert_eq!(condition(&[lost]), WalCondition::Lost(2));
+        assert_eq!(condition(&[lost]), WalCondition::LostChange(2));
         let with_gap = [write(1, 0), vec![0; 512], write(3, 1)].concat();
         assert_eq!(condition(&[with_gap]), WalCondition::Torn);
         let end = [write(1, 0), vec![0; 70_000]].concat();
@@ -348,7 +348,7 @@ mod tests {
         let whole = [legacy_write(1), legacy_write(2), legacy_write(3)].concat();
         assert_eq!(condition(&[whole]), WalCondition::Intact);
         let damaged = [legacy_write(1), vec![0; 512], legacy_write(3)].concat();
-        assert_eq!(condition(&[damaged]), WalCondition::Lost(2));
+        assert_eq!(condition(&[damaged]), WalCondition::LostChange(2));
     }
 
     #[test]
@@ -377,7 +377,7 @@ mod tests {
             last,
         ]
         .concat();
-        assert_eq!(condition(&[torn]), WalCondition::Lost(2));
+        assert_eq!(condition(&[torn]), WalCondition::LostChange(2));
     }
 
     #[test]
@@ -385,7 +385,7 @@ mod tests {
         let files = |second| [[write(1, 0), vec![9; 100]].concat(), second];
         assert_eq!(condition(&files(write(2, 1))), WalCondition::Intact);
         assert_eq!(condition(&files(write(3, 1))), WalCondition::Torn);
-        assert_eq!(condition(&files(write(3, 2))), WalCondition::Lost(2));
+        assert_eq!(condition(&files(write(3, 2))), WalCondition::LostChange(2));
         // A file in between is missing that was no longer needed.
         assert_eq!(condition(&[write(1, 0), write(9, 8)]), WalCondition::Intact);
     }

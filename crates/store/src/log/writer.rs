@@ -85,8 +85,8 @@ impl Writer {
             mark_interval: MARK_INTERVAL,
             is_mark_stale: false,
             watermark: WalWatermark {
-                last_at_open: mark.sequence,
-                flushed: mark.sequence,
+                last_at_open: mark.change_count,
+                flushed: mark.change_count,
             },
             mark,
             purged,
@@ -137,7 +137,7 @@ impl Writer {
         let old_end = self.shared.flushed_end();
         let flushed_end = self.shared.record_written(&group);
         for request in group {
-            (request.done)(Ok(()));
+            (request.on_done)(Ok(()));
         }
         if flushed_end != old_end {
             self.observer.on_flushed(flushed_end);
@@ -165,7 +165,7 @@ impl Writer {
         let mut needs_sync = false;
         let mut is_repaired = false;
         for request in group {
-            let removed = &request.removed;
+            let removed = &request.removed_indexes;
             needs_sync |= !matches!(request.operation, Operation::LazyMeta(..));
             match &request.operation {
                 Operation::Append(new_entries) => {
@@ -210,14 +210,15 @@ impl Writer {
     ) -> Result<(), Error> {
         for request in group {
             if let Operation::Purge(purge_point) = &request.operation
-                && !request.removed.is_empty()
+                && !request.removed_indexes.is_empty()
             {
                 self.purged = Some(purge_point.position);
-                self.disk.delete_purged_files(request.removed.clone());
+                self.disk
+                    .delete_purged_files(request.removed_indexes.clone());
             }
         }
         if needs_sync {
-            self.watermark.flushed = self.disk.sequence();
+            self.watermark.flushed = self.disk.change_count();
             self.is_mark_stale = true;
         }
         if is_repaired {
@@ -233,7 +234,7 @@ impl Writer {
         let is_truncation =
             |it: &&AcceptedOperation| matches!(it.operation, Operation::Truncate { .. });
         let truncations = group.iter().filter(is_truncation);
-        let Some(end) = truncations.map(|it| it.removed.start).min() else {
+        let Some(end) = truncations.map(|it| it.removed_indexes.start).min() else {
             return Ok(());
         };
         if self
@@ -250,7 +251,7 @@ impl Writer {
     fn raise_mark(&mut self) -> Result<(), Error> {
         if self.is_mark_stale {
             self.mark.position = self.position_before(self.shared.written_end())?;
-            self.mark.sequence = self.watermark.flushed;
+            self.mark.change_count = self.watermark.flushed;
             let start = Instant::now();
             self.mark.save(&self.log_mark_file)?;
             self.mark_interval = mark_interval(start.elapsed());
@@ -289,7 +290,7 @@ impl Writer {
             let error = first_error
                 .take()
                 .unwrap_or_else(|| Error::stopped(&reason));
-            (request.done)(Err(error));
+            (request.on_done)(Err(error));
         }
     }
 }
@@ -302,7 +303,7 @@ impl Drop for Writer {
             let queued_requests = self.shared.stop(reason);
             self.observer.on_stopped(reason);
             for request in queued_requests {
-                (request.done)(Err(Error::stopped(reason)));
+                (request.on_done)(Err(Error::stopped(reason)));
             }
         }
     }

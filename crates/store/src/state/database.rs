@@ -38,7 +38,7 @@ pub type RowVisitor<'a> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'a;
 pub struct CopiedFile {
     /// Its name inside the copy's folder.
     pub name: String,
-    pub bytes: u64,
+    pub size_bytes: u64,
 }
 
 /// An open state. If another has replaced it, its files are deleted when it is dropped.
@@ -180,7 +180,7 @@ impl StateDb {
 
     /// Rewrites all files of this state, so that they contain its current rows and nothing that was
     /// deleted. Returns false if something still reads old rows; the caller can try again.
-    pub fn rewrite(&self) -> Result<bool, Error> {
+    pub fn rewrite_files(&self) -> Result<bool, Error> {
         // A rewrite needs a new row. It goes into the table that always exists, and has no meaning.
         let written = self.database.put(ERASED_FILE, []);
         written.map_err(|error| self.error_for("write", error))?;
@@ -237,7 +237,7 @@ impl StateDb {
             if let Some(name) = file.file_name().and_then(|name| name.to_str()) {
                 listed_files.push(CopiedFile {
                     name: name.to_owned(),
-                    bytes,
+                    size_bytes: bytes,
                 });
             }
         }

@@ -51,7 +51,7 @@ fn snapshot_from_elsewhere(into: &Path) {
     for file in theirs.write_copy(&copy_path).unwrap() {
         assert_eq!(
             fs::copy(copy_path.join(&file.name), into.join(&file.name)).unwrap(),
-            file.bytes
+            file.size_bytes
         );
     }
 }

@@ -104,7 +104,7 @@ impl Disk {
             Record::Written(path, offset, data) => {
                 self.change(path, Change::Write(*offset, data.clone()));
             }
-            Record::Cut(path, length) => self.change(path, Change::Cut(*length)),
+            Record::Resized(path, length) => self.change(path, Change::Cut(*length)),
             Record::Renamed(from, to) => {
                 if let Some(file) = self.names.remove(from) {
                     self.names.insert(to.clone(), file);

@@ -10,7 +10,7 @@ pub(crate) enum Record {
     /// Bytes at an offset.
     Written(PathBuf, usize, Vec<u8>),
     /// A file cut, or lengthened with zeros.
-    Cut(PathBuf, usize),
+    Resized(PathBuf, usize),
     /// A file with a new name.
     Renamed(PathBuf, PathBuf),
     /// A deleted name.
@@ -38,7 +38,7 @@ impl Journal {
             records.push(match op {
                 b'c' => Record::Created(path),
                 b'w' => Record::Written(path, offset, data.to_vec()),
-                b't' => Record::Cut(path, offset),
+                b't' => Record::Resized(path, offset),
                 b'r' => Record::Renamed(path, PathBuf::from(text(data))),
                 b'u' => Record::Unlinked(path),
                 b's' => Record::Synced(path),

@@ -79,7 +79,7 @@ impl Tile {
     }
 
     /// Whether a tree of that size has all hashes of this tile. Then the tile's content is final.
-    pub fn fits(&self, size: TreeSize) -> bool {
+    pub fn is_within_tree(&self, size: TreeSize) -> bool {
         (1..=TILE_WIDTH).contains(&self.width)
             && self.level <= MAX_LEVEL
             && ends_within(self.index, self.width, node_count_at(self.level, size))
@@ -124,7 +124,7 @@ impl EntryBundle {
             .collect()
     }
 
-    pub fn fits(&self, size: TreeSize) -> bool {
+    pub fn is_within_tree(&self, size: TreeSize) -> bool {
         (1..=TILE_WIDTH).contains(&self.width) && ends_within(self.index, self.width, size.get())
     }
 

@@ -64,7 +64,7 @@ impl VerifierKey {
         let parse = |text: &&str| Self::parse_unchecked(text)?.check_encoding();
         let keys: Vec<Result<Self, KeyError>> = texts.iter().map(parse).collect();
         let public_keys: Vec<&VerifyingKey> = keys.iter().flatten().map(|it| &it.key).collect();
-        if torsion::are_all_free(&public_keys) {
+        if torsion::are_all_torsion_free(&public_keys) {
             return keys;
         }
         keys.into_iter().map(|key| key?.check_torsion()).collect()

@@ -19,7 +19,7 @@ const ROUNDS: usize = 16;
 /// Fewer keys are checked more quickly one by one.
 const MIN_KEYS: usize = 256;
 
-pub(super) fn are_all_free(keys: &[&VerifyingKey]) -> bool {
+pub(super) fn are_all_torsion_free(keys: &[&VerifyingKey]) -> bool {
     let points: Vec<EdwardsPoint> = keys.iter().map(|key| key.to_edwards()).collect();
     if points.len() < MIN_KEYS {
         return points.iter().all(EdwardsPoint::is_torsion_free);

@@ -25,9 +25,9 @@ pub struct ProposedHead {
 pub struct OwnRoots {
     /// At the requested size. `None` while an entry below it is not applied, or not flushed by this
     /// node's own log writer.
-    pub at_asked: Option<Hash>,
+    pub at_requested_size: Option<Hash>,
     /// At the size signed last. Used only if that is below the requested size.
-    pub at_signed: Option<Hash>,
+    pub at_signed_size: Option<Hash>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,13 +102,13 @@ pub enum ClockStatus {
 ///
 /// The more harmful problem is reported first: a wrong tree before a late one. The clock is checked
 /// only for a tree that would be signed.
-pub fn consider(
+pub fn decide_cosigning(
     last: Option<&LastSigned>,
     request: &ProposedHead,
     own_roots: &OwnRoots,
     clocks: &Clocks,
 ) -> Decision {
-    let Some(own_root) = own_roots.at_asked else {
+    let Some(own_root) = own_roots.at_requested_size else {
         return Decision::NotYet;
     };
     if own_root != request.root {
@@ -121,7 +121,7 @@ pub fn consider(
         let own_at_last = if request.size == last.size {
             Some(own_root)
         } else {
-            own_roots.at_signed
+            own_roots.at_signed_size
         };
         match own_at_last {
             // A tree that has the larger size also has the smaller one, so its root can be shown
@@ -198,15 +198,15 @@ mod tests {
     fn check(rows: Vec<Row>) {
         for row in rows {
             let (size, proposed) = row.proposed;
-            let decision = consider(
+            let decision = decide_cosigning(
                 row.last.as_ref(),
                 &ProposedHead {
                     size: TreeSize::new(size),
                     root: root(proposed),
                 },
                 &OwnRoots {
-                    at_asked: row.at_asked.map(root),
-                    at_signed: row.at_signed.map(root),
+                    at_requested_size: row.at_asked.map(root),
+                    at_signed_size: row.at_signed.map(root),
                 },
                 &Clocks {
                     own: UnixSeconds::new(row.clocks.0),

@@ -26,7 +26,9 @@ use crate::note::{Origin, SignedCheckpoint, VerifierKey};
 pub use agreement::{Agreement, Comparison, MAX_ANSWER_AGE, MajorityStatus};
 pub use contradiction::{Contradiction, TreePrefix};
 pub use heads::{HeadComparison, Heads, MAX_HEADS_PER_SIGNER};
-pub use states::{CONFIRMED_AFTER, DigestPosition, MAX_RECHECKS, StateComparison, StateMismatches};
+pub use states::{
+    DigestPosition, MAX_RECHECKS, MIN_RECHECK_DELAY, StateComparison, StateMismatches,
+};
 
 /// A node's keys, as the manifest in force at a head's size lists them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -118,11 +120,11 @@ impl Gossip {
             (Some(Comparison::Differs), _) | (_, StateComparison::Differs(_)) => {
                 Some(Comparison::Differs)
             }
-            (_, StateComparison::Unconfirmed(_)) => None,
+            (_, StateComparison::FirstMismatch(_)) => None,
             (_, StateComparison::Agrees) => Some(Comparison::Agrees),
             // Equal trees do not resolve an open difference between the states.
             (head_comparison, StateComparison::NotCompared) => {
-                head_comparison.filter(|_| self.states.to_recheck(peer).is_empty())
+                head_comparison.filter(|_| self.states.positions_to_recheck(peer).is_empty())
             }
         };
         if let Some(result) = result {
@@ -133,7 +135,7 @@ impl Gossip {
 
     /// The places at which to compare the state with `peer`'s again.
     pub fn positions_to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
-        self.states.to_recheck(peer)
+        self.states.positions_to_recheck(peer)
     }
 
     /// Whether a signed head has contradicted this node's own tree.

@@ -126,7 +126,7 @@ impl Witness {
 
     /// Decides whether to cosign the log's checkpoint, given what was seen of the log last. The
     /// caller must not let two requests for one log be considered at once.
-    pub fn consider(
+    pub fn decide_cosigning(
         &self,
         last: Option<&LastSeen>,
         request: &AddCheckpoint,

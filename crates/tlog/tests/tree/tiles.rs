@@ -82,14 +82,16 @@ fn a_tile_fits_every_tree_that_has_its_hashes() {
         index: 1,
         width: 17,
     };
-    assert!(!tile.fits(TreeSize::new(69_887)));
-    assert!(tile.fits(TreeSize::new(69_888)));
-    assert!(tile.fits(TreeSize::new(1_000_000)));
+    assert!(!tile.is_within_tree(TreeSize::new(69_887)));
+    assert!(tile.is_within_tree(TreeSize::new(69_888)));
+    assert!(tile.is_within_tree(TreeSize::new(1_000_000)));
     let first = tile.nodes().next();
     assert_eq!((first, tile.nodes().count()), (Some((8, 256)), 17));
     let bundle = EntryBundle { index: 2, width: 3 };
     assert_eq!(bundle.leaves(), 512..515);
-    assert!(bundle.fits(TreeSize::new(515)) && !bundle.fits(TreeSize::new(514)));
+    assert!(
+        bundle.is_within_tree(TreeSize::new(515)) && !bundle.is_within_tree(TreeSize::new(514))
+    );
 }
 
 #[test]
@@ -129,7 +131,7 @@ proptest! {
     fn the_tiles_of_a_tree_are_its_own(size in 0_u64..2_000) {
         let size = TreeSize::new(size);
         let tiles = Tile::all_of(size);
-        prop_assert!(tiles.iter().all(|tile| tile.fits(size)));
+        prop_assert!(tiles.iter().all(|tile| tile.is_within_tree(size)));
         let leaves: u64 = tiles.iter().filter(|tile| tile.level == 0).map(|tile| u64::from(tile.width)).sum();
         prop_assert_eq!(leaves, size.get());
     }

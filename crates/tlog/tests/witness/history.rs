@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 use tlog::witness::LastSigned;
 use tlog::witness::gate::{
-    Clocks, Decision, MAX_CLOCK_AHEAD_SECONDS, OwnRoots, ProposedHead, consider,
+    Clocks, Decision, MAX_CLOCK_AHEAD_SECONDS, OwnRoots, ProposedHead, decide_cosigning,
 };
 use tlog::{Frontier, Hash, TreeSize, UnixSeconds, leaf_hash};
 
@@ -64,15 +64,15 @@ fn ask(moment: &Moment, last: Option<&LastSigned>, histories: &[Vec<Hash>; 2]) -
     let own_root_at =
         |size: usize| (size <= moment.own_size).then(|| histories[moment.own_history][size]);
     let last_size = last.map(|last| usize::try_from(last.size.get()).unwrap());
-    consider(
+    decide_cosigning(
         last,
         &ProposedHead {
             size: size(moment.size),
             root: histories[moment.asked_history][moment.size],
         },
         &OwnRoots {
-            at_asked: own_root_at(moment.size),
-            at_signed: last_size.and_then(own_root_at),
+            at_requested_size: own_root_at(moment.size),
+            at_signed_size: last_size.and_then(own_root_at),
         },
         &Clocks {
             own: UnixSeconds::new(moment.clock),

@@ -108,7 +108,7 @@ fn signed(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoint {
 }
 
 fn declined(last: Option<&LastSeen>, request: &AddCheckpoint) -> Decline {
-    match witness().consider(last, request, NOW) {
+    match witness().decide_cosigning(last, request, NOW) {
         WitnessDecision::Decline(decline) => decline,
         signed @ WitnessDecision::Cosign { .. } => panic!("{signed:?}"),
     }
@@ -129,11 +129,11 @@ fn a_tree_that_grows_is_cosigned() {
     };
     for nodes in [["n1", "n2"].as_slice(), &["n3", "n2"], &["n1", "n2", "n3"]] {
         let first = tree.request(0, nodes);
-        assert_eq!(witness().consider(None, &first, NOW), cosign);
+        assert_eq!(witness().decide_cosigning(None, &first, NOW), cosign);
         for old in 1..=9 {
             let next = tree.request(old, nodes);
             assert_eq!(
-                witness().consider(Some(&tree.last_seen_at(old)), &next, NOW),
+                witness().decide_cosigning(Some(&tree.last_seen_at(old)), &next, NOW),
                 cosign,
                 "{old}"
             );
@@ -226,7 +226,8 @@ fn a_second_history_is_refused_wherever_it_forks() {
         );
         for old in 1..9 {
             let request = forged.request(old, nodes);
-            let considered = witness().consider(Some(&honest.last_seen_at(old)), &request, NOW);
+            let considered =
+                witness().decide_cosigning(Some(&honest.last_seen_at(old)), &request, NOW);
             let refused = considered == WitnessDecision::Decline(Decline::Inconsistent);
             assert_eq!(refused, fork < old, "fork at {fork}, seen {old}");
         }
@@ -252,7 +253,7 @@ fn a_proof_where_there_is_nothing_to_prove_is_refused() {
     );
     // The empty tree has one root only.
     let mut empty = Tree::new(0, 0).request(0, nodes);
-    let considered = witness().consider(None, &empty, NOW);
+    let considered = witness().decide_cosigning(None, &empty, NOW);
     assert!(
         matches!(considered, WitnessDecision::Cosign { .. }),
         "{considered:?}"

@@ -48,7 +48,7 @@ fn nine_requests_of_another_log_are_answered_as_there() {
             }
         };
         assert_eq!(request.to_bytes(), body);
-        match witness.consider(last.as_ref(), &request, UnixSeconds::new(1)) {
+        match witness.decide_cosigning(last.as_ref(), &request, UnixSeconds::new(1)) {
             WitnessDecision::Cosign {
                 checkpoint, seen, ..
             } => {

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use proptest::prelude::*;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{Clocks, Decision, OwnRoots, ProposedHead, consider};
+use tlog::witness::gate::{Clocks, Decision, OwnRoots, ProposedHead, decide_cosigning};
 use tlog::witness::gossip::{
     Comparison, Contradiction, Gossip, MajorityStatus, NodeKeys, TreePrefix,
 };
@@ -173,8 +173,8 @@ impl Node {
             root: checkpoint.root,
         };
         let own_roots = OwnRoots {
-            at_asked: self.root(proposal.size),
-            at_signed: self
+            at_requested_size: self.root(proposal.size),
+            at_signed_size: self
                 .last
                 .as_ref()
                 .and_then(|(last, _)| self.root(last.size)),
@@ -185,7 +185,7 @@ impl Node {
             median: seconds,
         };
         let last = self.last.as_ref().map(|(last, _)| last);
-        match consider(last, &proposal, &own_roots, &clocks) {
+        match decide_cosigning(last, &proposal, &own_roots, &clocks) {
             Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
                 let line = self.signers.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());

@@ -12,7 +12,7 @@ pub(super) struct Test {
     pub(super) binary_id: String,
     pub(super) name: String,
     /// The reasons of `#[ignore]`, which are separated by `; ` there.
-    pub(super) reasons: Vec<String>,
+    pub(super) ignore_reasons: Vec<String>,
     pub(super) matches_filter: bool,
 }
 
@@ -43,7 +43,7 @@ struct FilterMatch {
 
 impl Test {
     pub(super) fn has_reason(&self, reason: &str) -> bool {
-        self.reasons
+        self.ignore_reasons
             .iter()
             .any(|known_reason| known_reason == reason)
     }
@@ -81,7 +81,7 @@ pub(super) fn read(shell: &Shell, list: Cmd<'_>) -> anyhow::Result<Vec<Test>> {
             let reasons = text.flat_map(|text| text.split("; "));
             Test {
                 binary_id: binary_id.clone(),
-                reasons: reasons.map(str::to_owned).collect(),
+                ignore_reasons: reasons.map(str::to_owned).collect(),
                 matches_filter: case.filter_match.status == "matches",
                 name,
             }
@@ -107,7 +107,7 @@ pub(super) mod tests {
         Test {
             binary_id: "tests::ops".to_owned(),
             name: name.to_owned(),
-            reasons: reasons.iter().map(ToString::to_string).collect(),
+            ignore_reasons: reasons.iter().map(ToString::to_string).collect(),
             matches_filter: true,
         }
     }

@@ -14,7 +14,7 @@ use super::targets::Workspace;
 use crate::lint::Check;
 use crate::lint::files::{self, Language};
 
-pub(super) const TABLE: &str = "tests/changes.toml";
+pub(super) const CHANGES_FILE: &str = "tests/changes.toml";
 
 /// A change of these files concerns every crate.
 const WORKSPACE_FILES: [&str; 5] = [
@@ -25,7 +25,7 @@ const WORKSPACE_FILES: [&str; 5] = [
     ".rustfmt.toml",
 ];
 
-/// The file [`TABLE`], which explains its parts.
+/// The file [`CHANGES_FILE`], which explains its parts.
 #[derive(Debug, Deserialize)]
 struct Table {
     quick: BTreeMap<String, String>,
@@ -115,7 +115,7 @@ impl<'r> Repository<'r> {
             let manifest = package.manifest_path.strip_prefix(shell.current_dir())?;
             crates.insert(manifest.with_file_name(""), package.name);
         }
-        let table = toml::from_str(&shell.read_file(TABLE)?)?;
+        let table = toml::from_str(&shell.read_file(CHANGES_FILE)?)?;
         Ok(Self {
             shell,
             table,

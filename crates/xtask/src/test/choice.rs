@@ -193,7 +193,7 @@ fn check_tiers(shell: &Shell, ci: &[Test], first: &[Test]) -> anyhow::Result<()>
         );
     }
     let mut filters =
-        shell.read_file(".config/nextest.toml")? + &shell.read_file(changes::TABLE)?;
+        shell.read_file(".config/nextest.toml")? + &shell.read_file(changes::CHANGES_FILE)?;
     filters.extend(Subject::value_variants().iter().map(|it| it.filter()));
     check_names(&filters, ci)
 }

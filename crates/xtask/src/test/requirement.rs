@@ -95,7 +95,7 @@ impl Environment {
             CLUSTER_ONLY => mode != Mode::Only(Subject::Cluster) && !is_nightly,
             _ => !is_nightly,
         };
-        let reasons = tests.iter().flat_map(|test| test.reasons.clone());
+        let reasons = tests.iter().flat_map(|test| test.ignore_reasons.clone());
         let mut unmet: BTreeSet<String> = reasons.collect();
         unmet.retain(|reason| is_missing(shell, reason));
         Self {
@@ -108,7 +108,7 @@ impl Environment {
     /// Why this run skips a test, or `None` if it runs the test.
     pub(super) fn reason_to_skip<'t>(&self, test: &'t Test) -> anyhow::Result<Option<&'t str>> {
         let name = &test.name;
-        let reasons = || test.reasons.iter().map(String::as_str);
+        let reasons = || test.ignore_reasons.iter().map(String::as_str);
         for reason in reasons() {
             ensure!(
                 MODES.contains(&reason) || remedy(reason).is_some(),

@@ -70,7 +70,7 @@ impl Summary {
     }
 
     /// The path for the report of the next step.
-    pub(super) fn next_report(&self) -> PathBuf {
+    pub(super) fn next_report_path(&self) -> PathBuf {
         self.folder.join(format!("step-{}.xml", self.steps.len()))
     }
 

@@ -38,7 +38,7 @@ fn insert(
 }
 
 fn covering(checkpoints: &Checkpoints, leaf: u64) -> Option<u64> {
-    let found = checkpoints.covering(LeafIndex::new(leaf)).unwrap()?;
+    let found = checkpoints.first_covering(LeafIndex::new(leaf)).unwrap()?;
     Some(found.checkpoint().size.get())
 }
 

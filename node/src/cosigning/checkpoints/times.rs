@@ -13,8 +13,8 @@ pub(crate) fn cosign_time(signed: &SignedCheckpoint) -> UnixSeconds {
 
 impl Checkpoints {
     /// The time of the first checkpoint that contains a leaf; `None` if there is none, or it cannot be read.
-    pub(crate) fn time_of(&self, leaf: LeafIndex) -> Option<UnixSeconds> {
-        self.covering(leaf).ok()?.as_ref().map(cosign_time)
+    pub(crate) fn leaf_cosigned_at(&self, leaf: LeafIndex) -> Option<UnixSeconds> {
+        self.first_covering(leaf).ok()?.as_ref().map(cosign_time)
     }
 
     /// The size of the first checkpoint that was cosigned at `time` or later.
@@ -23,14 +23,14 @@ impl Checkpoints {
         let mut high = self.newest_size().get();
         while low < high {
             let middle = low.midpoint(high);
-            let cosigned_at = self.time_of(LeafIndex::new(middle));
+            let cosigned_at = self.leaf_cosigned_at(LeafIndex::new(middle));
             if cosigned_at.is_some_and(|cosigned_at| cosigned_at < time) {
                 low = middle.saturating_add(1);
             } else {
                 high = middle;
             }
         }
-        let first = self.covering(LeafIndex::new(low)).ok()??;
+        let first = self.first_covering(LeafIndex::new(low)).ok()??;
         Some(first.checkpoint().size)
     }
 }

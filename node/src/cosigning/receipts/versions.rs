@@ -51,7 +51,7 @@ fn search(
     let has_quorum = |signed: &SignedCheckpoint| policy.satisfied(signed);
     let mut next = leaf;
     for _ in 0..SEARCH_FORWARD {
-        let Some(signed) = core.disk.checkpoints.covering(next)? else {
+        let Some(signed) = core.disk.checkpoints.first_covering(next)? else {
             return Ok(None);
         };
         let size = signed.checkpoint().size;
@@ -85,7 +85,7 @@ fn search(
 pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, election: &Election) {
     let is_in_force = |bundled_manifest: &&BundledManifest| {
         let version = election.version_of(&bundled_manifest.note.text_hash());
-        version.is_some_and(|version| version.leaf().is_some())
+        version.is_some_and(|version| version.leaf_index().is_some())
     };
     let receipts = bundle.manifests.iter().filter(is_in_force);
     let receipts = receipts.filter_map(|bundled_manifest| bundled_manifest.receipt.as_deref());

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{FindingCode, Ranking, Standing, UnitId, listed};
+use caucus::{FindingCode, Ranking, Standing, UnitId, list_in_words};
 use headquarters::{Headquarters, ItemKind, OpenItem};
 use ledger::{Fault, Tables, View};
 use proto::v1::Warning;
@@ -62,9 +62,9 @@ impl<T: Tables> WarningList<'_, T> {
         };
         if let Leaf::Publish(_) | Leaf::Close(_) = self.leaf {
             let text = "the night is not open, so what these precincts sent in the last twelve hours does not count";
-            self.add_counted_list(Code::Trials, names_at(self.node.now)?, text);
+            self.add_counted_list(Code::Trials, names_at(self.node_facts.now)?, text);
         } else if let Leaf::Hold(hold) = self.leaf
-            && view.is_opened_by(hold)?
+            && view.is_night_opened_by(hold)?
         {
             let names = names_at(hold.header.time)?;
             let text =
@@ -86,9 +86,9 @@ impl<T: Tables> WarningList<'_, T> {
             let units = ranking.iter().flat_map(Ranking::doubtful_units);
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
             if !names.is_empty() {
-                let contest = summary.rules().contest();
+                let contest = summary.rules().contest_heading();
                 let suffix = contest.map_or_default(|it| format!(" of `{}`", it.name));
-                let list = listed(&names, "and");
+                let list = list_in_words(&names, "and");
                 messages.push(format!(
                     "the statement will name no leader{suffix}, because the figures of {list} cannot be right"
                 ));
@@ -122,7 +122,9 @@ impl<T: Tables> WarningList<'_, T> {
         };
         let outcomes = Announcement::of_contests(&self.view(), Visibility::Everything)?;
         let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
-            let contest = it.contest.and_then(|id| rules.part(id)?.contest());
+            let contest = it
+                .contest
+                .and_then(|id| rules.contest_rules(id)?.contest_heading());
             contest.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
         });
         let text = "precincts that are missing or open can still change the outcome of";
@@ -154,7 +156,7 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_headquarters(&mut self) -> Result<(), Fault> {
-        let now = self.node.now.get().saturating_mul(1000);
+        let now = self.node_facts.now.get().saturating_mul(1000);
         let items = Headquarters::new(self.tables, now).open_items()?;
         let count_open = |is_wanted: &dyn Fn(&OpenItem) -> bool| {
             to_u64(items.iter().filter(|it| is_wanted(it)).count())
@@ -192,7 +194,7 @@ impl<T: Tables> WarningList<'_, T> {
         let differing_units =
             open_units.filter(|it| it.review_codes.contains(&FindingCode::RivalDiffers));
         let ids = differing_units.map(|it| it.unit.id);
-        let units = ids.chain(view.uncounted_units()?);
+        let units = ids.chain(view.units_after_certification()?);
         let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));
         Ok(names.collect())
     }

@@ -52,7 +52,7 @@ impl PreviewDetails {
             settled_records: newly_settled,
             still_open,
             stays_uncoded_call: unit_view
-                .source
+                .head_source
                 .is_some_and(|it| it.origin == HeadOrigin::ChangedCodelessCall),
             refusal: None,
             broken_rules: errors.collect(),

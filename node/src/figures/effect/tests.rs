@@ -22,9 +22,9 @@ impl PreviewedNight {
     fn of(fixture: Fixture) -> Self {
         let mut state = Memory::new();
         let now = UnixMillis::new(1);
-        let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());
+        let manifest = Command::manifest(now, fixture.manifest_note.bytes(), fixture.files.clone());
         let reports = fixture.night.reports.iter();
-        let reports = reports.map(|it| Command::note(now, fixture.submission(it).bytes()));
+        let reports = reports.map(|it| Command::note(now, fixture.first_report_note(it).bytes()));
         for command in once(manifest).chain(reports) {
             state.absorb(ledger::apply(&state, &command).unwrap().1);
         }
@@ -87,7 +87,7 @@ impl PreviewedNight {
     /// An act as a client signs it: it names the leaf that the node asks for.
     fn with_last_seen(&self, leaf: Leaf) -> Leaf {
         let known_leaf = tlog::Hash::from_hex(&self.effect_with(&leaf, true, true).acts[0].leaf);
-        leaf.naming(&tlog::LeafHash::from_hash(known_leaf.unwrap()))
+        leaf.naming_seen_leaf(&tlog::LeafHash::from_hash(known_leaf.unwrap()))
     }
 
     /// Signs and applies an act, and returns its preview.
@@ -237,7 +237,8 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     assert_eq!(find_undone_leaf(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
-    let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {
+    let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.first_report_note(&report))
+    else {
         panic!("no report");
     };
     rival.header = night.fixture.header("rival");
@@ -505,7 +506,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     let first = night.sign_and_apply(&close, Role::Publisher);
     assert!(!codes(&first).contains(&"late_reports"));
 
-    let note = night.fixture.submission(&report);
+    let note = night.fixture.first_report_note(&report);
     let command = Command::note(UnixMillis::new(3), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
     night.state.absorb(changes);
@@ -521,7 +522,8 @@ impl PreviewedNight {
     fn record_rival_to_take(&mut self, source: usize) -> Leaf {
         let mut report = self.fixture.night.reports[0].clone();
         report.worksheet = self.fixture.night.reports[source].worksheet.clone();
-        let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&self.fixture.submission(&report)) else {
+        let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&self.fixture.first_report_note(&report))
+        else {
             panic!("no report");
         };
         rival.header = self.fixture.header("rival");

@@ -11,7 +11,7 @@ use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
 use results::{Summary, Visibility};
 
-use crate::figures::{DECIMALS, summary};
+use crate::figures::{SDE_DECIMALS, summary};
 
 /// Adds the difference between two states, which differ in the figures of one unit.
 pub(super) fn compare<B: Tables, A: Tables>(
@@ -35,8 +35,8 @@ pub(super) fn compare<B: Tables, A: Tables>(
     let [old, new] = summary_pair;
     let county = roster.county_of(unit);
     for (old, new) in old.iter().zip(&new) {
-        let contest = new.rules().contest();
-        if contest.is_some_and(|it| rules.of_unit(unit).part(it.id).is_none()) {
+        let contest = new.rules().contest_heading();
+        if contest.is_some_and(|it| rules.of_unit(unit).contest_rules(it.id).is_none()) {
             continue;
         }
         let statewide = leader_change(&rules, "", [old, new], Summary::ranking);
@@ -143,7 +143,7 @@ fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
 }
 
 fn full_name(rules: &SheetRules, summary: &Summary, line: &Line) -> String {
-    let name = rules.row_name(&summary.rules().whole_group(&line.group));
+    let name = rules.row_name(&summary.rules().group_in_report(&line.group));
     name.unwrap_or(&line.name).to_owned()
 }
 
@@ -153,7 +153,7 @@ fn changed_totals(
     [old, new]: [&Results; 2],
     [before, after]: &[Vec<Summary>; 2],
 ) -> Vec<TotalEffect> {
-    let decimals = rules.award().map_or(0, |_| DECIMALS);
+    let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
     let [old, new] = [(old, delegates_of(before)), (new, delegates_of(after))];
     let changed_groups = rules.groups().iter().filter_map(|group| {
         let [(before, national_before), (after, national_after)] =
@@ -183,7 +183,7 @@ fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
         if let Some(national) = summary.national_delegates() {
             for group in rules.groups() {
                 let seats = national.seats_of(&group.id).get();
-                all.insert(rules.whole_group(&group.id), seats);
+                all.insert(rules.group_in_report(&group.id), seats);
             }
         }
     }

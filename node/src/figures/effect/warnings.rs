@@ -1,7 +1,7 @@
 //! What a signer would not expect of an act. This is the only place that decides it: commands and desks translate the
 //! codes. `open_work.rs` has the warnings about unfinished work.
 
-use caucus::{Basis, FindingCode, Refusal, listed};
+use caucus::{Basis, FindingCode, Refusal, list_in_words};
 use ledger::{Fault, Release, RuleLevel, Tables, View};
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
@@ -28,7 +28,7 @@ const MAX_CLOCK_LEAD_SECONDS: u64 = 60;
 /// An act with its effect, and the warnings found so far.
 pub(super) struct WarningList<'w, T> {
     pub(super) tables: &'w T,
-    pub(super) node: &'w NodeFacts<'w>,
+    pub(super) node_facts: &'w NodeFacts<'w>,
     pub(super) leaf: &'w Leaf,
     /// The narrower scopes for which the same act is signed.
     pub(super) extra_scopes: &'w [Scope],
@@ -125,7 +125,7 @@ impl<T: Tables> WarningList<'_, T> {
         } else if self.effect.totals_outdated {
             let text = "the results have changed since the totals in the log";
             self.add(Code::TotalsOutdated, text);
-        } else if view.is_dated_early(self.leaf)? {
+        } else if view.is_dated_before_totals(self.leaf)? {
             let text = "it is dated before the close, so the first signer's clock is behind";
             self.add(Code::Refused, text);
         } else if let Some(refusal) = refusal {
@@ -176,7 +176,8 @@ impl<T: Tables> WarningList<'_, T> {
             (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
             _ => "results were withheld".to_owned(),
         };
-        let time = (self.node.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
+        let time =
+            (self.node_facts.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
         let orders_by_leaf = RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(self.tables)?;
         let text = if orders_by_leaf && names.is_empty() && view.leaf_named_by(self.leaf)?.is_none()
         {
@@ -198,7 +199,12 @@ impl<T: Tables> WarningList<'_, T> {
                 .push(self.later_leaf_warning(Code::MayUndo, later_leaf)?);
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
-        let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
+        let is_ahead = time
+            > self
+                .node_facts
+                .now
+                .get()
+                .saturating_add(MAX_CLOCK_LEAD_SECONDS);
         let orders_by_time = !RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(self.tables)?;
         if is_ahead
             && orders_by_time
@@ -224,7 +230,7 @@ impl<T: Tables> WarningList<'_, T> {
             && !self.effect.recorded
             && let Some(planned_time) = view.planned_release_time()?
             && let Some(time) = Moment::of_local(&planned_time).map(Moment::unix_seconds)
-            && self.node.now.get() < time
+            && self.node_facts.now.get() < time
         {
             let text = format!("the release is planned for {planned_time}");
             self.warnings.push(Warning {
@@ -270,7 +276,7 @@ impl<T: Tables> WarningList<'_, T> {
         for lead in statewide.filter(|_| self.leaf.unit().is_some()) {
             let [old, new] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
                 [] => "no candidate".to_owned(),
-                names => listed(names, "and"),
+                names => list_in_words(names, "and"),
             });
             // The change may also concern a last seat or a threshold.
             let text = format!("this changes the outcome: {new} instead of {old}");
@@ -362,7 +368,7 @@ impl<T: Tables> WarningList<'_, T> {
             return Ok(());
         };
         let claimed_sheet = sheet.clone().with(cells);
-        for contest in view.contests()? {
+        for contest in view.contest_views()? {
             if let Some(mut scenario) = contest.scenario()?
                 && let Some(current) = scenario.ranking()
                 && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed_sheet))?

@@ -75,7 +75,7 @@ fn card_number<T: Tables>(
     hq: &Headquarters<'_, T>,
     command: &Command,
 ) -> Result<Option<PersonNumber>, Fault> {
-    let holder = |key, card| Ok(hq.holder_of(key, card)?.map(|it| it.number));
+    let holder = |key, card| Ok(hq.card_holder(key, card)?.map(|it| it.number));
     if let Command::SignIn { card, .. } = command {
         return holder(None, card);
     }

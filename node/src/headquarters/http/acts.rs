@@ -20,7 +20,7 @@ use super::sign_in::{self, CommandWithSession};
 use super::{access_log, desk_user};
 use crate::Core;
 use crate::consensus::read_barrier;
-use crate::front::claim::session;
+use crate::front::claim::session_hash;
 use crate::front::problem::Problem;
 use crate::front::response::{self, Reply};
 use crate::front::{Caller, networks};
@@ -80,11 +80,11 @@ pub(crate) async fn act(
     } else {
         CallerKind::Volunteer
     };
-    let (mut command, session) = to_command(&core, request, session(&headers)).await?;
+    let (mut command, session) = to_command(&core, request, session_hash(&headers)).await?;
     let caller = Caller::from_extensions(&extensions);
     if let Command::AskAdmission { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
-        *source = Some(SecretHash::of_source(&caller.source.to_string()));
+        *source = Some(SecretHash::of_source_address(&caller.source.to_string()));
     }
     match execute(&core, command).await? {
         DeskReply::Done { item } => {

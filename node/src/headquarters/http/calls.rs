@@ -36,7 +36,7 @@ pub(crate) async fn call_status(
         if !signer_unit.is_ok_and(|signer_unit| signer_unit == path_unit.as_str()) {
             return Ok((false, None));
         }
-        Ok((true, View::new(tables).operator_report(&path_unit)?))
+        Ok((true, View::new(tables).newest_operator_report(&path_unit)?))
     });
     let (is_chair, operator_report) = read.await?;
     let caller = Caller::from_extensions(&extensions);
@@ -47,7 +47,7 @@ pub(crate) async fn call_status(
     }
     let cache = &core.api.desk_cache;
     let read = work::read(&core, |hq| hq.call_progress_by_unit());
-    let calls = cache.calls.get_fresh(CALLS_MAX_AGE, read).await?;
+    let calls = cache.call_progress.get_fresh(CALLS_MAX_AGE, read).await?;
     let progress = calls.get(id.as_str());
     let read = work::read(&core, |hq| hq.messages());
     let messages = cache.messages.get_fresh(CALLS_MAX_AGE, read).await?;

@@ -14,9 +14,9 @@ use ledger::{Fault, RuleLevel, Tables, View};
 use receipt::leaf::Role as KeyRole;
 use tlog::b64;
 
-use crate::cache_headers::CONFIRMED_AGO;
+use crate::cache_headers::STATE_AGE_HEADER;
 use crate::figures::snapshot::confirmed_ms_ago;
-use crate::front::claim::session;
+use crate::front::claim::session_hash;
 use crate::front::networks;
 use crate::front::response::{self, Reply};
 use crate::headquarters::erase;
@@ -28,7 +28,7 @@ pub(crate) async fn desk(
     extensions: Extensions,
     headers: HeaderMap,
 ) -> Reply {
-    let session = session(&headers);
+    let session = session_hash(&headers);
     let caller_kind = match networks::check(&core.config.desks, &extensions) {
         Ok(()) => CallerKind::Volunteer,
         // Registrars sign lists from any network, and need the nodes' time for it.
@@ -37,7 +37,9 @@ pub(crate) async fn desk(
     };
     let mut response = desk_response(&core, session, caller_kind, None).await?;
     let age_ms = confirmed_ms_ago(&core);
-    response.headers_mut().insert(CONFIRMED_AGO, age_ms.into());
+    response
+        .headers_mut()
+        .insert(STATE_AGE_HEADER, age_ms.into());
     Ok(response)
 }
 
@@ -59,15 +61,15 @@ pub(super) async fn desk_response(
     let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
-        let signed_in = session.map(|it| hq.signed_in(&it)).transpose()?.flatten();
+        let signed_in = session.map_or(Ok(None), |it| hq.signed_in_person(&it))?;
         let active = core.manifests.current(&view)?;
         let mut desk = Desk {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
             embargoed: view.is_embargoed()?,
-            time: Some(hq.time()?),
-            proofs: view.is_rule_active(RuleLevel::PROVEN_ACTS)?,
+            time: Some(hq.now_ms()?),
+            proofs: view.is_rule_active(RuleLevel::PROVEN_DESK_ACTIONS)?,
             queues: waiting_work.queues.clone(),
             mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,
@@ -85,7 +87,7 @@ pub(super) async fn desk_response(
         }
         if let Some((person, session)) = signed_in {
             if hq.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
-                desk.item = hq.item_of(person.number)?;
+                desk.item = hq.current_item_of(person.number)?;
                 desk.given = hq.reserved_item(person.number)?;
             }
             if person.role == Role::Supervisor {
@@ -93,7 +95,7 @@ pub(super) async fn desk_response(
                 desk.doors = hq.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {
-                desk.uncounted = unit_names(&view, view.uncounted_units()?)?;
+                desk.uncounted = unit_names(&view, view.units_after_certification()?)?;
                 desk.disputed = hq.disputed_unit_names()?;
                 desk.recounted = unit_names(&view, hq.units_with_open_recounts()?)?;
                 desk.replaced_calls = unit_names(&view, view.replaced_call_units()?)?;
@@ -120,9 +122,9 @@ fn keys_awaiting_enrolment<T: Tables>(
     view: &View<'_, T>,
     hq: &Headquarters<'_, T>,
 ) -> Result<Vec<Offer>, Fault> {
-    let mut active_keys = BTreeSet::from_iter(view.keys_of(KeyRole::Operator)?);
-    active_keys.extend(view.keys_of(KeyRole::Reviewer)?);
-    active_keys.extend(view.keys_of(KeyRole::Publisher)?);
+    let mut active_keys = BTreeSet::from_iter(view.keys_of_role(KeyRole::Operator)?);
+    active_keys.extend(view.keys_of_role(KeyRole::Reviewer)?);
+    active_keys.extend(view.keys_of_role(KeyRole::Publisher)?);
     let mut offers = Vec::new();
     let people = hq.people()?.into_iter();
     for person in people.filter(|person| !person.dismissed) {
@@ -153,7 +155,7 @@ fn own_profile<T: Tables>(
     let mut keys = Vec::new();
     for vkey in person.keys {
         keys.push(OfferedKey {
-            in_force: view.is_key_of(person.role.signs_as(), &vkey)?,
+            in_force: view.is_key_of_role(person.role.signs_as(), &vkey)?,
             vouched: person.vouched_keys.contains_key(&vkey),
             vkey,
         });

@@ -21,7 +21,7 @@ pub(super) const CALLS_MAX_AGE: Duration = Duration::from_secs(2);
 pub(crate) struct DeskCache {
     waiting_work: ResponseCache<(), WaitingWork>,
     /// The status of all chairs' calls, by unit.
-    pub(super) calls: ResponseCache<(), BTreeMap<String, CallProgress>>,
+    pub(super) call_progress: ResponseCache<(), BTreeMap<String, CallProgress>>,
     pub(super) messages: ResponseCache<(), Messages>,
     pub(super) chairs: ResponseCache<(), ChairsOverview>,
     headcount: ResponseCache<(), Headcount>,

@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use headquarters::{KeyStatus, Person, SecretHash};
 
 use crate::Core;
-use crate::front::claim::session;
+use crate::front::claim::session_hash;
 use crate::front::networks;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
@@ -30,7 +30,7 @@ pub(super) async fn signed_in_person(
     core: &Arc<Core>,
     headers: &HeaderMap,
 ) -> Result<Option<Person>, Problem> {
-    let Some(session) = session(headers) else {
+    let Some(session) = session_hash(headers) else {
         return Ok(None);
     };
     let holder = person_and_key_status(core, session).await?;
@@ -45,7 +45,7 @@ pub(super) async fn person_and_key_status(
 ) -> Result<Option<(Person, KeyStatus)>, Problem> {
     let election = core.whoami.election.clone();
     let lookup = work::read(core, move |hq| {
-        let Some((person, _)) = hq.signed_in(&session)? else {
+        let Some((person, _)) = hq.signed_in_person(&session)? else {
             return Ok(None);
         };
         let key_status = hq.key_status(&election, person.number)?;

@@ -48,7 +48,7 @@ pub(crate) async fn page(
         let overlay = unsigned_act.apply(tables)?;
         let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
-            totals.paper = core.api.papers(&View::new(tables))?.counts();
+            totals.paper = core.api.paper_states(&View::new(tables))?.counts();
         }
         Ok(totals)
     });
@@ -60,7 +60,7 @@ pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Reply {
     let lookup = core.read_with(ReadPriority::High, |_, view| {
         let mut totals = results::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
-            totals.add_reasons(view)?;
+            totals.add_hold_reasons(view)?;
         }
         Ok(totals)
     });
@@ -125,7 +125,7 @@ pub(crate) async fn effect(
     };
     let mut effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
     effect_query.is_for_cards = true;
-    effect_query.session = claim::session(&headers);
+    effect_query.session = claim::session_hash(&headers);
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = read_barrier::wait(&core).await;
     let effect = effect::read(&core, ReadPriority::High, effect_query).await?;

@@ -21,7 +21,7 @@ pub(super) fn refusal_response(refusal: &Refusal) -> Response {
         message: refusal.to_string(),
         refusal,
     };
-    response::json_with(status_of(refusal), &refused)
+    response::json_with_status(status_of(refusal), &refused)
 }
 
 const fn status_of(refusal: &Refusal) -> StatusCode {

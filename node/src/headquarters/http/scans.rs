@@ -18,7 +18,7 @@ use crate::cache_headers::ResultsCacheHeaders;
 use crate::figures::unit::county_name;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
-use crate::front::response::{self, Reply, tagged};
+use crate::front::response::{self, Reply, with_etag};
 use crate::headquarters::images::find;
 use crate::{Core, ReadPriority};
 
@@ -82,7 +82,7 @@ async fn released_copy(core: Arc<Core>, image: &str, headers: &HeaderMap) -> Rep
     let content_type = content_type.await?.ok_or_else(not_found)?;
     let bytes = find(&core, hash).await?.ok_or_else(not_found)?;
     let body = || (None, bytes);
-    Ok(tagged(content_type, SHORT_CACHE, hash, headers, body))
+    Ok(with_etag(content_type, SHORT_CACHE, hash, headers, body))
 }
 
 /// The media type of a released copy, if the public may see it now.

@@ -46,7 +46,7 @@ pub(crate) async fn list(State(core): State<Arc<Core>>, DeskUser(person): DeskUs
         };
         let comments = hq.comment_counts()?;
         let people = people_names(&hq)?;
-        let papers = core.api.papers(&View::new(tables))?.clone();
+        let papers = core.api.paper_states(&View::new(tables))?.clone();
         let precincts = roster.real_units();
         let rows = precincts.map(|unit| {
             let sheet = history.sheets.get(&unit.id);
@@ -64,7 +64,7 @@ pub(crate) async fn list(State(core): State<Arc<Core>>, DeskUser(person): DeskUs
                     .map(|sheet| sheet.standing_since)
                     .filter(|since| *since > 0),
                 channel: sheet.and_then(|sheet| sheet.channel).map(Channel::as_str),
-                paper: papers.of(&unit.id).as_str(),
+                paper: papers.state_of(&unit.id).as_str(),
                 people,
                 comments: comments.get(unit.id.as_str()).copied().unwrap_or_default(),
             }

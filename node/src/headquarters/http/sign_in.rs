@@ -120,5 +120,5 @@ async fn card_holder(
 ) -> Result<Option<Person>, Problem> {
     let key = key.map(str::to_owned);
     let card = card.clone();
-    Ok(work::read(core, move |hq| hq.holder_of(key.as_deref(), &card)).await?)
+    Ok(work::read(core, move |hq| hq.card_holder(key.as_deref(), &card)).await?)
 }

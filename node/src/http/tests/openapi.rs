@@ -151,7 +151,7 @@ fn operation(route: &Route) -> Value {
             "content": { TEXT: { "schema": schema(Schema::Text) } },
         } },
     });
-    for (media, body_schema) in &route.request {
+    for (media, body_schema) in &route.request_bodies {
         operation["requestBody"]["required"] = true.into();
         operation["requestBody"]["content"][media]["schema"] = schema(*body_schema);
     }

@@ -69,7 +69,7 @@ impl ClockOffset {
 /// Only warns, because reports and receipts do not depend on the log's time.
 pub(super) fn check_log_time(core: &Core) -> Verdict {
     // If the state cannot be read, the read itself ends the node.
-    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
+    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).latest_command_time());
     let (Ok(log_time), Some(now)) = (log_time, core.cluster_time()) else {
         return Verdict::Passed;
     };

@@ -18,7 +18,7 @@ pub(super) struct Exchange {
     /// The report's position in the night's list.
     pub(super) report_index: usize,
     /// When it was due, from the start of the night.
-    pub(super) due: Duration,
+    pub(super) due_at: Duration,
     /// The time from then to its answer.
     pub(super) latency: Duration,
     /// The index of the node that answered.
@@ -49,13 +49,15 @@ pub(super) async fn send_all(
             match delivery.await {
                 Delivery::Receipted(answer) => Ok(Exchange {
                     report_index: report,
-                    due: due_at,
+                    due_at,
                     latency: start.elapsed().saturating_sub(due_at),
-                    node: answer.node,
+                    node: answer.node_index,
                     attempts: answer.attempts,
                     receipt: answer.bytes,
                 }),
-                failure @ (Delivery::Refused { .. } | Delivery::NotYet(_)) => bail!("{failure:?}"),
+                failure @ (Delivery::Refused { .. } | Delivery::NoReceiptYet(_)) => {
+                    bail!("{failure:?}")
+                }
             }
         }
     });

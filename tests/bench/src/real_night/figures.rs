@@ -14,25 +14,25 @@ use crate::{hundredths, milliseconds};
 /// The waits that a receipt through a follower cannot avoid. The report travels to the leader, back as a log entry, and
 /// its acknowledgement to the leader again. The leader's cosignature then travels to the follower. The log is flushed
 /// before the acknowledgement, and the record of the cosignature before it is sent.
-pub(super) const RECEIPT_FLOOR: Floor = Floor {
+pub(super) const RECEIPT_FLOOR: LatencyFloor = LatencyFloor {
     round_trips: 2,
     flushes: 2,
 };
 
 /// The same for a put of etcd. Its followers may flush while the leader's commit is on its way.
-pub(super) const PUT_FLOOR: Floor = Floor {
+pub(super) const PUT_FLOOR: LatencyFloor = LatencyFloor {
     round_trips: 2,
     flushes: 1,
 };
 
 /// Waits that come one after the other.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Floor {
+pub(super) struct LatencyFloor {
     round_trips: u32,
     flushes: u32,
 }
 
-impl Floor {
+impl LatencyFloor {
     fn time(self) -> Duration {
         ROUND_TRIP * self.round_trips + FLUSH * self.flushes
     }
@@ -65,8 +65,12 @@ pub(super) struct Kill {
 
 impl ClusterFigures {
     /// Fails if the answers through followers were quicker than `floor`, because the delays were not in effect then.
-    pub(super) fn new(exchanges: &[Exchange], kill: Kill, floor: Floor) -> anyhow::Result<Self> {
-        let end = |exchange: &Exchange| exchange.due + exchange.latency;
+    pub(super) fn new(
+        exchanges: &[Exchange],
+        kill: Kill,
+        floor: LatencyFloor,
+    ) -> anyhow::Result<Self> {
+        let end = |exchange: &Exchange| exchange.due_at + exchange.latency;
         let medians_by_role = [true, false].map(|is_leader| {
             let earlier_exchanges = exchanges.iter().filter(|it| end(it) < kill.at);
             let earlier_exchanges =
@@ -157,22 +161,22 @@ impl Nights {
 #[derive(Debug)]
 pub struct RealNight {
     pub(super) length: Duration,
-    pub(super) killed: Nights,
-    pub(super) silent: Nights,
+    pub(super) leader_killed: Nights,
+    pub(super) leader_silent: Nights,
 }
 
 impl RealNight {
     fn median_to_floor(&self) -> f64 {
-        let [median, ..] = self.killed.tally.latencies;
+        let [median, ..] = self.leader_killed.tally.latencies;
         hundredths(median.div_duration_f64(RECEIPT_FLOOR.time()))
     }
 
     /// One line with every figure.
     pub fn to_json(&self) -> String {
-        let [tally, etcd, shortest] = self.killed.to_json();
-        let [silent_tally, silent_etcd, silent_shortest] = self.silent.to_json();
+        let [tally, etcd, shortest] = self.leader_killed.to_json();
+        let [silent_tally, silent_etcd, silent_shortest] = self.leader_silent.to_json();
         json!({
-            "precincts": self.killed.precincts,
+            "precincts": self.leader_killed.precincts,
             "seconds": self.length.as_secs(),
             "round_trip_us": ROUND_TRIP.as_micros(),
             "flush_us": FLUSH.as_micros(),
@@ -197,14 +201,14 @@ impl RealNight {
 
 impl fmt::Display for RealNight {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let killed = self.killed.table("killed leader");
-        let silent = self.silent.table("silent leader");
+        let killed = self.leader_killed.table("killed leader");
+        let silent = self.leader_silent.table("silent leader");
         write!(
             formatter,
             "{} precincts report within {} s, and the leader ends halfway\n{killed}\n{silent}\n\
              the floor of a receipt through a follower is {}: {} round trips of {} and {} flushes of {}\n\
              Tally's median is {} times the floor; every receipt is valid",
-            self.killed.precincts,
+            self.leader_killed.precincts,
             self.length.as_secs(),
             milliseconds(RECEIPT_FLOOR.time()),
             RECEIPT_FLOOR.round_trips,

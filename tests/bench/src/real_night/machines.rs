@@ -20,14 +20,14 @@ pub(super) const NODES: u64 = 3;
 
 /// How a leader ends.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Death {
+pub(super) enum LeaderFailure {
     /// Its process ends, and its machine resets and refuses connections.
     Killed,
     /// Its machine sends no more packets, as after a power cut.
     Silent,
 }
 
-impl Death {
+impl LeaderFailure {
     /// Call this before the node is killed.
     pub(super) fn prepare(self, network: &Network, ordinal: u64) {
         if matches!(self, Self::Silent) {

@@ -23,7 +23,7 @@ pub(super) enum Wait {
         kib: u64,
     },
     /// It has reached the limit of time or of memory.
-    Stopped {
+    OverLimit {
         time: Duration,
         kib: u64,
     },
@@ -37,7 +37,7 @@ pub(super) struct Run {
     pub(super) contests: u8,
     pub(super) precincts: u32,
     /// Whether it had the programs of `--compare`.
-    pub(super) is_compared: bool,
+    pub(super) is_baseline: bool,
     pub(super) waits: Vec<(String, Wait)>,
 }
 
@@ -53,7 +53,7 @@ impl Wait {
     }
 
     pub(super) const fn is_failure(&self) -> bool {
-        matches!(self, Self::Failed(_) | Self::Stopped { .. })
+        matches!(self, Self::Failed(_) | Self::OverLimit { .. })
     }
 
     /// The ratios to a smaller election's wait, if one of them is above the limit.
@@ -69,7 +69,7 @@ impl Wait {
     /// The time, and the memory in KiB.
     fn figures(&self) -> Option<(Duration, f64)> {
         match self {
-            Self::Done { time, kib } | Self::Stopped { time, kib } => {
+            Self::Done { time, kib } | Self::OverLimit { time, kib } => {
                 Some((*time, u32::try_from(*kib).unwrap_or(u32::MAX).into()))
             }
             Self::Failed(_) | Self::NotTimed(_) => None,
@@ -80,7 +80,7 @@ impl Wait {
     fn ratio_to(&self, base: &Self) -> Option<String> {
         let sign = match (self, base) {
             (Self::Done { .. }, Self::Done { .. }) => "",
-            (Self::Done { .. }, Self::Stopped { .. }) => "< ",
+            (Self::Done { .. }, Self::OverLimit { .. }) => "< ",
             _ => return None,
         };
         let (time, kib) = self.figures()?;
@@ -92,10 +92,10 @@ impl Wait {
 
     fn to_json(&self) -> Value {
         match self {
-            Self::Done { time, kib } | Self::Stopped { time, kib } => json!({
+            Self::Done { time, kib } | Self::OverLimit { time, kib } => json!({
                 "ms": time.as_millis(),
                 "peak_kib": kib,
-                "stopped": matches!(self, Self::Stopped { .. }),
+                "stopped": matches!(self, Self::OverLimit { .. }),
             }),
             Self::Failed(why) => json!({ "failed": why }),
             Self::NotTimed(why) => json!({ "not_timed": why }),
@@ -109,7 +109,7 @@ impl fmt::Display for Wait {
             Self::Done { time, kib } => {
                 write!(formatter, "{:.3} s, {} MiB", time.as_secs_f64(), kib / 1024)
             }
-            Self::Stopped { time, kib } => write!(
+            Self::OverLimit { time, kib } => write!(
                 formatter,
                 "stopped at {} s, {} MiB",
                 time.as_secs(),
@@ -131,7 +131,7 @@ impl Run {
 impl Waits {
     /// Whether a command or route of this release has failed, or was stopped.
     pub fn has_failure(&self) -> bool {
-        let own_runs = self.0.iter().filter(|run| !run.is_compared);
+        let own_runs = self.0.iter().filter(|run| !run.is_baseline);
         let mut waits = own_runs.flat_map(|run| &run.waits);
         waits.any(|(_, wait)| wait.is_failure())
     }
@@ -146,7 +146,7 @@ impl Waits {
             json!({
                 "contests": run.contests,
                 "precincts": run.precincts,
-                "compared": run.is_compared,
+                "compared": run.is_baseline,
                 "waits": waits,
             })
         });
@@ -175,7 +175,7 @@ impl fmt::Display for Waits {
 
 /// One line for each step of this release that grows too much from the first size to the last.
 fn excesses_of(runs: &[Run]) -> Vec<String> {
-    let own: Vec<&Run> = runs.iter().filter(|run| !run.is_compared).collect();
+    let own: Vec<&Run> = runs.iter().filter(|run| !run.is_baseline).collect();
     let [small, .., large] = own[..] else {
         return Vec::new();
     };
@@ -212,7 +212,7 @@ fn table_of(runs: &[Run]) -> Table {
             (Some(base), wait) => wait.ratio_to(base.wait(name)?),
             (None, Wait::Failed(_)) => Some("FAILED".to_owned()),
             (None, Wait::NotTimed(_)) => Some("not timed".to_owned()),
-            (None, wait @ (Wait::Done { .. } | Wait::Stopped { .. })) => Some(wait.to_string()),
+            (None, wait @ (Wait::Done { .. } | Wait::OverLimit { .. })) => Some(wait.to_string()),
         };
         let cells = columns
             .iter()
@@ -224,7 +224,7 @@ fn table_of(runs: &[Run]) -> Table {
 
 fn columns_of(runs: &[Run]) -> Vec<Column<'_>> {
     let (compared_runs, own_runs): (Vec<&Run>, Vec<&Run>) =
-        runs.iter().partition(|run| run.is_compared);
+        runs.iter().partition(|run| run.is_baseline);
     let mut columns = Vec::new();
     for &run in &own_runs {
         columns.push((format!("{} precincts", run.precincts), run, None));

@@ -55,10 +55,10 @@ impl<'p> Night<'p> {
             self.workplace.load_variables("r/tally.env")?;
         }
         for line in &step.preparations {
-            self.workplace.prepare(line).await?;
+            self.workplace.run_untimed(line).await?;
         }
         let wait = match step.action {
-            Action::Run { line, until } => self.workplace.time(line, until).await?,
+            Action::Run { line, until } => self.workplace.time_command(line, until).await?,
             Action::StartNodes => {
                 let time = self.start_nodes().await?;
                 self.work_of_nodes(time)
@@ -66,7 +66,7 @@ impl<'p> Night<'p> {
             Action::StopNodes => return self.stop_nodes().await.map(|()| Vec::new()),
             Action::Report => {
                 let routes = self.routes()?;
-                let time = reports::send_all(self.workplace.folder(), routes.pages()).await?;
+                let time = reports::send_all(self.workplace.folder(), routes.pages_url()).await?;
                 self.work_of_nodes(time)
             }
             Action::Get { caller, path } => {
@@ -104,7 +104,7 @@ impl<'p> Night<'p> {
 
     /// Starts the nodes without `tally rehearse`, which may have been stopped. Waits until they serve a sheet.
     async fn start_nodes(&mut self) -> anyhow::Result<Duration> {
-        let sheet = format!("{}/v1/units/canary/sheet", self.routes()?.pages());
+        let sheet = format!("{}/v1/units/canary/sheet", self.routes()?.pages_url());
         let client = reports::http_client()?;
         let started = Instant::now();
         for id in ["n1", "n2", "n3"] {

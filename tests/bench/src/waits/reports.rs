@@ -42,14 +42,14 @@ pub(super) fn read_key(file: &Path) -> anyhow::Result<SignerKey> {
 pub(super) async fn send_all(folder: &Path, pages: &str) -> anyhow::Result<Duration> {
     let rehearsal = folder.join("r");
     let election = open_election(&rehearsal)?;
-    let version = election.latest();
+    let version = election.latest_version();
     let now = SystemClock::start().unix();
     let mut random = SeededRandom::new(1);
     let mut notes = Vec::new();
     for (unit, number) in version.roster().real_units().zip(0..) {
         let key = read_key(&rehearsal.join(format!("chairs/{}.key", unit.id)))?;
         let report = chair::Report::first(unit.id.clone(), sheet(version.rules(), number));
-        let header = chair::header(&election, &mut random, now);
+        let header = chair::new_header(&election, &mut random, now);
         notes.push(chair::sign_report(header, report, &key)?);
     }
     let client = http_client()?;

@@ -40,7 +40,7 @@ impl<'w> Routes<'w> {
         })
     }
 
-    pub(super) fn pages(&self) -> &str {
+    pub(super) fn pages_url(&self) -> &str {
         &self.pages
     }
 
@@ -123,7 +123,7 @@ impl<'w> Routes<'w> {
         let file = format!("r/keys/{role}/{role}-1.key");
         let key = read_key(&self.workplace.folder().join(file))?;
         let now = SystemClock::start().unix();
-        let header = chair::header(&self.election()?, &mut SystemRandom, now);
+        let header = chair::new_header(&self.election()?, &mut SystemRandom, now);
         let note = chair::sign_read_request(header, &key)?;
         Ok(format!("Note {}", tlog::b64::encode(note.bytes())))
     }

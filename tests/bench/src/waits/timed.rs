@@ -54,7 +54,7 @@ impl Workplace {
         text.with_context(|| format!("read `{file}`"))
     }
 
-    pub(super) fn set(&mut self, name: &str, value: &str) {
+    pub(super) fn set_variable(&mut self, name: &str, value: &str) {
         self.variables.insert(name.to_owned(), value.to_owned());
     }
 
@@ -63,7 +63,7 @@ impl Workplace {
         let text = self.read(file)?;
         for line in text.lines().filter_map(|line| line.strip_prefix("export ")) {
             if let Some((name, value)) = line.split_once('=') {
-                self.set(name, value.trim_matches('\''));
+                self.set_variable(name, value.trim_matches('\''));
             }
         }
         Ok(())
@@ -76,7 +76,7 @@ impl Workplace {
 
     /// Times a command until it ends. If it prints `awaited_text` first, it is killed with the processes that it has
     /// started.
-    pub(super) async fn time(
+    pub(super) async fn time_command(
         &self,
         line: &str,
         awaited_text: Option<&str>,
@@ -86,7 +86,7 @@ impl Workplace {
     }
 
     /// Runs a line that must succeed.
-    pub(super) async fn prepare(&self, line: &str) -> anyhow::Result<()> {
+    pub(super) async fn run_untimed(&self, line: &str) -> anyhow::Result<()> {
         let wait = self.measure(line, None).await?;
         if wait.is_failure() {
             bail!("`{line}`: {wait}");
@@ -96,7 +96,7 @@ impl Workplace {
 
     /// Replaces the variables and the commands in a text.
     pub(super) async fn expand(&self, text: &str) -> anyhow::Result<String> {
-        self.prepare(&format!("printf %s \"{text}\"")).await?;
+        self.run_untimed(&format!("printf %s \"{text}\"")).await?;
         self.read(LOG)
     }
 
@@ -129,7 +129,7 @@ impl Workplace {
             }
             if time > self.limit || kib > MAX_KIB {
                 group.end(exit).await?;
-                return Ok(Wait::Stopped { time, kib });
+                return Ok(Wait::OverLimit { time, kib });
             }
         }
     }

@@ -133,8 +133,8 @@ impl<'a> Shift<'a> {
             (status.code == 0).then_some(status)
         });
         let status = wait.await.unwrap();
-        for node in status.list("nodes") {
-            let is_unchecked = status.list("not_checked").contains(&node["node"]);
+        for node in status.json_list("nodes") {
+            let is_unchecked = status.json_list("not_checked").contains(&node["node"]);
             assert_eq!(node["path_works"] == true, !is_unchecked, "{status:?}");
         }
         assert_eq!(status.json["nodes"][0]["path_works"], true);
@@ -200,7 +200,7 @@ impl<'a> Shift<'a> {
         let sheet = AttestedSheet::parse(&text).unwrap();
         let figures = sheet.check(night.roster.unit(&unit).unwrap(), &night.rules, Vec::new());
         let leaf = Leaf::Attest(Box::new(Attest {
-            header: chair::header(election, &mut SystemRandom, self.stage.client.clock.unix()),
+            header: chair::new_header(election, &mut SystemRandom, self.stage.client.clock.unix()),
             unit,
             channel: Channel::Phone,
             figures: figures.unwrap(),
@@ -235,7 +235,7 @@ impl<'a> Shift<'a> {
         let reply = listener.act(read(listen_item.id, None)).await.unwrap();
         assert_eq!(reply.item.unwrap().to_sign, Some(text));
         let sent = self.stage.client.send(note).await.unwrap();
-        let leaf = sent.receipted().unwrap().receipt.leaf_hash().to_hex();
+        let leaf = sent.expect_receipt().unwrap().receipt.leaf_hash().to_hex();
         let ending = Ending::Recorded { leaf };
         let end_reply = typist.act(DeskAction::End { item, ending }).await.unwrap();
         assert_eq!(end_reply.item, None);

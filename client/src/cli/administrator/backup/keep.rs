@@ -50,7 +50,7 @@ impl KeepBackups {
         let mut keeper = BackupKeeper::new(&self.to, self.copies)?;
         let stats = Runs::default();
         let (sender, is_lost) = watch::channel(false);
-        if let Some(fingerprint) = trust::expected_fingerprint(&self.remote.trust)? {
+        if let Some(fingerprint) = trust::expected_fingerprint(&self.remote.bundle_flags)? {
             let connections = self.remote.network.connect()?;
             let log_monitor = LogMonitor::new(self.to.clone(), connections, fingerprint);
             let on_result = move |it: Comparison| _ = sender.send_replace(it.differs());
@@ -65,7 +65,7 @@ impl KeepBackups {
             let (sources, election) = connect(output, &self.remote, &self.reader).await?;
             let (file, inventory) = keeper.save(output, &sources, &election).await?;
             let saved = BackupSummary::new(&file, &inventory);
-            output.result("tally.backup-saved/v1", &saved, || {
+            output.print_result("tally.backup-saved/v1", &saved, || {
                 format!("{}: {} leaves", saved.file, saved.leaves)
             })?;
             Ok(saved.leaves)

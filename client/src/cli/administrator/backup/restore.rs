@@ -79,14 +79,14 @@ impl RestoreBackup {
             passed_over: skipped_backups,
             summary,
         };
-        output.result("tally.backup-restored/v1", &restored, || {
+        output.print_result("tally.backup-restored/v1", &restored, || {
             format!(
                 "{}\nunpacked `{}` into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
                 restored.backup,
                 restored.backup.file,
                 restored.folder,
                 restored.summary.text(),
-                shell::path(&restored.folder),
+                shell::quote_path(&restored.folder),
             )
         })
     }

@@ -59,7 +59,7 @@ impl SaveBackup {
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
         }
-        let missing = recorded.saturating_sub(inventory.size.get());
+        let missing = recorded.saturating_sub(inventory.leaf_count.get());
         if missing > 0 {
             warn(&format!(
                 "the backup lacks the last {missing} of {recorded} recorded leaves: no node that answers has a checkpoint \
@@ -70,7 +70,7 @@ impl SaveBackup {
             backup: BackupSummary::new(&self.out, &inventory),
             leaves_lacking: missing,
         };
-        output.result("tally.backup-saved/v1", &saved, || {
+        output.print_result("tally.backup-saved/v1", &saved, || {
             format!(
                 "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster",
                 saved.backup,
@@ -86,7 +86,7 @@ pub(super) async fn connect(
     remote: &NetworkAndBundleFlags,
     reader: &ReadKeyFlag,
 ) -> CliResult<(Vec<LogLocation>, Election)> {
-    let fingerprint = source::expected_fingerprint(&remote.trust, None)?;
+    let fingerprint = source::expected_fingerprint(&remote.bundle_flags, None)?;
     // A backup matters most when the majority is lost.
     let connections = reader.connect(output, &remote.network)?;
     let sources = LogLocation::nodes(&connections.allowing_stale_reads());

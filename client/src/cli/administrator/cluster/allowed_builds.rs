@@ -54,7 +54,7 @@ impl FreezeBuild {
             warn(&format!(
                 "{names} does not respond: if it runs another build, it cannot start again until you allow that build"
             ));
-            if !self.yes && !output.ask("Freeze anyway?")? {
+            if !self.yes && !output.ask_yes_no("Freeze anyway?")? {
                 let what = format!("nothing was frozen, because {names} does not respond");
                 let advice = "start it first, or repeat the command with --yes";
                 return Err(output.declined_failure(what, advice));
@@ -94,15 +94,15 @@ fn print_result(output: Output, result: &FreezeResult) -> CliResult {
     let builds: Vec<&str> = result.builds.names().collect();
     let json = FrozenJson {
         builds: &builds,
-        nodes: &result.nodes,
+        nodes: &result.accepted_by,
     };
-    output.result("tally.cluster-frozen/v1", &json, || {
+    output.print_result("tally.cluster-frozen/v1", &json, || {
         let allowed = if builds.is_empty() {
             "any build may take part".to_owned()
         } else {
             format!("only build {} may take part", builds.join(" or "))
         };
-        let nodes = result.nodes.join(", ");
+        let nodes = result.accepted_by.join(", ");
         format!("{allowed}; {nodes} will tell the other nodes")
     })
 }

@@ -57,7 +57,7 @@ impl ShowCosigning {
         let connections = self.network.connect()?;
         let view = View::fetch(&connections).await;
         let summary = CosigningSummary::new(&view);
-        output.result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
+        output.print_result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
         let is_cosigning = |node: &SigningNode| node.cosigns == Some(true);
         let is_healthy = summary.verdict.is_none() && summary.nodes.iter().all(is_cosigning);
         Ok(health_exit(is_healthy, &view))
@@ -89,7 +89,7 @@ impl SigningNode {
         let status = contact.status();
         let why = status.and_then(signing::not_signing);
         let (state, reason) = match (contact.reach, why) {
-            (_, Some(why)) if why.has_stopped => ("has stopped signing: ", why.reason.to_owned()),
+            (_, Some(why)) if why.is_permanent => ("has stopped signing: ", why.reason.to_owned()),
             (_, Some(why)) => ("does not sign: ", why.reason.to_owned()),
             (Reach::Responds(_), None) => ("signs", String::new()),
             (Reach::Fails(failure), None) => ("does not respond: ", failure.to_string()),

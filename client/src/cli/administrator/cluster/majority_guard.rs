@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use admin::members::majority::{Loss, Voters};
-use admin::members::{Controls, View, poll_until};
+use admin::members::majority::{VoterLoss, Voters};
+use admin::members::{AdminControls, View, poll_until};
 use clap::Args;
 use cluster_client::clock::SystemClock;
 
@@ -27,7 +27,7 @@ impl MajorityGuard {
     pub(super) async fn check(
         self,
         session: &OrderSession,
-        loss: Loss,
+        loss: VoterLoss,
         ids: &[String],
     ) -> CliResult<()> {
         let noun = voters_noun(session.output);
@@ -52,8 +52,10 @@ impl MajorityGuard {
             return Ok(());
         }
         let advice = match loss {
-            Loss::Replacement => "replace or start the other node first; --force goes on anyway",
-            Loss::Stop | Loss::Removal => {
+            VoterLoss::Replacement => {
+                "replace or start the other node first; --force goes on anyway"
+            }
+            VoterLoss::Stop | VoterLoss::Removal => {
                 "start, resume or fix the other node first; --force goes on, and stops reporting"
             }
         };
@@ -65,7 +67,7 @@ impl MajorityGuard {
 /// Ends a drain again if the other nodes do not work without this one. That can show only under a new leader.
 pub(super) async fn undo_drain_if_unsafe(
     output: Output,
-    controls: &Controls<'_>,
+    controls: &AdminControls<'_>,
     id: &str,
 ) -> CliResult<()> {
     let poll = async || match Voters::of(&View::fetch_with_self_test(controls.connections).await) {

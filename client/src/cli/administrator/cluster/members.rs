@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use admin::members::majority::{Loss, Voters};
+use admin::members::majority::{VoterLoss, Voters};
 use admin::members::replace::{
     REPLAY_TIMEOUT, ReplaceStep, Replacement, Successor, send_successor,
 };
-use admin::members::{Controls, Error, View, poll_until};
+use admin::members::{AdminControls, Error, View, poll_until};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
@@ -56,7 +56,7 @@ pub(crate) struct OrderSession {
 
 impl OrderOptions {
     pub(crate) fn open(&self, output: Output) -> CliResult<OrderSession> {
-        let keys = self.passphrases.signers(output, &self.keys)?;
+        let keys = self.passphrases.open_signers(output, &self.keys)?;
         let mut network = self.remote.network.clone();
         for address in &self.extra_nodes {
             if !network.nodes.contains(address) {
@@ -65,7 +65,7 @@ impl OrderOptions {
         }
         Ok(OrderSession {
             connections: network.connect()?,
-            election: trust::open_bundle(&self.remote.trust)?.election,
+            election: trust::open_bundle(&self.remote.bundle_flags)?.election,
             keys,
             output,
         })
@@ -73,9 +73,9 @@ impl OrderOptions {
 }
 
 impl OrderSession {
-    pub(crate) fn controls(&self) -> CliResult<Controls<'_>> {
+    pub(crate) fn controls(&self) -> CliResult<AdminControls<'_>> {
         let no_key = || CliError::usage("no key to sign with").advise("give --key FILE");
-        Ok(Controls {
+        Ok(AdminControls {
             connections: &self.connections,
             election: &self.election,
             key: self.keys.first().ok_or_else(no_key)?,
@@ -90,9 +90,10 @@ impl OrderSession {
             nodes,
             voters,
         };
-        self.output.result("tally.cluster-order/v1", &json, || {
-            format!("{} {phrase}\n  {voters}", nodes.join(", "))
-        })
+        self.output
+            .print_result("tally.cluster-order/v1", &json, || {
+                format!("{} {phrase}\n  {voters}", nodes.join(", "))
+            })
     }
 
     async fn describe_voters(&self) -> String {
@@ -141,11 +142,11 @@ struct AddedJson<'a> {
 impl AddMember {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
-        let token = session.controls()?.add(&self.node).await?;
+        let token = session.controls()?.add_member(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
         let node = &self.node;
         let json = AddedJson { node, token };
-        output.result("tally.node-added/v1", &json, || match &json.token {
+        output.print_result("tally.node-added/v1", &json, || match &json.token {
             Some(token) => format!(
                 "{node} follows without a vote; it was added with this token, which is valid only once\n  {token}"
             ),
@@ -210,12 +211,12 @@ impl NodeOrder {
         let nodes = std::slice::from_ref(&self.node);
         let unconfirmed_seconds = match order {
             Order::Remove(guard) => {
-                guard.check(&session, Loss::Removal, nodes).await?;
-                controls.remove(node).await.map(|()| None)?
+                guard.check(&session, VoterLoss::Removal, nodes).await?;
+                controls.remove_member(node).await.map(|()| None)?
             }
             Order::Transfer => controls.transfer_lead(node).await.map(|()| None)?,
             Order::Drain(guard) => {
-                guard.check(&session, Loss::Stop, nodes).await?;
+                guard.check(&session, VoterLoss::Stop, nodes).await?;
                 let response = controls.drain(node).await?;
                 if !guard.force {
                     undo_drain_if_unsafe(output, &controls, node).await?;
@@ -247,7 +248,7 @@ impl NodeOrder {
 #[derive(Debug, Args)]
 pub(crate) struct GuardedOrder {
     #[command(flatten)]
-    pub(super) guard: MajorityGuard,
+    pub(super) majority_guard: MajorityGuard,
     #[command(flatten)]
     pub(super) order: NodeOrder,
 }
@@ -295,7 +296,9 @@ impl ReplaceMember {
         let what = format!("cannot read the versions in `{}`", folder.display());
         let successors = Successor::read_all(folder).or_fail(Exit::Usage, what)?;
         let node = std::slice::from_ref(&self.node);
-        self.guard.check(&session, Loss::Replacement, node).await?;
+        self.guard
+            .check(&session, VoterLoss::Replacement, node)
+            .await?;
         let replacement = Replacement {
             old_node: self.node,
             spare: self.by,
@@ -322,7 +325,7 @@ impl ReplaceMember {
             took_ms: clock.monotonic().as_millis(),
         };
         let voters = session.describe_voters().await;
-        output.result("tally.node-replaced/v1", &json, || {
+        output.print_result("tally.node-replaced/v1", &json, || {
             format!(
                 "{spare} has replaced {old_node}; manifest version {version} is in force\n  {voters}\n  next  stop \
                  {old_node} if it still runs, and put {spare}'s address in its place:\n        \
@@ -396,7 +399,7 @@ impl RecordVersion {
             .or_fail(Exit::Usage, what)
             .advise("give the folder that `tally election next` and `tally election sign` wrote")?;
         let connections = self.remote.network.connect()?;
-        let election = trust::open_bundle(&self.remote.trust)?.election;
+        let election = trust::open_bundle(&self.remote.bundle_flags)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
             .is_of_election(election.id(), election.genesis())
         {
@@ -405,7 +408,7 @@ impl RecordVersion {
         send_successor(&connections, &version, &SystemClock::start()).await?;
         let manifest_version = version.manifest.version;
         let json = VersionJson { manifest_version };
-        output.result("tally.version-in-force/v1", &json, || {
+        output.print_result("tally.version-in-force/v1", &json, || {
             format!("manifest version {manifest_version} is in force")
         })
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use admin::members::View;
-use admin::members::majority::{Loss, Voters};
+use admin::members::majority::{VoterLoss, Voters};
 use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -65,7 +65,9 @@ struct RestartedNode {
 impl RestartNodes {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
-        self.guard.check(&session, Loss::Stop, &self.only).await?;
+        self.guard
+            .check(&session, VoterLoss::Stop, &self.only)
+            .await?;
         let other_nodes = if self.guard.force {
             OtherNodes::Ignored
         } else {
@@ -81,7 +83,7 @@ impl RestartNodes {
         };
         if other_nodes == OtherNodes::Healthy
             && !problems.is_empty()
-            && !plan.is_only_safe_node(&view)
+            && !plan.targets_only_safe_node(&view)
         {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
@@ -112,7 +114,7 @@ impl RestartNodes {
         restart_future.await?;
         let took_ms = clock.monotonic().as_millis();
         let json = RestartedJson { nodes, took_ms };
-        output.result("tally.cluster-restarted/v1", &json, || {
+        output.print_result("tally.cluster-restarted/v1", &json, || {
             let names = json.nodes.iter().map(|it| it.node.as_str());
             let names = names.collect::<Vec<_>>().join(", ");
             format!("restarted and healthy: {names}")

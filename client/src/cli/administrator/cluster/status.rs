@@ -84,7 +84,7 @@ impl ClusterStatus {
         let readers = verdict::parse_env("TALLY_READERS");
         let (view, verdict) = verdict::fetch(&self.network, Vec::new(), readers).await?;
         let summary = ClusterSummary::new(&view, verdict);
-        output.result("tally.cluster-status/v1", &summary, || summary.text())?;
+        output.print_result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
     }
 }
@@ -315,8 +315,8 @@ mod tests {
 
     #[test]
     fn two_roots_of_one_size_are_a_problem() {
-        let mut nodes =
-            [(1, "leader"), (2, "follower"), (3, "follower")].map(|it| status(it.0, it.1));
+        let mut nodes = [(1, "leader"), (2, "follower"), (3, "follower")]
+            .map(|(ordinal, role)| status(ordinal, role));
         nodes[2].root = vec![7; 32].into();
         let summary = summary_of(nodes.map(|it| (address(), Ok(it))).into());
         assert!(!summary.is_healthy && summary.text().contains("CONTRADICTION"));

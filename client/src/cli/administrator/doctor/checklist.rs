@@ -18,20 +18,20 @@ pub(super) struct Checklist<'l> {
     pub(super) election: Option<&'l str>,
     pub(super) rehearsal: Option<bool>,
     #[serde(flatten)]
-    pub(super) list: &'l Readiness,
+    pub(super) readiness: &'l Readiness,
 }
 
 impl Checklist<'_> {
     /// The verdict comes last, where it stays on the screen.
     pub(super) fn text(&self, now: u64) -> String {
         let mut lines = Vec::new();
-        for check in &self.list.checks {
+        for check in &self.readiness.checks {
             lines.push(headline(check, now));
             let mut details = vec![check.says.clone()];
             if check.topic == Topic::Chairs {
-                details.extend(county_table(&self.list.counties));
+                details.extend(county_table(&self.readiness.counties));
             }
-            details.extend(check.limit.clone());
+            details.extend(check.caveat.clone());
             details.extend(check.remedy.iter().map(|remedy| format!("now: {remedy}")));
             for line in &details {
                 lines.push(format!("    {}", printable::line(line)));
@@ -43,12 +43,12 @@ impl Checklist<'_> {
                 "election `{election}` is a REHEARSAL; check the live one separately"
             ));
         }
-        if self.list.lacks_safeguards {
+        if self.readiness.lacks_safeguards {
             lines.push(format!(
                 "the election has NO safeguards, and they cannot be added: {NO_SAFEGUARDS_RISKS}"
             ));
         }
-        lines.push(verdict_line(self.list));
+        lines.push(verdict_line(self.readiness));
         lines.join("\n")
     }
 }

@@ -52,7 +52,7 @@ impl Doctor {
     pub(crate) async fn readiness(&self, output: Output) -> CliResult<(View, Readiness)> {
         let flags = &self.readiness_flags;
         let (view, checkup) = self.run_checks(output).await?;
-        let open = |file: &PathBuf| flags.passphrases.signer(output, file);
+        let open = |file: &PathBuf| flags.passphrases.open_signer(output, file);
         let prometheus = flags.prometheus.clone().map(ApiClient::prometheus);
         let check = ReadinessCheck {
             connections: &self.network.connect()?,
@@ -64,10 +64,10 @@ impl Doctor {
                 prometheus,
                 alertmanager: flags.alertmanager.clone(),
                 sends_test: flags.test_alert,
-                codes: flags.alert_codes.clone(),
+                read_back_codes: flags.alert_codes.clone(),
                 sender: flags.alert_sender.clone(),
             }),
-            key: flags.key.as_ref().map(open).transpose()?,
+            admin_key: flags.key.as_ref().map(open).transpose()?,
         };
         let mut list = Box::pin(check.run(output, &view, &checkup)).await?;
         for remedy in list.checks.iter_mut().filter_map(|it| it.remedy.as_mut()) {
@@ -82,10 +82,10 @@ pub(super) fn show(output: Output, list: &Readiness, view: &View) -> CliResult {
     let checklist = Checklist {
         election: node.map(|node| node.status.election.as_str()),
         rehearsal: node.map(|node| node.status.rehearsal),
-        list,
+        readiness: list,
     };
     let now = SystemClock::start().unix().get();
-    output.result("tally.readiness/v1", &checklist, || checklist.text(now))?;
+    output.print_result("tally.readiness/v1", &checklist, || checklist.text(now))?;
     Ok(match list.verdict {
         Verdict::Ready => Exit::Done,
         Verdict::NotProven => Exit::CannotVerify,

@@ -87,19 +87,19 @@ impl InstallNode {
         etc.require_absent(self.id.as_str())?;
         let verified_election = trust::open_bundle(&self.trust)?;
         let election = &verified_election.election;
-        let opens = election.latest().manifest().opens;
+        let opens = election.latest_version().manifest().opens_at;
         let node = NodeSettings {
             id: &self.id,
             host: &self.host,
             port: self.port,
             public_port: self.public_port.unwrap_or(self.port),
             listen: self.listen,
-            pages: &self.pages,
+            page_addresses: &self.pages,
             round_trip_ms: self.round_trip,
             desk_networks: &self.desk_networks,
             proxies: &self.proxies,
             witnesses: &self.witnesses,
-            readers: self.readers.address(),
+            readers_address: self.readers.address(),
             day_and_zone: self.zone_flag.day_and_zone(opens),
         };
         let folder = node.install(output, &etc, election, &self.from, || {
@@ -118,7 +118,7 @@ impl InstallNode {
             fingerprint,
             folder: folder.to_string(),
         };
-        output.result("tally.node-installed/v1", &installed, || {
+        output.print_result("tally.node-installed/v1", &installed, || {
             let id = &self.id;
             format!("{folder} is ready. Start the node: systemctl enable --now tally-node@{id}")
         })

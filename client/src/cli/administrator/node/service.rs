@@ -61,27 +61,28 @@ impl InstallService {
         let env_file = format!("{name}.env");
         etc.require_absent(&env_file)?;
         let ca = self.remote.network.ca_file()?;
-        let fingerprint = trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
-            CliError::usage("no fingerprint was given")
-                .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
-        })?;
+        let fingerprint =
+            trust::expected_fingerprint(&self.remote.bundle_flags)?.ok_or_else(|| {
+                CliError::usage("no fingerprint was given")
+                    .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
+            })?;
         let has_embargo = || {
-            trust::open_bundle(&self.remote.trust)
-                .is_ok_and(|it| it.election.latest().rules().has_embargo())
+            trust::open_bundle(&self.remote.bundle_flags)
+                .is_ok_and(|it| it.election.latest_version().rules().has_embargo())
         };
         let service = ServiceSettings {
             nodes: &self.remote.network.nodes,
             ca,
             fingerprint,
             canary_key: self.key.as_deref(),
-            canary_lines: self.watch_flags.env_lines(),
+            canary_env_lines: self.watch_flags.env_lines(),
             read_key: self.read_key.as_deref(),
             needs_read_key: self.kind == Kind::Backup && has_embargo(),
         };
         service.install(output, &etc, &env_file)?;
         let file = etc.path(&env_file).display().to_string();
         let json = InstalledService { file: &file };
-        output.result("tally.service/v1", &json, || {
+        output.print_result("tally.service/v1", &json, || {
             format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
         })
     }

@@ -47,7 +47,7 @@ impl ListMissing {
     pub(super) fn run(self, output: Output) -> CliResult {
         let copy = super::open_copy(&self.trust, self.from.as_deref())?;
         let summary = self.evidence.summarize(&copy, output)?;
-        output.result("tally.recover-listed/v1", &summary, || summary.text())
+        output.print_result("tally.recover-listed/v1", &summary, || summary.text())
     }
 }
 

@@ -94,7 +94,7 @@ impl WriteManifest {
         file_io::expect_empty(&self.out)?;
         let configs = if let Some(nodes) = &practice {
             let key_files = nodes.authority_key_files(manifest);
-            let keys = self.passphrases.signers(output, &key_files)?;
+            let keys = self.passphrases.open_signers(output, &key_files)?;
             nodes.write(&self.out, &copy, &draft, &keys)?
         } else {
             let write =
@@ -112,7 +112,7 @@ impl WriteManifest {
             signed: practice.is_some(),
             node_configs: configs.iter().map(|it| it.display().to_string()).collect(),
         };
-        output.result("tally.recovery-manifest/v1", &json, || {
+        output.print_result("tally.recovery-manifest/v1", &json, || {
             let next = self.next_step();
             format!(
                 "manifest {} recovers {} entries under {}, code {}\n{next}",
@@ -131,8 +131,8 @@ impl WriteManifest {
             None => "let the authority sign manifest.txt, then put the note and the policies into the bundle".to_owned(),
             Some(folder) if self.node.is_empty() => format!(
                 "{signed}; stop the old nodes, run `. {}`, then `tally recover start` with `--run-nodes {}`",
-                shell::path(folder.join("tally.env")),
-                shell::path(&self.out)
+                shell::quote_path(folder.join("tally.env")),
+                shell::quote_path(&self.out)
             ),
             Some(_) => format!("{signed}; start the new nodes, then run `tally recover start`"),
         }

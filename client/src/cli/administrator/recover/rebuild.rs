@@ -32,7 +32,7 @@ impl RebuildLog {
         file_io::expect_empty(&self.out)?;
         let log_copy = super::open_copy(&self.trust, None)?;
         let rebuilt = recovery::rebuild(&log_copy, &self.receipts, &self.out, output)?;
-        output.result("tally.recover-rebuilt/v1", &rebuilt, || {
+        output.print_result("tally.recover-rebuilt/v1", &rebuilt, || {
             let mut lines = vec![format!(
                 "{} entries were rebuilt in `{}`; a majority of the nodes has signed them",
                 rebuilt.leaves, rebuilt.folder

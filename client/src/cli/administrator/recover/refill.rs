@@ -65,17 +65,21 @@ impl ResendLost {
         let connections = connections.ok_or_else(|| {
             CliError::usage("no nodes were given").advise("give --nodes and --ca")
         })?;
-        let connections = self.reader.add_to(output, connections)?;
-        let connections = connections.with_patience(self.retry.schedule().budget);
+        let connections = self.reader.attach_to(output, connections)?;
+        let connections = connections.with_patience(self.retry.schedule().time_limit);
         let client = Client::new(connections, Arc::clone(&verified_election.election))
             .with_schedule(self.retry.schedule());
-        let refill = Refill::begin(client)
-            .await
-            .map_err(|error| trust::no_answer("check whether the results are certified", &error))?;
+        let refill = Refill::begin(client).await.map_err(|error| {
+            trust::no_answer_failure("check whether the results are certified", &error)
+        })?;
         let NoteSources { receipts, logs } = self.sources;
         let surviving_data = SurvivingData { receipts, logs };
         let name = |note: &ParsedNote| {
-            note_name(note, verified_election.election.latest().roster(), output)
+            note_name(
+                note,
+                verified_election.election.latest_version().roster(),
+                output,
+            )
         };
         let refill_future = refill.run(
             &verified_election.bundle,
@@ -85,7 +89,7 @@ impl ResendLost {
             name,
         );
         let summary = refill_future.await?;
-        output.result("tally.refilled/v1", &summary, || summary.to_string())?;
+        output.print_result("tally.refilled/v1", &summary, || summary.to_string())?;
         Ok(exit(&summary))
     }
 }

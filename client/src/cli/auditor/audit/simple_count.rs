@@ -36,7 +36,7 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
     }
     let audit = CountAudit::new(&count, snapshot)?;
     let text = || audit.to_text(show_all);
-    output.result("tally.audit-count/v1", &audit.to_json(show_all), text)
+    output.print_result("tally.audit-count/v1", &audit.to_json(show_all), text)
 }
 
 struct CountAudit<'c> {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
-use admin::auditor::log::folder::{Folder, RESULTS};
+use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
 use clap::Args;
 use serde::Serialize;
 
@@ -57,7 +57,8 @@ struct ArchivedLog {
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let fingerprint = source::expected_fingerprint(&self.remote.trust, Some(&self.folder))?;
+        let fingerprint =
+            source::expected_fingerprint(&self.remote.bundle_flags, Some(&self.folder))?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let is_embargoed = self.reader.is_under_embargo(&self.remote.network).await;
@@ -77,7 +78,7 @@ impl Archive {
         drop(progress);
         let mut replaced_files = archive.repaired_files();
         // After a failure the old page is still there.
-        replaced_files.retain(|file| has_page.is_ok() || !results_page::has_file(file));
+        replaced_files.retain(|file| has_page.is_ok() || !results_page::is_page_file(file));
         warn_of_replaced(&replaced_files);
         let has_page = has_page?;
         if is_embargoed {
@@ -91,12 +92,12 @@ impl Archive {
         let archived = ArchivedLog {
             folder: self.folder.display().to_string(),
             leaves: tree.size().get(),
-            new: archive.new_leaves(),
+            new: archive.new_leaf_count(),
             results_page: has_page,
             root: tree.root_at(tree.size()).map_or_default(|it| it.to_hex()),
             replaced: replaced_files,
         };
-        output.result("tally.log-archived/v1", &archived, || {
+        output.print_result("tally.log-archived/v1", &archived, || {
             let folder = &archived.folder;
             let summary = format!(
                 "{} leaves in `{folder}`, {} of them new",
@@ -117,7 +118,9 @@ fn write_page(folder: &Folder, fingerprint: receipt::Fingerprint) -> CliResult<b
     match results_page::write(folder, fingerprint) {
         Ok(()) => Ok(true),
         Err(PageError::Write(error)) => Err(file_io::write_failure(what, &error)),
-        Err(error) if folder.has_folder(RESULTS) && !matches!(error, PageError::NotBuilt) => {
+        Err(error)
+            if folder.has_folder(RESULTS_FOLDER) && !matches!(error, PageError::NotBuilt) =>
+        {
             Err(error).or_fail(Exit::Failed, what)
         }
         Err(error) => {
@@ -133,7 +136,7 @@ fn warn_of_replaced(files: &[String]) {
     let unlisted_count = files.len().saturating_sub(MAX_NAMED_FILES);
     names.extend((unlisted_count > 0).then(|| format!("{unlisted_count} more")));
     if !names.is_empty() {
-        let names = caucus::listed(&names, "and");
+        let names = caucus::list_in_words(&names, "and");
         warn(&format!(
             "these files were missing or differed from the log, and were replaced: {names}"
         ));

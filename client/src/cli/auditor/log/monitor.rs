@@ -64,7 +64,8 @@ pub(crate) struct Monitor {
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> CliResult {
-        let fingerprint = source::expected_fingerprint(&self.remote.trust, Some(&self.folder))?;
+        let fingerprint =
+            source::expected_fingerprint(&self.remote.bundle_flags, Some(&self.folder))?;
         let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) =
@@ -95,7 +96,7 @@ impl Monitor {
             for event in events.iter().filter(|it| is_new(it, &mut last_events)) {
                 let text = event.to_string();
                 let line = EventLine { event, text };
-                output.result("tally.log-event/v1", &line, || line.text.clone())?;
+                output.print_result("tally.log-event/v1", &line, || line.text.clone())?;
             }
             let exit = Event::exit_after(&events);
             if exit == Exit::Invalid || self.once {
@@ -126,6 +127,6 @@ fn is_new(
         | Event::Forked { source, size, .. } => (source, Some(*size)),
         Event::Trouble { source, .. } => (source, None),
     };
-    let key = (discriminant(event), size, event.is_unproven());
+    let key = (discriminant(event), size, event.lacks_consistency_proof());
     last_events.insert(source.clone(), key) != Some(key)
 }

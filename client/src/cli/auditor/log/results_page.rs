@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
 
-use admin::auditor::log::folder::{Folder, RESULTS};
+use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{State, VerifyError, verify_and_read};
 use admin::page_files::uncompressed_files;
@@ -64,7 +64,7 @@ struct Documents<'f> {
 
 impl Documents<'_> {
     fn write(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
-        let file = format!("{RESULTS}/{name}");
+        let file = format!("{RESULTS_FOLDER}/{name}");
         let [old, new] = [self.archive.path(), self.staging_folder].map(|it| it.join(&file));
         // An unchanged document needs no room, and keeps its time for caches and for programs that upload.
         if !self.archive.record_change(&file, bytes) {
@@ -73,7 +73,7 @@ impl Documents<'_> {
                 return Ok(());
             }
         }
-        whole::write_inside(&new, bytes, Access::Everyone)
+        whole::write_in_unfinished(&new, bytes, Access::Everyone)
     }
 
     fn write_json(&self, name: &str, document: &impl Serialize) -> io::Result<()> {
@@ -82,13 +82,13 @@ impl Documents<'_> {
 }
 
 /// Whether a file of the archive appears only when the whole page is written.
-pub(super) fn has_file(file: &str) -> bool {
-    file == PAGE || file.starts_with(RESULTS)
+pub(super) fn is_page_file(file: &str) -> bool {
+    file == PAGE || file.starts_with(RESULTS_FOLDER)
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
 pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), PageError> {
-    let page = Unfinished::folder(folder.path(), Access::Everyone)?;
+    let page = Unfinished::begin_folder(folder.path(), Access::Everyone)?;
     let documents = Documents {
         archive: folder,
         staging_folder: page.path(),
@@ -96,7 +96,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
     let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
         // When the first signer cosigned the checkpoint.
-        let times = verified.signers.iter().map(|(_, time)| time.get());
+        let times = verified.cosigners.iter().map(|(_, time)| time.get());
         let as_of = times.min().unwrap_or_default();
         write_documents(&documents, state, as_of).map(|()| as_of)
     })??;
@@ -110,7 +110,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     let html = archive_page(&String::from_utf8_lossy(&html.data), as_of);
     folder.write("check/index.html", CHECK_REDIRECT.as_bytes())?;
     folder.record_change(PAGE, html.as_bytes());
-    whole::write_inside(&page.path().join(PAGE), html, Access::Everyone)?;
+    whole::write_in_unfinished(&page.path().join(PAGE), html, Access::Everyone)?;
     Ok(page.replace_without_flush()?)
 }
 
@@ -133,7 +133,7 @@ fn write_documents(
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
         documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    let contests = view.contests()?;
+    let contests = view.contest_views()?;
     let write_whole_election = || {
         write_lists(documents, "", view, &history)?;
         write_codes(documents, state)?;
@@ -170,7 +170,7 @@ fn write_precincts(documents: &Documents<'_>, view: &View<'_, State<'_>>) -> Res
 /// by their first symbol, so that a phone reads few.
 fn write_codes(documents: &Documents<'_>, state: &State<'_>) -> Result<(), PageError> {
     let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
-    for (index, (hash, unit)) in (0_u64..).zip(state.leaves()) {
+    for (index, (hash, unit)) in (0_u64..).zip(state.leaf_hashes_and_units()) {
         if unit.is_some() || View::new(state).is_certification(LeafIndex::new(index))? {
             let code = ShortCode::of_leaf(&hash).to_string();
             let unit = unit.map_or_default(ToString::to_string);
@@ -240,7 +240,10 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
     for leaf in (0..view.tree_size()?.get()).map(LeafIndex::new) {
         let changes = view.unit_changes(leaf)?;
         for change in changes.iter().filter(|it| it.before.head.is_some()) {
-            let claimed_time = view.changes(leaf, 1)?.pop().and_then(|it| it.signed_at);
+            let claimed_time = view
+                .leaf_changes_from(leaf, 1)?
+                .pop()
+                .and_then(|it| it.signed_at);
             log.add(view, (leaf, claimed_time.unwrap_or_default().get()), change)?;
         }
     }
@@ -255,8 +258,8 @@ fn publication_info(generated_at: Moment) -> PublicationInfo {
             abbreviation: String::new(),
             state: String::new(),
         },
-        day: generated_at.day(),
-        generated: generated_at,
+        day: generated_at.utc_day(),
+        generated_at,
         build: String::new(),
     }
 }
@@ -277,5 +280,5 @@ fn archive_page(html: &str, as_of: u64) -> String {
         .replacen(charset, &head, 1)
         .replacen("<body>", &format!("<body>\n{OPENED_AS_FILE_NOTICE}"), 1)
         .replace("=\"/assets/", "=\"assets/")
-        .replace("/v1/exports/press", &format!("{RESULTS}/press.csv"))
+        .replace("/v1/exports/press", &format!("{RESULTS_FOLDER}/press.csv"))
 }

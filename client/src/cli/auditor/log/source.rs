@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use admin::auditor::log::folder::BUNDLE;
+use admin::auditor::log::folder::BUNDLE_FOLDER;
 use admin::auditor::log::source::{LogLocation, WebSource};
 use receipt::{Election, Fingerprint};
 
@@ -11,7 +11,7 @@ use crate::cli::shared::{
     CliError, CliResult, Exit, OrFail, Output, Progress, ReadKeyFlag, file_io, trust,
 };
 
-pub(super) fn is_web(from: &str) -> bool {
+pub(super) fn is_web_address(from: &str) -> bool {
     from.starts_with("http://") || from.starts_with("https://")
 }
 
@@ -52,7 +52,10 @@ pub(in crate::cli) fn expected_fingerprint(
     if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
-    let Some(bundle_folder) = archive.map(|it| it.join(BUNDLE)).filter(|it| it.is_dir()) else {
+    let Some(bundle_folder) = archive
+        .map(|it| it.join(BUNDLE_FOLDER))
+        .filter(|it| it.is_dir())
+    else {
         return Err(CliError::usage("no election to archive")
             .why("neither a fingerprint nor a bundle was given")
             .advise("give --fingerprint CODE, as it was published before the night"));
@@ -63,7 +66,7 @@ pub(in crate::cli) fn expected_fingerprint(
 
 /// Shows that a `step` with the whole log, such as `verifying`, is still running.
 pub(in crate::cli) fn progress(output: Output, step: &str, election: &Election) -> Progress {
-    let precincts = election.latest().roster().unit_count();
+    let precincts = election.latest_version().roster().unit_count();
     let label = format!("{step} the log of");
     Progress::start(output, &label, precincts, "precincts")
 }

@@ -28,7 +28,7 @@ pub(in crate::cli) async fn read(
             let answer = network.desk_client()?.time_zone().await;
             answer.map_err(|error| error.to_string())
         }
-        Some(address) if source::is_web(address) => {
+        Some(address) if source::is_web_address(address) => {
             let servers = source::web_servers(&[address.to_owned()], network)?;
             let Some(server) = servers.first() else {
                 return Ok(None);

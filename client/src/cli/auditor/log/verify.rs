@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
-use admin::auditor::log::folder::{BUNDLE, Folder, RESULTS};
+use admin::auditor::log::folder::{BUNDLE_FOLDER, Folder, RESULTS_FOLDER};
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::source::LogLocation;
 use admin::auditor::log::verify::{ValidLog, verify, verify_failure};
@@ -19,7 +19,7 @@ use crate::cli::auditor::results::{RowJson, contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::{Advise, CliResult, Exit, OrFail, Output, ReadKeyFlag, trust, warn};
 
-pub(in crate::cli) const LATER_LEAVES: &str = "The archive has later records than its checkpoint covers, and they were not \
+pub(in crate::cli) const LATER_LEAVES_WARNING: &str = "The archive has later records than its checkpoint covers, and they were not \
     checked. An earlier copy was put over a later one, or a copy was interrupted; `tally log archive` completes it.";
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
@@ -63,12 +63,12 @@ impl VerifyLog {
         let log = verify(&folder, &bundle, &election)
             .map_err(|error| verify_failure(folder.path(), &error))?;
         drop(progress);
-        let trust = &self.source.remote.trust;
+        let trust = &self.source.remote.bundle_flags;
         let mut verdict = Verdict::new(&log, &election, trust);
         let has_later_leaves = self.source.has_later_leaves(log.size);
-        let remark = has_later_leaves.then(|| format!("\u{2013} {LATER_LEAVES}"));
+        let remark = has_later_leaves.then(|| format!("\u{2013} {LATER_LEAVES_WARNING}"));
         verdict.sentences.extend(remark);
-        output.result("tally.log-verified/v1", &verdict, || verdict.text())?;
+        output.print_result("tally.log-verified/v1", &verdict, || verdict.text())?;
         if let Some(archive) = self.source.local_folder() {
             say_what_else_is_there(output, archive);
         }
@@ -82,14 +82,14 @@ impl VerifyLog {
 
 /// A valid log does not make its archive whole, or the archive's results true.
 fn say_what_else_is_there(output: Output, archive: &Path) {
-    if !archive.join(BUNDLE).is_dir() {
+    if !archive.join(BUNDLE_FOLDER).is_dir() {
         warn(
             "the archive has no bundle, so that of --bundle was used; others cannot verify it until `tally log archive` completes it",
         );
     } else if archive.join(files::whole::UNFINISHED).exists() {
         warn("the archive is unfinished; `tally log archive` completes it");
     }
-    if archive.join(RESULTS).is_dir() {
+    if archive.join(RESULTS_FOLDER).is_dir() {
         output
             .say("not checked: the pages and files in `results`; compare their totals with these");
     }
@@ -98,7 +98,8 @@ fn say_what_else_is_there(output: Output, archive: &Path) {
 impl LogSource {
     fn local_folder(&self) -> Option<&Path> {
         let from = self.from.as_deref();
-        from.filter(|from| !source::is_web(from)).map(Path::new)
+        from.filter(|from| !source::is_web_address(from))
+            .map(Path::new)
     }
 
     /// Whether the archive that was given goes on after its checkpoint of this size.
@@ -113,7 +114,7 @@ impl LogSource {
         &self,
         output: Output,
     ) -> CliResult<(Folder, Bundle, Election)> {
-        let trust = &self.remote.trust;
+        let trust = &self.remote.bundle_flags;
         trust.warn_if_short_fingerprint(output);
         let folder = match self.local_folder() {
             Some(path) => std::fs::read_dir(path)
@@ -122,7 +123,7 @@ impl LogSource {
                 .advise("give a folder that `tally log archive` wrote")?,
             None => self.fetch(output).await?,
         };
-        let open_result = if folder.has_folder(BUNDLE) || trust.bundle.is_none() {
+        let open_result = if folder.has_folder(BUNDLE_FOLDER) || trust.bundle.is_none() {
             folder_bundle::open(&folder, trust::expected_fingerprint(trust)?)
         } else {
             let saved = trust::open_bundle(trust)?;
@@ -136,7 +137,7 @@ impl LogSource {
     }
 
     async fn fetch(&self, output: Output) -> CliResult<Folder> {
-        let fingerprint = source::expected_fingerprint(&self.remote.trust, None)?;
+        let fingerprint = source::expected_fingerprint(&self.remote.bundle_flags, None)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
         let (bundle, election) =
@@ -182,14 +183,14 @@ struct ContestJson {
 
 impl Verdict {
     pub(in crate::cli) fn new(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Self {
-        let version = election.latest();
+        let version = election.latest_version();
         let rules = version.rules();
         let mut contests = Vec::new();
         let mut tables = Vec::new();
-        for part in rules.parts() {
+        for part in rules.contests_in_order() {
             let rows = rows_of(log, part);
             let mut table = contest_totals(part, &rows, Equivalents::Present, ToString::to_string);
-            if let Some(contest) = part.contest() {
+            if let Some(contest) = part.contest_heading() {
                 table = format!("\n{} ({})\n{table}", contest.name, contest.id);
                 contests.push(ContestJson {
                     contest: contest.id.to_string(),
@@ -205,11 +206,11 @@ impl Verdict {
             root: log.root.to_hex(),
             checkpoint_size: log.size.get(),
             level: log.level.as_str(),
-            signers: log.signers.iter().map(|(name, _)| name.clone()).collect(),
+            signers: log.cosigners.iter().map(|(name, _)| name.clone()).collect(),
             manifest: log.manifest_version,
             pinned: trust.fingerprint.is_some(),
             units_reported: log.reported_units,
-            units_held: log.held_units,
+            units_held: log.units_under_review,
             statewide: log.statewide.iter().map(|it| row_json(rules, it)).collect(),
             sentences: sentences(log, election, trust),
             contests,
@@ -246,8 +247,8 @@ fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<St
         ),
         format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
     ];
-    let rules = election.latest().rules();
-    let edits = log.edits.iter().map(|edit| edit.in_words(rules));
+    let rules = election.latest_version().rules();
+    let edits = log.amendment_edits.iter().map(|edit| edit.in_words(rules));
     sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
     if trust.fingerprint.is_none() {
         let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";
@@ -260,7 +261,7 @@ fn sentences(log: &ValidLog, election: &Election, trust: &BundleFlags) -> Vec<St
 fn rows_of(log: &ValidLog, part: &ContestRules) -> Vec<ResultRow> {
     let rows = log.statewide.iter().filter_map(|row| {
         Some(ResultRow {
-            group: Some(part.part_group(row.group.as_ref()?)?),
+            group: Some(part.group_in_contest(row.group.as_ref()?)?),
             ..row.clone()
         })
     });

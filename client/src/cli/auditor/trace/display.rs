@@ -15,8 +15,8 @@ impl TracedUnit {
     pub(super) fn to_text(&self, election: Option<&Election>, wording: Wording) -> String {
         let wire = &self.wire;
         let wording = &wording
-            .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
-            .with_rows(wire.contests.iter().map(|it| (&it.id, &it.name)));
+            .with_row_names(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
+            .with_row_names(wire.contests.iter().map(|it| (&it.id, &it.name)));
         let story = wire.story.as_ref().map(|it| story::lines(it, wording));
         let sections = [
             Some(self.heading(election)),
@@ -74,7 +74,7 @@ impl TracedUnit {
         let area = match (wire.county.as_str(), wire.pool.as_str()) {
             ("", pool) => format!("{} of pool {pool}", wire.kind),
             (id, _) => {
-                let rosters = election.iter().map(|it| it.latest().roster());
+                let rosters = election.iter().map(|it| it.latest_version().roster());
                 let mut counties = rosters.flat_map(Roster::counties);
                 let county = counties.find(|it| it.id.as_str() == id);
                 let name = county.map_or(id, |it| &it.name);
@@ -192,7 +192,7 @@ fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
 
 fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
     let claim = |claim: &String| match claim.rsplit_once(' ') {
-        Some((cell, number)) => format!("{} should be {number}", wording.cell(cell)),
+        Some((cell, number)) => format!("{} should be {number}", wording.cell_name(cell)),
         None => claim.clone(),
     };
     let claims: Vec<String> = dispute.claims.iter().map(claim).collect();
@@ -236,7 +236,7 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     let details: Vec<&str> = effects.chain(reason.as_deref()).collect();
     let time_text = match entry.claimed_time {
         0 => String::new(),
-        seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
+        seconds => format!(" ({})", wording.time_text(UnixSeconds::new(seconds))),
     };
     let colon = if details.is_empty() { "" } else { ": " };
     let details = details.join(", ");
@@ -312,7 +312,7 @@ fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<S
 /// A row of counted votes, such as `Romney: early 12, hall 17`. The row of the room has no name.
 fn numbers_text(row: &v1::GroupResult, wording: &Wording) -> String {
     let numbers = row.numbers.iter();
-    let numbers = numbers.map(|(id, number)| format!("{} {number}", wording.column(id)));
+    let numbers = numbers.map(|(id, number)| format!("{} {number}", wording.column_name(id)));
     let name = match row.group.as_str() {
         "" => String::new(),
         group => format!("{}: ", wording.row_name(group)),

@@ -8,7 +8,7 @@ use crate::cli::shared::{Joined, Wording, findings};
 /// One line for each event, and one about the certification if there is none or it has other figures.
 pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
     let line = |event: &v1::StoryEvent| {
-        let time = wording.time(UnixSeconds::new(event.time));
+        let time = wording.time_text(UnixSeconds::new(event.time));
         let suffix = match event.reason.as_str() {
             "" => ".".to_owned(),
             reason => format!(": \"{reason}\""),

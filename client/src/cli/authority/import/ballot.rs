@@ -58,15 +58,15 @@ impl BallotArgs {
     pub(super) fn apply_to(&self, previous: BallotOptions) -> BallotOptions {
         BallotOptions {
             title: self.title.clone().or(previous.title),
-            blank: self.blank_ballots || previous.blank && !self.no_blank_ballots,
-            write_ins: self.write_ins || previous.write_ins && !self.no_write_ins,
+            has_blank_line: self.blank_ballots || previous.has_blank_line && !self.no_blank_ballots,
+            has_write_ins: self.write_ins || previous.has_write_ins && !self.no_write_ins,
             keeps_order: self.order != Some(Order::Surname),
             has_votes_only: self.votes_only || previous.has_votes_only && !self.blank_ballots,
         }
     }
 
     /// Refuses options that this kind of night cannot follow.
-    pub(super) fn check(&self, template: NightTemplate) -> CliResult<()> {
+    pub(super) fn check_fits_template(&self, template: NightTemplate) -> CliResult<()> {
         let refuse = |why: &str, advice: &str| {
             let what = format!("a night of the kind `{}` {why}", template.as_str());
             Err(CliError::usage(what).advise(advice))
@@ -91,7 +91,7 @@ impl BallotArgs {
         template: NightTemplate,
         dialogue: Dialogue,
     ) -> CliResult<BallotOptions> {
-        let title = dialogue.text(
+        let title = dialogue.ask_text(
             self.title.clone(),
             "Title on pages and guides",
             Some(default_title(template)),
@@ -99,8 +99,8 @@ impl BallotArgs {
         )?;
         Ok(self.apply_to(BallotOptions {
             title: Some(title),
-            blank: true,
-            write_ins: !template.elects_delegates(),
+            has_blank_line: true,
+            has_write_ins: !template.elects_delegates(),
             keeps_order: true,
             has_votes_only: false,
         }))

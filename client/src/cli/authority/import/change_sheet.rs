@@ -30,7 +30,7 @@ impl ImportOptions {
             CliError::usage("options cannot change this sheet, because the import did not make it")
                 .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
-        self.ballot.check(template)?;
+        self.ballot.check_fits_template(template)?;
         let ballot = self.ballot.apply_to(ballot);
         let dialogue = self.dialogue(output);
         let keeps_contests = old_rules.has_contests() && !self.has_candidate_flags();
@@ -48,7 +48,7 @@ impl ImportOptions {
             rules = rules.with_telephone(telephone.clone());
         }
         questions::show_ballot(output, &rules, roster);
-        Ok(rules.with_first_results(old_rules.first_results().cloned()))
+        Ok(rules.with_first_results(old_rules.first_results_time().cloned()))
     }
 
     fn rules_for_single_contest(
@@ -97,19 +97,22 @@ impl ImportOptions {
             return Err(CliError::usage(what).advise(advice));
         }
         let (mut contests, mut sheets) = Contest::all_of(old_rules);
-        for (contest, part) in contests.iter_mut().zip(old_rules.parts()) {
+        for (contest, part) in contests.iter_mut().zip(old_rules.contests_in_order()) {
             contest.candidates.extend(write_ins_name(part, ballot));
         }
         if let Some(file) = &self.contests {
             let mut new_contests = ContestFile::read(file, None, warn)?.contests;
             for contest in &mut new_contests {
                 let old_contest = contests.iter().find(|it| it.id == contest.id);
-                if old_contest.is_none() && (!sheets.is_empty() || contest.locates_contest()) {
+                if old_contest.is_none() && (!sheets.is_empty() || contest.is_limited_to_counties())
+                {
                     let why = format!("it is not known which precincts have `{}`", contest.name);
                     return Err(list_required(&why));
                 }
                 contest.split_sheets = old_contest.map_or_default(|it| it.split_sheets.clone());
-                contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
+                contest.has_blank_line = contest
+                    .has_blank_line
+                    .or_else(|| old_contest?.has_blank_line);
                 let threshold = &mut contest.winning_rule.threshold;
                 *threshold = threshold.or_else(|| old_contest?.winning_rule.threshold);
             }
@@ -140,7 +143,7 @@ impl ImportOptions {
 /// The name of a count's write-ins, such as `Scattering`, if the ballot keeps them.
 fn write_ins_name(rules: &SheetRules, ballot: &BallotOptions) -> Option<String> {
     let line = rules.groups().iter().find(|it| it.id.is_write_ins())?;
-    (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
+    (ballot.has_write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }
 
 fn retain_contests(sheets: &mut ContestsBySheet, contests: &[Contest]) {

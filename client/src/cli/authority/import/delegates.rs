@@ -2,11 +2,11 @@
 
 use caucus::{
     ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules, Method, Roster,
-    SheetRules, Unit, counted,
+    SheetRules, Unit, count_with_noun,
 };
 use clap::Args;
 use import::election::{DelegateSettings, ParsedPrecincts, Threshold};
-use import::table::named_lines;
+use import::table::describe_lines;
 
 use crate::cli::shared::contests::{delegate_plan, district_sizes};
 use crate::cli::shared::dialogue::Dialogue;
@@ -34,7 +34,7 @@ impl DelegateOptions {
         takes_all.or(DelegateSettings {
             allocation: self.delegates.clone(),
             threshold: self.delegate_threshold,
-            takes_all: None,
+            takes_all_threshold: None,
             rounding: self.delegate_rounding,
         })
     }
@@ -51,22 +51,24 @@ pub(super) fn apply(
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
     let has_rule = |contest_rules: &ContestRules| contest_rules.delegate_rule_of_count().is_some();
-    let has_delegates = |rules: &ElectionRules| rules.parts().any(has_rule);
+    let has_delegates = |rules: &ElectionRules| rules.contests_in_order().any(has_rule);
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
         );
     } else if !has_delegates(&rules)
         && settings.iter().all(|it| it.allocation.is_none())
-        && let Some(contest) = (rules.parts().filter_map(|it| it.contest()))
-            .find(|it| it.name.to_lowercase().starts_with("president"))
+        && let Some(contest) = (rules
+            .contests_in_order()
+            .filter_map(|it| it.contest_heading()))
+        .find(|it| it.name.to_lowercase().starts_with("president"))
     {
         warn(&format!(
             "`{}` awards no national delegates; if it should, give the table of contests a column `delegates`",
             contest.name
         ));
     }
-    for part in rules.parts() {
+    for part in rules.contests_in_order() {
         let takes_state_as_one = districts(part).any(DistrictId::is_statewide);
         if takes_state_as_one && roster.districts_of(&rules, part).len() > 1 {
             warn(
@@ -74,8 +76,8 @@ pub(super) fn apply(
             );
         }
     }
-    for contest_rules in rules.parts().filter(|it| goes_by_district(it)) {
-        warn_of_districts(contest_rules, &roster.part(&rules, contest_rules));
+    for contest_rules in rules.contests_in_order().filter(|it| goes_by_district(it)) {
+        warn_of_districts(contest_rules, &roster.of_contest(&rules, contest_rules));
     }
     Ok(rules)
 }
@@ -98,7 +100,7 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
     };
     let no_district = precincts_in(None);
     if let Some(example) = no_district.first() {
-        let count = counted(no_district.len(), "precinct");
+        let count = count_with_noun(no_district.len(), "precinct");
         warn(&format!(
             "no district has the votes of {count}, such as {}; they count only for the whole state",
             example.name
@@ -115,7 +117,8 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
             && size(district_size).saturating_mul(MAX_RATIO) < largest
             && let Some(example) = precincts_in(*district).first()
         {
-            let count = counted(district_size.0, "precinct");
+            let (precinct_count, _) = *district_size;
+            let count = count_with_noun(precinct_count, "precinct");
             warn(&format!(
                 "district {id} is far smaller than another, with {count}, such as {}; check that it is no typing error",
                 example.name
@@ -129,19 +132,19 @@ pub(super) fn check_district_cells(
     rules: &ElectionRules,
     parsed_list: &ParsedPrecincts,
 ) -> CliResult<()> {
-    if !rules.parts().any(goes_by_district) {
+    if !rules.contests_in_order().any(goes_by_district) {
         return Ok(());
     }
-    if !parsed_list.ambiguous_districts.is_empty() {
+    if !parsed_list.rival_district_columns.is_empty() {
         return Err(CliError::usage("delegates go by district, but several columns could have the districts; nothing was written")
-            .why(parsed_list.ambiguous_districts.join(", "))
+            .why(parsed_list.rival_district_columns.join(", "))
             .advise("name one with --column district=HEADER"));
     }
     if parsed_list.unclear_districts.is_empty() {
         return Ok(());
     }
     Err(CliError::usage("delegates go by district, but some precincts have no single one; nothing was written")
-        .why(named_lines(&parsed_list.unclear_districts))
+        .why(describe_lines(&parsed_list.unclear_districts))
         .advise("write one district; give a precinct that lies in two a line and a name for each part; write `-` if its votes count only for the whole state"))
 }
 
@@ -152,12 +155,16 @@ fn with_settings(
     old_rules: Option<&ElectionRules>,
 ) -> Result<ElectionRules, String> {
     let mut delegate_rules: Vec<(ContestRules, DelegateRule)> = Vec::new();
-    for (contest_rules, settings) in rules.parts().zip(settings) {
-        let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
+    for (contest_rules, settings) in rules.contests_in_order().zip(settings) {
+        let id = |contest_rules: &ContestRules| contest_rules.contest_heading().map(|it| it.id);
         let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
-        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule_of_count());
+        let old_rule = old_rules.and_then(|it| {
+            it.contests_in_order()
+                .find(is_same)?
+                .delegate_rule_of_count()
+        });
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
-        let in_contest = |why: String| match contest_rules.contest() {
+        let in_contest = |why: String| match contest_rules.contest_heading() {
             Some(contest) => format!("in `{}`, {why}", contest.name),
             None => why,
         };
@@ -174,7 +181,7 @@ fn with_settings(
     };
     let rules = rules.with_delegate_rules(rule_of)?;
     rules
-        .parts()
+        .contests_in_order()
         .try_for_each(|contest_rules| roster.check_delegate_districts(&rules, contest_rules))?;
     Ok(rules)
 }
@@ -191,10 +198,12 @@ pub(super) fn ask(
     let may_have_delegates = rules.only_contest().is_some_and(|it| {
         it.award().is_none() && !it.is_question() && it.method() == Method::default()
     });
-    let parts = rules.parts().zip(settings);
+    let parts = rules.contests_in_order().zip(settings);
     for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.allocation.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));
-        let name = part.contest().map_or_default(|it| format!("{}: ", it.name));
+        let name = part
+            .contest_heading()
+            .map_or_default(|it| format!("{}: ", it.name));
         // `none` would drop the parts of a rule that options gave.
         let allocation = if *settings == DelegateSettings::default() {
             "none"
@@ -206,7 +215,7 @@ pub(super) fn ask(
             continue;
         }
         while let Ok(Some(rule)) = settings.apply_to_rule(None, &districts) {
-            let plan = delegate_plan(&rule, part, &roster.part(rules, part));
+            let plan = delegate_plan(&rule, part, &roster.of_contest(rules, part));
             output.say(&format!("{}\n{plan}", rule.in_words()));
             if dialogue.confirm("Is this your party's rule?")? {
                 break;
@@ -237,7 +246,7 @@ fn ask_missing(
         let is_answered = [
             settings.allocation.is_some(),
             settings.threshold.is_some(),
-            settings.takes_all.is_some(),
+            settings.takes_all_threshold.is_some(),
             settings.rounding.is_some(),
         ];
         let has_no_delegates =
@@ -246,7 +255,7 @@ fn ask_missing(
             continue;
         }
         let question = format!("{name}{prompt}");
-        (*answer, *settings) = dialogue.text(None, &question, Some(answer), |input| {
+        (*answer, *settings) = dialogue.ask_text(None, &question, Some(answer), |input| {
             let settings = with_answer(input)?;
             settings.apply_to_rule(None, districts)?;
             Ok((input.to_owned(), settings))

@@ -6,7 +6,7 @@ use files::text;
 use import::candidates::LineKinds;
 use import::election::{NightTemplate, guess_line_kind, is_write_ins};
 
-use crate::cli::shared::contests::line_meaning;
+use crate::cli::shared::contests::line_kind_text;
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult, warn};
 
@@ -57,7 +57,7 @@ impl LineOptions {
 }
 
 fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
-    rules.parts().find_map(|part| {
+    rules.contests_in_order().find_map(|part| {
         let group = part.groups().iter().find(|it| it.name == name)?;
         Some(part.line_kind(&group.id))
     })
@@ -65,15 +65,15 @@ fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
 
 fn ask_kind(name: &str, proposed_kind: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
     let default = LineKind::ALL.iter().position(|it| *it == proposed_kind);
-    let meanings = LineKind::ALL.map(line_meaning);
+    let meanings = LineKind::ALL.map(line_kind_text);
     let question = format!("The line `{name}`");
     let index = dialogue.select(&question, &meanings, default.unwrap_or(0))?;
     let kind = LineKind::ALL.get(index).copied().unwrap_or(proposed_kind);
     if kind == proposed_kind {
-        let option = cluster_client::shell::word(&format!("{name}=candidate"));
+        let option = cluster_client::shell::quote_word(&format!("{name}=candidate"));
         warn(&format!(
             "`{name}` {}; if it can win like a candidate, give --line {option}",
-            line_meaning(kind)
+            line_kind_text(kind)
         ));
     }
     Ok(kind)

@@ -32,21 +32,23 @@ impl PartialOptions {
     ) -> CliResult<ElectionRules> {
         let has_delegates =
             |it: &DelegateSettings| it.allocation.as_ref().is_some_and(|it| it != "none");
-        let contests = rules.parts().zip(settings);
+        let contests = rules.contests_in_order().zip(settings);
         let contests = contests.filter(|(_, it)| has_delegates(it));
-        let with_delegates: Vec<_> = contests.map(|(it, _)| it.contest().cloned()).collect();
+        let with_delegates: Vec<_> = contests
+            .map(|(it, _)| it.contest_heading().cloned())
+            .collect();
         let rules = if *self != Self::default() {
             return self.apply_flags(rules);
         } else if template == NightTemplate::Observers {
-            rules.with_partial(|_| true)
+            rules.with_partial_counts(|_| true)
         } else if with_delegates.len() < settings.len() {
             ask(rules, dialogue)?
         } else {
             rules
         };
-        Ok(rules.with_partial(|contest_rules| {
-            contest_rules.method().is_partial()
-                && !with_delegates.contains(&contest_rules.contest().cloned())
+        Ok(rules.with_partial_counts(|contest_rules| {
+            contest_rules.method().is_partial_count()
+                && !with_delegates.contains(&contest_rules.contest_heading().cloned())
         }))
     }
 
@@ -59,21 +61,25 @@ impl PartialOptions {
         if *self != Self::default() {
             return self.apply_flags(rules);
         }
-        let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
-        let partial = || old_rules.parts().filter(|it| it.method().is_partial());
-        let all_partial = partial().count() == old_rules.parts().count();
-        Ok(rules.with_partial(|new| all_partial || partial().any(|old| id(old) == id(new))))
+        let id = |contest_rules: &ContestRules| contest_rules.contest_heading().map(|it| it.id);
+        let partial = || {
+            old_rules
+                .contests_in_order()
+                .filter(|it| it.method().is_partial_count())
+        };
+        let all_partial = partial().count() == old_rules.contests_in_order().count();
+        Ok(rules.with_partial_counts(|new| all_partial || partial().any(|old| id(old) == id(new))))
     }
 
     fn apply_flags(&self, rules: ElectionRules) -> CliResult<ElectionRules> {
         let mut named_contests = Vec::new();
         for name in &self.partial_contest {
-            named_contests.push(rules.part_named(name).cloned().ok_or_else(|| {
+            named_contests.push(rules.contest_named(name).cloned().ok_or_else(|| {
                 CliError::usage(format!("the election has no contest `{name}`"))
                     .advise("give a name from the table of contests, or --partial for all")
             })?);
         }
-        Ok(rules.with_partial(|it| self.partial || named_contests.contains(it)))
+        Ok(rules.with_partial_counts(|it| self.partial || named_contests.contains(it)))
     }
 }
 
@@ -82,9 +88,11 @@ fn ask(rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
         "Do these precincts alone decide who wins? Answer no if they are only a part of a larger race",
     )?;
     if is_decisive || !rules.has_contests() {
-        return Ok(rules.with_partial(|_| !is_decisive));
+        return Ok(rules.with_partial_counts(|_| !is_decisive));
     }
-    let contests = rules.parts().filter_map(|it| it.contest());
+    let contests = rules
+        .contests_in_order()
+        .filter_map(|it| it.contest_heading());
     let contests: Vec<_> = contests.cloned().collect();
     let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
     let indices = dialogue.select_many(
@@ -92,5 +100,8 @@ fn ask(rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
         &names,
     )?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
-    Ok(rules.with_partial(|contest_rules| marked.contains(&contest_rules.contest())))
+    Ok(
+        rules
+            .with_partial_counts(|contest_rules| marked.contains(&contest_rules.contest_heading())),
+    )
 }

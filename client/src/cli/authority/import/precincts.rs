@@ -47,10 +47,10 @@ impl ImportOptions {
         let old_roster = keep_ids.map(earlier_roster).transpose()?;
         let selection = (options.sheet.as_deref(), options.columns.as_slice());
         let mut list = PrecinctFile::open(file, selection, template, contests, warn)?;
-        while let Some(ambiguity) = list.doubt() {
+        while let Some(ambiguity) = list.column_doubt() {
             let kind = ambiguity.kind;
             let choices = ambiguity.columns.into_iter().map(|column| {
-                let label = column.label.as_deref().map_or_default(shell::word);
+                let label = column.label.as_deref().map_or_default(shell::quote_word);
                 Alternative {
                     value: column.index,
                     flag: format!("--column {kind}={label}"),
@@ -60,11 +60,11 @@ impl ImportOptions {
             let question =
                 format!("Which column has the {kind}? A wrong one can change the outcome.");
             let dialogue = self.dialogue(output);
-            list.choose_column(kind, dialogue.choose(&question, choices.collect())?);
+            list.choose_column(kind, dialogue.require_choice(&question, choices.collect())?);
         }
         let needs_districts = self.needs_districts(contests) && !template.elects_delegates();
         if let Some(column) = list.find_districts(needs_districts) {
-            let option = shell::word(&column);
+            let option = shell::quote_word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
         }
         let guess = list.guessed_columns();
@@ -78,7 +78,7 @@ impl ImportOptions {
             output.say(&format!(
                 "telephone numbers are not imported; once the nodes run, load the chairs' numbers with `tally headquarters \
                  chairs {} --key REGISTRAR.key`",
-                shell::path(file)
+                shell::quote_path(file)
             ));
         }
         warn_of_id_changes(old_roster.as_ref(), &roster, &parsed_list.precincts, warn);
@@ -98,10 +98,10 @@ impl PrecinctOptions {
         let folder = if path.is_dir() { path } else { path.parent()? };
         let rules = input_files::read_rules(&folder.join(RULES_FILE)).ok()?;
         let protections = Protections {
-            has_embargo: rules.has_embargo() || rules.level() < EMBARGO_IS_DEFAULT_FROM_LEVEL,
+            has_embargo: rules.has_embargo() || rules.rule_level() < EMBARGO_IS_DEFAULT_FROM_LEVEL,
             has_safeguards: true,
         };
-        let time = rules.first_results().cloned();
+        let time = rules.first_results_time().cloned();
         let time = time.filter(|_| !folder.join("bundle").exists());
         Some(protections.apply(rules).with_first_results(time))
     }

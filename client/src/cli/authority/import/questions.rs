@@ -1,10 +1,10 @@
 //! What `tally election import` shows and asks before it writes anything.
 
-use caucus::{ElectionRules, Roster, SheetRules, Telephone, counted};
+use caucus::{ElectionRules, Roster, SheetRules, Telephone, count_with_noun};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use files::text;
 use import::election::{HeadingUse, JoinRows, NightTemplate, ParsedPrecincts, SumLine};
-use import::table::named_lines;
+use import::table::describe_lines;
 
 use crate::cli::shared::contests::{delegate_plans, how_won_lines};
 use crate::cli::shared::dialogue::{Alternative, Dialogue};
@@ -32,7 +32,7 @@ pub(super) fn ask_template(dialogue: Dialogue) -> CliResult<NightTemplate> {
         flag: format!("--night {}", template.as_str()),
         meaning: template.description().to_owned(),
     });
-    dialogue.choose(NIGHT_QUESTION, choices.into())
+    dialogue.require_choice(NIGHT_QUESTION, choices.into())
 }
 
 /// A table of contests shows that votes are counted.
@@ -50,7 +50,7 @@ pub(super) fn ask_candidates(dialogue: Dialogue) -> CliResult<Vec<String>> {
         let number = names.len().saturating_add(1);
         let question =
             format!("Candidate {number} on the ballot (leave empty if there are no more)");
-        let name = dialogue.text(None, &question, None, |name| Ok(name.to_owned()))?;
+        let name = dialogue.ask_text(None, &question, None, |name| Ok(name.to_owned()))?;
         if name.is_empty() {
             return Ok(names);
         }
@@ -78,14 +78,18 @@ pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster
     for plan in delegate_plans(rules, roster) {
         output.say(&plan);
     }
-    if rules.form().room().is_empty() {
+    if rules.form().room_columns().is_empty() {
         output.say("the sheet has no number of ballots, so no check can find a mistyped number");
     }
     names::warn_of_unprintable_rules(rules);
 }
 
 fn show_sheet(output: Output, rules: &SheetRules) {
-    let precinct_lines = rules.form().room().iter().map(|it| it.name.as_str());
+    let precinct_lines = rules
+        .form()
+        .room_columns()
+        .iter()
+        .map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
     let lines = precinct_lines.chain(groups).joined("; ");
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
@@ -93,14 +97,18 @@ fn show_sheet(output: Output, rules: &SheetRules) {
 
 fn show_contests(output: Output, rules: &ElectionRules) {
     let form = rules.form();
-    let precinct_lines: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
+    let precinct_lines: Vec<&str> = form
+        .room_columns()
+        .iter()
+        .map(|it| it.name.as_str())
+        .collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
     lines.extend((!precinct_lines.is_empty()).then(|| precinct_lines.join("; ")));
-    lines.extend(rules.parts().filter_map(|contest_rules| {
+    lines.extend(rules.contests_in_order().filter_map(|contest_rules| {
         let groups = contest_rules.groups().iter().map(|it| it.name.as_str());
         let contest_columns = contest_rules.per_contest_columns().iter();
         let names = groups.chain(contest_columns.map(|it| it.name.as_str()));
-        let contest = contest_rules.contest()?;
+        let contest = contest_rules.contest_heading()?;
         Some(format!("{}: {}", contest.name, names.joined("; ")))
     }));
     output.say(&lines.join("\n  "));
@@ -110,7 +118,7 @@ fn show_contests(output: Output, rules: &ElectionRules) {
 pub(super) fn ask_telephone(dialogue: Dialogue) -> CliResult<Option<Telephone>> {
     let question =
         "Public telephone number, which anybody can read on the pages (leave empty for none)";
-    dialogue.text(None, question, Some(""), |text| {
+    dialogue.ask_text(None, question, Some(""), |text| {
         let number = (!text.is_empty()).then(|| args::parse_telephone(text));
         Ok(number.transpose()?)
     })
@@ -188,10 +196,10 @@ fn warn_of_area_totals(roster: &Roster) {
 }
 
 fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
-    if !parsed_list.left_out.is_empty() {
+    if !parsed_list.left_out_lines.is_empty() {
         warn(&format!(
             "left out as headings or notes: {}; to keep one as a precinct, write a value such as `-` into another of its cells",
-            named_lines(&parsed_list.left_out)
+            describe_lines(&parsed_list.left_out_lines)
         ));
     }
     match parsed_list.use_of_headings {
@@ -201,16 +209,16 @@ fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
             "the headings are not used as counties; to have counties, add a column `County` and fill it in every line",
         ),
     }
-    if !parsed_list.doubtful.is_empty() {
+    if !parsed_list.doubtful_lines.is_empty() {
         warn(&format!(
             "read as precincts, although they have only a name: {}; if one is a heading or a note, delete its line",
-            named_lines(&parsed_list.doubtful)
+            describe_lines(&parsed_list.doubtful_lines)
         ));
     }
     if !parsed_list.unclear_districts.is_empty() {
         warn(&format!(
             "in no district, because their cell names none or several: {}",
-            named_lines(&parsed_list.unclear_districts)
+            describe_lines(&parsed_list.unclear_districts)
         ));
     }
     if parsed_list.has_dropped_districts {
@@ -219,19 +227,25 @@ fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
 }
 
 fn warn_of_zero_voters(roster: &Roster) {
-    let zeros = || roster.real_units().filter(|unit| unit.size() == Some(0));
+    let zeros = || {
+        roster
+            .real_units()
+            .filter(|unit| unit.delegates_or_voters() == Some(0))
+    };
     if let Some(example) = zeros().next() {
         warn(&format!(
             "the list has 0 voters for {}, such as {}, so any vote there will look impossible; if the cells have formulas, \
              open the workbook and save it again; if the numbers are not known, write `-` or give --column voters=",
-            counted(zeros().count(), "precinct"),
+            count_with_noun(zeros().count(), "precinct"),
             example.name
         ));
     }
 }
 
 fn sum_line_text(line: &SumLine) -> String {
-    let size = line.size.map_or_default(|size| size.to_string());
+    let size = line
+        .delegates_or_voters
+        .map_or_default(|size| size.to_string());
     let cells = format!("{} {size}", line.label);
     format!("line {} ({})", line.line, cells.trim())
 }

@@ -68,7 +68,7 @@ impl ImportResult {
     ) -> CliResult {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let sums = self.parsed_list.sum_lines.iter().map(|sum| sum.line);
-        let other_lines = self.parsed_list.left_out.iter().map(|it| it.line);
+        let other_lines = self.parsed_list.left_out_lines.iter().map(|it| it.line);
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
         let precincts = self.roster.real_units();
@@ -85,9 +85,13 @@ impl ImportResult {
             .with("rules", folder.join(RULES_FILE))
             .with("staff", folder.join(STAFF_FILE));
         output.print_facts("tally.election-import/v1", "", &facts)?;
-        let contests = contests.map(|file| format!(" --contests {}", shell::path(file)));
-        let list = format!("{}{}", shell::path(list), contests.unwrap_or_default());
-        let flags = Protections::of(&self.rules).flags();
+        let contests = contests.map(|file| format!(" --contests {}", shell::quote_path(file)));
+        let list = format!(
+            "{}{}",
+            shell::quote_path(list),
+            contests.unwrap_or_default()
+        );
+        let flags = Protections::of(&self.rules).waiver_flags();
         let flags = flags.flat_map(|flag| [" ", flag]).collect::<String>();
         output.say(&format!(
             "next (add this command's other options, except --out):\n  \

@@ -72,7 +72,7 @@ pub(super) fn ask_threshold(
     if winning_rule.threshold.is_none() {
         let question = format!("What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)");
         winning_rule.threshold =
-            Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);
+            Some(dialogue.ask_text(None, &question, Some("majority"), Threshold::parse)?);
     }
     Ok(())
 }

@@ -112,7 +112,7 @@ impl Assemble {
         let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
         let missing = governing_version.authority.threshold.saturating_sub(count);
         if missing == 0 {
-            versions.add(&note)?;
+            versions.add_version(&note)?;
         }
         let default_out = signed.folder.join("manifest.note");
         let out = self.out.clone().unwrap_or(default_out);

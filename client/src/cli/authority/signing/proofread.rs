@@ -40,24 +40,29 @@ pub(super) fn screen_lines(
     } else {
         ""
     };
-    let names = rules.parts().map(|contest_rules| {
+    let names = rules.contests_in_order().map(|contest_rules| {
         let groups = contest_rules.groups().iter();
         let names: Vec<&str> = groups.map(|it| it.name.as_str()).collect();
-        match contest_rules.contest() {
+        match contest_rules.contest_heading() {
             Some(contest) => format!("{}:\n  {}", contest.name, names.join("\n  ")),
             None => names.join("\n"),
         }
     });
-    let other_lines = rules.form().room().iter().chain(rules.form().each());
+    let other_lines = rules
+        .form()
+        .room_columns()
+        .iter()
+        .chain(rules.form().per_contest_columns());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
     let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule_of_count().is_some();
-    let delegates = (!rules.parts().any(awards)).then_some("NONE, and they cannot be added later");
+    let delegates =
+        (!rules.contests_in_order().any(awards)).then_some("NONE, and they cannot be added later");
     let facts = Facts::default()
         .with("title", rules.title())
         .with("this_is", kind)
         .with("precincts", format!("{precincts}{test_line}"))
-        .with("opens", in_words(manifest.opens, zone))
-        .with("closes", in_words(manifest.closes, zone))
+        .with("opens", in_words(manifest.opens_at, zone))
+        .with("closes", in_words(manifest.closes_at, zone))
         .with("telephone", telephone(rules))
         .with("candidates", names.collect::<Vec<_>>().join("\n"))
         .with_nonempty("other_lines", other_lines)

@@ -104,7 +104,7 @@ impl SignManifest {
         if let Some((rules, roster)) = &files {
             details.extend(proofread::json_lines(rules, roster));
         }
-        if !self.yes && !output.ask("Sign this?")? {
+        if !self.yes && !output.ask_yes_no("Sign this?")? {
             let advice = "repeat the command with --yes to sign without a question";
             return Err(output.declined_failure("the manifest was not signed", advice));
         }
@@ -127,7 +127,7 @@ impl SignManifest {
         let threshold = governing_version.authority.threshold;
         let file = out.display();
         let text = || format!("signed by {signers}; {threshold} must sign\n  note  {file}");
-        output.result("tally.manifest-signed/v1", &facts, text)?;
+        output.print_result("tally.manifest-signed/v1", &facts, text)?;
         Ok(())
     }
 }

@@ -70,13 +70,13 @@ impl VersionFiles {
     }
 
     /// Adds a version, and removes any partly signed copy of it.
-    pub(super) fn add(&mut self, note: &SignedNote) -> CliResult<()> {
+    pub(super) fn add_version(&mut self, note: &SignedNote) -> CliResult<()> {
         let hash = note.text_hash();
         let manifests = &mut self.bundle.manifests;
         manifests.retain(|version| version.note.text_hash() != hash);
         manifests.push(BundledManifest {
             note: note.clone(),
-            leaf: None,
+            leaf_index: None,
             receipt: None,
         });
         self.verify()

@@ -35,7 +35,7 @@ struct SpelledCode<'a> {
 
 impl Code {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let code = super::read_any_form(&self.file)?.code();
+        let code = super::read_any_form(&self.file)?.short_code();
         if let Some(heard_code) = &self.heard {
             compare(&code, heard_code)?;
         }
@@ -47,7 +47,7 @@ impl Code {
             code: &code,
             matches,
         };
-        output.result("tally.receipt-code/v1", &answer, || match matches {
+        output.print_result("tally.receipt-code/v1", &answer, || match matches {
             Some(_) => format!("{code}: the code that you heard is the same"),
             None => format!("{code}\n{}", spellings.join("\n")),
         })

@@ -62,7 +62,7 @@ struct CurrentReportAnswer {
 
 impl Current {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let saved_election = trust::open_bundle(&self.remote.trust)?.election;
+        let saved_election = trust::open_bundle(&self.remote.bundle_flags)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
         let advice = trust::VERIFY_ADVICE;
         let receipt = super::require_valid(&self.file, &unverified, &saved_election, advice)?;
@@ -104,7 +104,7 @@ impl Current {
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
         let text = || answer.to_text(&describe::unit(election, unit));
-        output.result("tally.receipt-current/v1", &answer, text)?;
+        output.print_result("tally.receipt-current/v1", &answer, text)?;
         Ok(Exit::Conflict.or_done_if(is_current))
     }
 }
@@ -117,7 +117,7 @@ async fn find_leaf_index(
 ) -> CliResult<Option<u64>> {
     let poll = leaf_index::ask_all(connections, leaf).await;
     let indices = || poll.answers.iter().map(|(_, it)| it.answer);
-    let majority = connections.majority_of(election);
+    let majority = connections.majority_size(election);
     let is_common = |index: &Option<u64>| indices().filter(|it| it == index).count() >= majority;
     indices().find(is_common).ok_or_else(|| {
         let failures = poll.failures.iter();

@@ -32,7 +32,7 @@ impl MissingSignatures {
         level: ReceiptLevel,
         receipt: Option<&Receipt>,
     ) -> MissingSignatures {
-        let version = election.latest();
+        let version = election.latest_version();
         let mut signers: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
         if let Some(receipt) = receipt {
             add_signers(version, leaf, receipt.checkpoint(), &mut signers);
@@ -149,7 +149,7 @@ mod tests {
     fn witness(id: &str, seed: u8) -> WitnessPlan {
         let name = KeyName::parse(&format!("campaign.example/{id}")).unwrap();
         WitnessPlan {
-            line: WitnessLine {
+            manifest_line: WitnessLine {
                 id: NodeId::parse(id).unwrap(),
                 key: CosignerKey::from_seed(name, [seed; 32]).verifier().clone(),
             },
@@ -182,7 +182,13 @@ mod tests {
     fn message(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = make_election(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
-        MissingSignatures::new(election.latest().manifest(), level, &signers, Vec::new()).to_text()
+        MissingSignatures::new(
+            election.latest_version().manifest(),
+            level,
+            &signers,
+            Vec::new(),
+        )
+        .to_text()
     }
 
     #[test]
@@ -247,7 +253,7 @@ mod tests {
         let signers_for_leaf = |leaf| {
             let mut signers = BTreeMap::new();
             add_signers(
-                election.latest(),
+                election.latest_version(),
                 LeafIndex::new(leaf),
                 &signed,
                 &mut signers,

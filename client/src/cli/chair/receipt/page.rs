@@ -47,7 +47,7 @@ impl Page {
         let checks = unverified.verify(election).checks;
         let html = html(election, &receipt, &checks, &qr::to_svg(&qr_code));
         file_io::write_figures(&self.out, html.as_bytes(), election)?;
-        if election.latest().rules().has_embargo() {
+        if election.latest_version().rules().has_embargo() {
             output.say("this election has an embargo; show the page only after its end");
         }
         let file = self.out.display().to_string();
@@ -55,7 +55,7 @@ impl Page {
             code: receipt.code().to_string(),
             page: &file,
         };
-        output.result("tally.receipt-page/v1", &value, || format!("wrote {file}"))
+        output.print_result("tally.receipt-page/v1", &value, || format!("wrote {file}"))
     }
 }
 

@@ -8,7 +8,11 @@ use receipt::{
 use crate::cli::shared::{Joined, describe};
 
 /// The sentence for a check that has passed.
-pub(super) fn check(check: &Check, receipt: &Receipt, election: &Election) -> Option<String> {
+pub(super) fn passed_check_text(
+    check: &Check,
+    receipt: &Receipt,
+    election: &Election,
+) -> Option<String> {
     if check.result != CheckResult::Passed {
         return None;
     }
@@ -41,7 +45,7 @@ pub(super) fn verdict(receipt: &Receipt, election: &Election) -> String {
     format!(
         "RECORDED{level}: the {} is in the log, confirmed by {}.{caveat}",
         subject(receipt.leaf(), election),
-        caucus::counted(nodes.count(), "node")
+        caucus::count_with_noun(nodes.count(), "node")
     )
 }
 

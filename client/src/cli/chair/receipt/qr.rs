@@ -76,7 +76,7 @@ impl Qr {
             text: &text,
             version,
         };
-        output.result("tally.receipt-qr/v1", &value, || match &svg {
+        output.print_result("tally.receipt-qr/v1", &value, || match &svg {
             Some(file) => format!("wrote {file}"),
             None if self.text => text.clone(),
             None => draw_on_terminal(&qr),

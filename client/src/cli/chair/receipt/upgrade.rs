@@ -94,7 +94,7 @@ struct FetchedReceipt {
 
 impl UpgradeReceipt {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let election = &trust::open_bundle(&self.remote.trust)?.election;
+        let election = &trust::open_bundle(&self.remote.bundle_flags)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let mut upgraded = Vec::new();
         let mut pending_receipts = Vec::new();
@@ -111,7 +111,7 @@ impl UpgradeReceipt {
             upgraded: &upgraded,
             waiting: &pending_receipts,
         };
-        output.result("tally.receipts-upgraded/v1", &answer, || {
+        output.print_result("tally.receipts-upgraded/v1", &answer, || {
             let final_lines = upgraded.iter().map(|file| format!("final: {file}"));
             let line = |it: &PendingReceipt| format!("not yet: {}: {}", it.file, it.sentence);
             final_lines
@@ -124,14 +124,14 @@ impl UpgradeReceipt {
 
 impl Fetch {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let election = &trust::open_bundle(&self.remote.trust)?.election;
+        let election = &trust::open_bundle(&self.remote.bundle_flags)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let selector = parse_leaf_name(&self.name)?;
         let (level, wire_level) = match self.level {
             Level::Receipt => (ReceiptLevel::Receipt, v1::Level::Receipt),
             Level::Final => (ReceiptLevel::Final, v1::Level::Final),
         };
-        if self.level == Level::Final && election.latest().final_policy().is_none() {
+        if self.level == Level::Final && election.latest_version().final_policy().is_none() {
             let failure = CliError::new(Exit::CannotVerify, NO_WITNESS);
             return Err(failure.advise("ask for --level receipt"));
         }
@@ -164,7 +164,7 @@ impl Fetch {
             level: receipt.level().to_string(),
             receipt: self.out.display().to_string(),
         };
-        output.result("tally.receipt-fetched/v1", &fetched, || {
+        output.print_result("tally.receipt-fetched/v1", &fetched, || {
             let subject = super::subject(receipt.leaf(), election);
             format!(
                 "the {subject} has the code {}, level {}\nwrote {}",
@@ -209,7 +209,7 @@ async fn upgrade(
     if old_receipt.level() == ReceiptLevel::Final {
         return Ok(None);
     }
-    if election.latest().final_policy().is_none() {
+    if election.latest_version().final_policy().is_none() {
         return pending(NO_WITNESS.to_owned(), None);
     }
     let selector = selector_for_hash(&old_receipt.leaf_hash());

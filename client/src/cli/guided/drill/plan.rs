@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::{expect_rehearsal, node_source, read_log};
 use crate::cli::block_on;
 use crate::cli::headquarters::publish::require_county_in;
-use crate::cli::shared::output::counted;
+use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Advise, CliResult, NetworkAndBundleFlags, Output, Progress, ReadKeyFlag, file_io, warn,
@@ -97,14 +97,14 @@ struct PlanSummary {
 
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
-        expect_rehearsal(&self.remote.trust)?;
+        expect_rehearsal(&self.remote.bundle_flags)?;
         file_io::expect_empty(&self.out).advise("give a new folder with --out DIR")?;
         let players = self.players.map(|it| read_players(&it, warn)).transpose()?;
         let source = node_source(self.remote, self.reader);
         let drill = block_on(read_log(output, &source, |log| {
             let settings = PlanSettings {
                 folder: self.out,
-                chairs: self.chairs,
+                chair_keys_folder: self.chairs,
                 minutes: self.minutes,
                 mistakes: self.faults,
                 calls: self.calls,
@@ -142,13 +142,13 @@ pub(in crate::cli::guided) fn write_plan(
     log: &VerifiedLog<'_>,
     settings: &PlanSettings,
 ) -> CliResult<Drill> {
-    let precincts = log.election.latest().roster().real_units().count();
+    let precincts = log.election.latest_version().roster().real_units().count();
     let progress = Progress::start(output, "planning the drill of", precincts, "precincts");
     settings.write(output, log, |done| progress.set_done(done))
 }
 
 fn show(output: Output, drill: &Drill) -> CliResult {
-    let plan = &drill.saved.plan;
+    let plan = &drill.saved_plan.plan;
     let units = &plan.units;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
     let summary = PlanSummary {
@@ -160,27 +160,27 @@ fn show(output: Output, drill: &Drill) -> CliResult {
         calls: count(|it| it.channel == Channel::Call),
         photographs: count(|it| it.photograph.is_some()),
     };
-    output.result("tally.drill-plan/v1", &summary, || {
+    output.print_result("tally.drill-plan/v1", &summary, || {
         let callers = match count(|it| it.player.is_some()) {
             0 => String::new(),
             chairs => format!(
                 "Players  print {}: the figures of {}\n",
                 drill.folder.quoted_path(CALLERS_PDF),
-                counted(chairs, "chair")
+                count_with_noun(chairs, "chair")
             ),
         };
         format!(
             "Planned {} in {}, with seed {}. Nothing was sent.\n\
              Headquarters gets {}, {} and {}, including those that show mistakes.\n\n\
              You      print {}: the timetable and the answers\n{callers}Start    {}",
-            counted(units.len(), "precinct"),
-            counted(plan.minutes, "minute"),
+            count_with_noun(units.len(), "precinct"),
+            count_with_noun(plan.minutes, "minute"),
             plan.seed,
-            counted(summary.faults, "mistake"),
-            counted(summary.calls, "call"),
-            counted(summary.photographs, "photograph"),
+            count_with_noun(summary.faults, "mistake"),
+            count_with_noun(summary.calls, "call"),
+            count_with_noun(summary.photographs, "photograph"),
             drill.folder.quoted_path(DRILL_LEADER_PDF),
-            drill.command("run"),
+            drill.command_line("run"),
         )
     })
 }

@@ -8,7 +8,7 @@ use rehearsal::{CHAIRS_LIST, Drill, DrillNarrator, DrillRun, format_clock};
 
 use super::{expect_rehearsal, node_source, read_log};
 use crate::cli::block_on;
-use crate::cli::shared::output::counted;
+use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::{CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, warn};
 
 /// Play the chairs of a plan, and show the progress.
@@ -40,7 +40,7 @@ pub(crate) struct RunDrill {
 
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> CliResult {
-        let drill = Drill::open(&self.folder, expect_rehearsal(&self.remote.trust)?)?;
+        let drill = Drill::open(&self.folder, expect_rehearsal(&self.remote.bundle_flags)?)?;
         let run = DrillRun::open(&drill, self.chairs.as_deref())?;
         let source = node_source(self.remote, self.reader);
         let report = block_on(async {
@@ -50,7 +50,7 @@ impl RunDrill {
             run.play(output, &units, network.connect()?, desks, self.at_once)
                 .await
         })?;
-        output.result("tally.drill-run/v1", &report, || {
+        output.print_result("tally.drill-run/v1", &report, || {
             let state = if report.steps_of_this_run == 0 {
                 "The drill had ended already, and nothing was sent"
             } else {
@@ -58,9 +58,9 @@ impl RunDrill {
             };
             format!(
                 "{state}: {}, {}.\nSee the score: {}",
-                counted(report.receipts, "receipt"),
-                counted(report.refused, "refusal"),
-                drill.command("score")
+                count_with_noun(report.receipts, "receipt"),
+                count_with_noun(report.refused, "refusal"),
+                drill.command_line("score")
             )
         })?;
         Ok(Exit::Refused.or_done_if(report.refused == 0))
@@ -76,13 +76,13 @@ impl DrillNarrator for Output {
         self.say(&format!(
             "The drill runs from {} to {}. Ctrl-C pauses it.",
             format_clock(now),
-            format_clock(drill.saved.plan.length())
+            format_clock(drill.saved_plan.plan.duration())
         ));
         if drill.folder.has(CHAIRS_LIST) {
             self.say(&format!(
                 "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
                  tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
-                format_clock(drill.saved.plan.last_arrival()),
+                format_clock(drill.saved_plan.plan.last_arrival()),
                 drill.folder.quoted_path(CHAIRS_LIST),
                 drill.caucuses_end()?
             ));

@@ -42,14 +42,15 @@ const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(mut self, output: Output) -> CliResult {
-        let fingerprint = expect_rehearsal(&self.source.remote.trust)?;
+        let fingerprint = expect_rehearsal(&self.source.remote.bundle_flags)?;
         let mut inputs = ScoreInputs::read(Drill::open(&self.folder, fingerprint)?)?;
         block_on(async {
             inputs.exports = self.fetch_exports(output).await?;
             for _ in 0..FETCH_ATTEMPTS {
                 if let Some(page) = read_log(output, &self.source, |log| inputs.score(log)).await? {
                     page.write_pdf()?;
-                    output.result("tally.drill-score/v1", &page.score, || page.text(table))?;
+                    output
+                        .print_result("tally.drill-score/v1", &page.score, || page.text(table))?;
                     return Ok(page.exit());
                 }
                 let nodes = &mut self.source.remote.network.nodes;
@@ -76,7 +77,7 @@ impl ScoreDrill {
         let LogSource { reader, remote, .. } = &self.source;
         let connections = reader.connect(output, &remote.network)?;
         let files = connections.ask_any(&request).await;
-        match files.map_err(|error| trust::no_answer("fetch the export", &error)) {
+        match files.map_err(|error| trust::no_answer_failure("fetch the export", &error)) {
             Err(failure) if failure.exit == Exit::Refused => Err(failure),
             other => other.advise("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
         }

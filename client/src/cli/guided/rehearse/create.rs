@@ -46,7 +46,7 @@ impl Rehearse {
                     requested_opening.map(|opens| opens.get().to_string()),
                 )
                 .run(output)?;
-            let list_hash = self.list_file().map(file_io::hash).transpose()?;
+            let list_hash = self.list_file().map(file_io::sha256_hex).transpose()?;
             let settings = Settings::new(list_hash, ports, &inputs.path("staff.csv"))?;
             staging_folder.write_toml(SETTINGS_FILE, &settings)?;
             staging_folder.remove(INPUTS)
@@ -59,11 +59,11 @@ impl Rehearse {
         output: Output,
         rehearsal: &Rehearsal,
     ) -> CliResult<()> {
-        let first_version = rehearsal.election.first();
-        let list_hash = self.list_file().map(file_io::hash).transpose()?;
+        let first_version = rehearsal.election.first_version();
+        let list_hash = self.list_file().map(file_io::sha256_hex).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
         let old_rules = input_files::read_rules(&rehearsal.folder.path("rules.txt"))?;
-        let old_opens = first_version.manifest().opens;
+        let old_opens = first_version.manifest().opens_at;
         let is_same = if is_same_list && !self.import.changes_sheet_or_precincts() {
             let opening = OpeningTime::new(Some(old_opens), TimeZone::system());
             let rules =
@@ -79,7 +79,7 @@ impl Rehearse {
         if is_same && opens.is_none_or(|opens| opens == old_opens) {
             return Ok(());
         }
-        let folder = shell::path(rehearsal.folder.root());
+        let folder = shell::quote_path(rehearsal.folder.root());
         let what =
             format!("the folder {folder} has a rehearsal with another list or other options");
         Err(CliError::usage(what).advise(format!(

@@ -35,7 +35,7 @@ pub(super) struct Documents {
     /// The manual's first page, if it is on this computer.
     pub(super) manual: Option<PathBuf>,
     /// The cards are secret, so the path of the PDFs is random. Only the terminal shows it.
-    pub(super) print_path: String,
+    pub(super) pdf_url_path: String,
     print_folder: PathBuf,
 }
 
@@ -44,7 +44,7 @@ impl Documents {
         let secret = u128::from_be_bytes(SystemRandom.id());
         Self {
             manual: installed_docs::manual_index(),
-            print_path: format!("print-{secret:032x}"),
+            pdf_url_path: format!("print-{secret:032x}"),
             print_folder: rehearsal.folder.path("print"),
         }
     }
@@ -54,7 +54,7 @@ impl Documents {
         let print = Router::new()
             .route("/index.html", list)
             .fallback_service(ServeDir::new(&self.print_folder));
-        let routes = Router::new().nest_service(&format!("/{}", self.print_path), print);
+        let routes = Router::new().nest_service(&format!("/{}", self.pdf_url_path), print);
         match self.manual.as_ref().and_then(|page| page.parent()) {
             Some(folder) => routes.nest_service(&format!("/{MANUAL_PATH}"), ServeDir::new(folder)),
             None => routes,
@@ -76,18 +76,18 @@ pub(super) fn draw(
     };
     let remove = |files: &[&str]| files.iter().try_for_each(|file| folder.remove(file));
     // Each amendment adds a file to the bundle.
-    let inputs = format!("{addresses:?} {paper:?} {:?}", folder.list("bundle"));
+    let inputs = format!("{addresses:?} {paper:?} {:?}", folder.names_in("bundle"));
     folder.run_if_changed("print", &inputs, || {
         remove(&CARDS_AND_GUIDES)?;
         remove(&SHEETS)
     })?;
     let changes = fetch_changes(output, rehearsal)?;
     if changes.is_none() {
-        folder.mark_undone("sheets")?;
+        folder.mark_step_undone("sheets")?;
     }
     folder.run_if_changed("sheets", &format!("{changes:?}"), || remove(&SHEETS))?;
     if !CARDS_AND_GUIDES.iter().all(|file| folder.has(file)) {
-        print::cards_and_guides(output, folder, "chairs", addresses, paper)?;
+        print::write_cards_and_guides(output, folder, "chairs", addresses, paper)?;
         let cards = rehearsal.cards()?;
         let pdf = cards::draw(&rehearsal.election, &cards, Some(addresses), paper)?;
         folder.write(print::HEADQUARTERS_CARDS, pdf)?;
@@ -99,14 +99,14 @@ pub(super) fn draw(
     let nodes = needs_nodes.then(|| cluster(rehearsal));
     let key_file = rehearsal.reader_key_file();
     let read_key = key_file.as_deref();
-    print::sheets(output, folder, nodes.as_ref(), read_key, addresses, paper)
+    print::write_sheets(output, folder, nodes.as_ref(), read_key, addresses, paper)
 }
 
 /// The texts of the acts that change the sheets. Only the log has them all. `None` if no node has sent it.
 fn fetch_changes(output: Output, rehearsal: &Rehearsal) -> CliResult<Option<Vec<String>>> {
     let reader = ReadKeyFlag::new(rehearsal.reader_key_file());
     let leaves = block_on(async {
-        let connections = reader.connect(output, &cluster(rehearsal).network()?)?;
+        let connections = reader.connect(output, &cluster(rehearsal).network_flags()?)?;
         Ok(amendments::fetch_leaves(&connections).await)
     })?;
     let is_change = |leaf: &&Leaf| matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_));

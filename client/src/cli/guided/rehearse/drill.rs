@@ -73,8 +73,8 @@ pub(super) fn play(output: Output, rehearsal: &Rehearsal) -> CliResult<()> {
 
 fn log_source(rehearsal: &Rehearsal) -> CliResult<LogSource> {
     let remote = NetworkAndBundleFlags {
-        network: cluster(rehearsal).network()?,
-        trust: BundleFlags {
+        network: cluster(rehearsal).network_flags()?,
+        bundle_flags: BundleFlags {
             bundle: Some(rehearsal.folder.path("bundle")),
             fingerprint: Some(rehearsal.fingerprint()),
         },
@@ -89,6 +89,6 @@ pub(super) fn score_command(rehearsal: &Rehearsal) -> String {
         ". {}; tally drill score {}{}",
         rehearsal.folder.quoted_path("tally.env"),
         rehearsal.folder.quoted_path(DRILL_FOLDER),
-        key.map_or_default(|key| format!(" --read-key {}", shell::path(key)))
+        key.map_or_default(|key| format!(" --read-key {}", shell::quote_path(key)))
     )
 }

@@ -54,7 +54,7 @@ impl Rehearse {
         let unit = rehearsal.user_unit()?;
         let link = |extension: &str, address: &str| {
             let name = format!("chairs/{}.{extension}", unit.id);
-            let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
+            let key = Passphrases::default().open_signer(output, &rehearsal.folder.path(&name));
             key.map(|key| chair::page_url_with_key(address, &key, fingerprint))
         };
         let health = proxy.public_address(rehearsal.settings.ports.health_address());
@@ -64,19 +64,19 @@ impl Rehearse {
             fingerprint: fingerprint.to_string(),
             unit: unit.id.to_string(),
             precinct: unit.name.clone(),
-            chair: link("key", &addresses.first)?,
-            secretary: link("s.key", &addresses.for_slot(Slot::S).first)?,
-            headquarters: desk_links(rehearsal, &addresses.first)?,
+            chair: link("key", &addresses.first_url)?,
+            secretary: link("s.key", &addresses.for_slot(Slot::S).first_url)?,
+            headquarters: desk_links(rehearsal, &addresses.first_url)?,
             later_cards: reissued.iter().map(ToString::to_string).collect(),
-            pages: addresses.first,
-            second_pages: addresses.second,
+            pages: addresses.first_url,
+            second_pages: addresses.second_url,
             readers: addresses.readers_address.unwrap_or_default(),
             health: format!("http://{health}/"),
             manual: manual.map(|page| page.display().to_string()),
             manual_url: manual.map(|_| format!("http://{health}/{MANUAL_PATH}/index.html")),
-            print_url: format!("http://{health}/{}/index.html", documents.print_path),
+            print_url: format!("http://{health}/{}/index.html", documents.pdf_url_path),
         };
-        output.result("tally.rehearsal/v1", &welcome, || {
+        output.print_result("tally.rehearsal/v1", &welcome, || {
             let text = if self.drill {
                 welcome.drill_text(rehearsal, self.import.protections.embargo)
             } else {
@@ -134,12 +134,12 @@ impl Welcome {
             "\n   The public gets no figure until both publishers choose \"Show results\".";
         format!(
             include_str!("welcome-drill.txt"),
-            title = rehearsal.election.latest().rules().title(),
+            title = rehearsal.election.latest_version().rules().title(),
             readers = self.readers,
             health = self.health,
             publication = if has_embargo { unpublished } else { "" },
             desks = self.desk_lines(),
-            folder = shell::path(rehearsal.folder.root().components().as_path()),
+            folder = shell::quote_path(rehearsal.folder.root().components().as_path()),
             precinct = self.precinct,
             unit = self.unit,
             chair = self.chair,
@@ -149,7 +149,7 @@ impl Welcome {
     }
 
     fn text(&self, rehearsal: &Rehearsal, proxy: &Proxy) -> String {
-        let phones = if proxy.lan.is_some() {
+        let phones = if proxy.lan_ip.is_some() {
             "scan a card on this network. There is no certificate, so offline reload and\n            \
              security keys do not work, and others on the network can read what is sent"
         } else if proxy.is_in_container() {
@@ -157,19 +157,19 @@ impl Welcome {
         } else {
             "cannot reach these addresses; run it again with --lan before you print cards"
         };
-        let folder = shell::path(rehearsal.folder.root().components().as_path());
+        let folder = shell::quote_path(rehearsal.folder.root().components().as_path());
         let afterwards = if rehearsal.settings.list_hash.is_some() {
             format!("The night   tally election setup {folder}")
         } else {
             "Your list   tally rehearse precincts.xlsx --out NEW-FOLDER".to_owned()
         };
         let embargo = rehearsal.reader_key_file().map_or_default(|key| {
-            let key = shell::path(key);
+            let key = shell::quote_path(key);
             format!("\nEmbargo     unpublished figures need a key: tally results --unreleased --read-key {key}")
         });
         format!(
             include_str!("welcome.txt"),
-            title = rehearsal.election.latest().rules().title(),
+            title = rehearsal.election.latest_version().rules().title(),
             precinct = self.precinct,
             unit = self.unit,
             chair = self.chair,

@@ -56,10 +56,10 @@ pub(super) struct Answers {
 }
 
 impl Answers {
-    pub(super) fn addresses(&self) -> CardAddresses {
+    pub(super) fn card_addresses(&self) -> CardAddresses {
         CardAddresses {
-            first: self.pages.clone(),
-            second: self.second_pages.clone(),
+            first_url: self.pages.clone(),
+            second_url: self.second_pages.clone(),
             readers_address: self.readers.clone().or_else(|| {
                 unused_machine_url(&self.machines, &self.page_addresses().collect::<Vec<_>>())
             }),
@@ -85,10 +85,10 @@ impl Answers {
             origin: self.origin.clone(),
             time_zone: self.time_zone.clone(),
             is_drill: self.is_drill,
-            pages: self.page_addresses().cloned().collect(),
-            readers: self.readers.clone(),
+            page_addresses: self.page_addresses().cloned().collect(),
+            readers_address: self.readers.clone(),
             hosts: self.machines.clone(),
-            spare: self.spare.clone(),
+            spare_host: self.spare.clone(),
         }
     }
 

@@ -195,7 +195,7 @@ impl SetupRun<'_> {
     fn confirm_presence(&self, holder: &Holder, purpose: &str) -> CliResult<bool> {
         let has_file = !self.options.passphrase_source(&holder.id).files.is_empty();
         let question = format!("Is {} here {purpose}?", holder.name);
-        Ok(has_file || self.output.ask(&question)?)
+        Ok(has_file || self.output.ask_yes_no(&question)?)
     }
 
     pub(super) fn holders_of(&self, role: Role) -> Vec<&Holder> {
@@ -243,7 +243,7 @@ impl Setup {
             let key = dir.path(&key_file(Role::Authority));
             manifest::sign(self, output, dir, holder, &key)?;
             state.push(format!("{name} has signed."));
-            let text = manifest::signatures(dir, holder)?;
+            let text = manifest::holder_signatures(dir, holder)?;
             (Stage::Signatures, format!("signatures-{id}.txt"), text)
         } else {
             container::expect_persistent(dir.root())?;

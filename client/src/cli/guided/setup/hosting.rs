@@ -37,7 +37,7 @@ struct HostedRun<'r> {
 
 impl SetupRun<'_> {
     /// The settings, unless the machines are installed by hand.
-    pub(super) fn hosting(&self) -> CliResult<Option<HostingSettings>> {
+    pub(super) fn hosting_settings(&self) -> CliResult<Option<HostingSettings>> {
         let options = &self.options.hosting;
         let mut hosting = if self.folder.has(HOSTING_FILE) {
             self.folder.read_toml(HOSTING_FILE)?
@@ -60,7 +60,7 @@ impl SetupRun<'_> {
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
         }
         // The cluster remembers its nodes' addresses, which have another port.
-        if self.folder.is_done(CLUSTER_START_STEP) {
+        if self.folder.is_step_done(CLUSTER_START_STEP) {
             if options.ssh_user.is_some()
                 || options.package.is_some()
                 || options.new_node.is_some()
@@ -73,7 +73,7 @@ impl SetupRun<'_> {
             return Ok(None);
         }
         let should_ask =
-            self.output.can_ask() && !self.options.import.yes && !self.folder.is_done("pack");
+            self.output.can_ask() && !self.options.import.yes && !self.folder.is_step_done("pack");
         if options.ssh_user.is_some() || !should_ask {
             return Ok(options.ssh_user.clone());
         }
@@ -106,14 +106,14 @@ impl SetupRun<'_> {
             ..cluster.clone()
         };
         let environment =
-            |nodes: Vec<String>| cluster_of(nodes).environment(&self.answers.addresses());
+            |nodes: Vec<String>| cluster_of(nodes).environment_text(&self.answers.card_addresses());
         let mut installer = Installer {
             narrator: self.output,
             deployment: &self.deployment,
             hosting,
             genesis: *genesis,
             is_interactive: self.output.can_ask(),
-            environment: &environment,
+            environment_text: &environment,
         };
         let mut run = HostedRun {
             setup: self,
@@ -140,7 +140,7 @@ impl HostedRun<'_> {
         } else {
             Stage::Machines.announce(output);
         }
-        self.installer.save()?;
+        self.installer.save_settings()?;
         let given_package = setup.options.hosting.package.as_deref();
         let package = Package::copy_into(given_package, &setup.folder, output)?;
         let mut inspection = self.installer.inspect_machines(&package)?;
@@ -153,7 +153,7 @@ impl HostedRun<'_> {
         self.installer
             .install(&mut inspection, &package, passphrase.as_deref(), is_upgrade)?;
         if !self.installer.has_cluster_started() {
-            let faults = inspection.required_faults();
+            let faults = inspection.blocking_faults();
             if !faults.is_empty() {
                 let what = "the machines are installed, but cannot be used yet";
                 return Err(CliError::new(Exit::Unhealthy, what).why_each(faults));
@@ -198,12 +198,12 @@ impl HostedRun<'_> {
             ));
         }
         let question = format!("Install Tally on {}{terms}?", labels(|_| true));
-        if !setup.options.import.yes && !output.ask(&question)? {
+        if !setup.options.import.yes && !output.ask_yes_no(&question)? {
             let advice = "without a terminal, installing needs --yes";
             return Err(output.declined_failure("no machine was changed", advice));
         }
         self.installer.hosting.accepts_terms = true;
-        self.installer.save()?;
+        self.installer.save_settings()?;
         let (passphrase, _) = setup.unlock_machines_ca()?;
         Ok(passphrase)
     }
@@ -270,7 +270,7 @@ impl HostedRun<'_> {
     /// Compares the log with the checkpoint on this computer, which no restore of the machines brings back.
     fn compare_log(&self) -> CliResult<String> {
         let comparison = block_on(async {
-            let connections = self.cluster.network()?.connect()?;
+            let connections = self.cluster.network_flags()?.connect()?;
             let folder = self.setup.folder.path("checkpoints");
             let mut log_monitor = LogMonitor::new(folder, connections, self.cluster.fingerprint);
             Ok(Box::pin(log_monitor.check()).await)

@@ -84,7 +84,7 @@ impl SetupRun<'_> {
             let hosting: HostingSettings = self.folder.read_toml(HOSTING_FILE)?;
             hosting.installed.contains(&machine.id)
         };
-        Ok(is_listed || !machine.is_spare && self.folder.is_done(CLUSTER_START_STEP))
+        Ok(is_listed || !machine.is_spare && self.folder.is_step_done(CLUSTER_START_STEP))
     }
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
@@ -115,7 +115,7 @@ impl SetupRun<'_> {
     /// The commands that bring a machine's folder there and install it.
     pub(super) fn install_commands(&self, machine: &Machine) -> [String; 3] {
         let Machine { id, host, .. } = machine;
-        let folder = shell::path(self.deployment.machine_folder(id).root());
+        let folder = shell::quote_path(self.deployment.machine_folder(id).root());
         [
             format!("  scp -r tally_*.deb {folder} root@{}:", bracket_ipv6(host)),
             format!("  ssh root@{host} 'apt-get install -y ./tally_*.deb'"),

@@ -19,7 +19,7 @@ pub(super) const CEREMONY_DIR: &str = "ceremony";
 /// Once this is true, nothing that the manifest depends on is made again.
 pub(super) fn is_signed(folder: &Folder) -> bool {
     // A copy of the folder may lack the hidden record of steps.
-    folder.has("bundle") || folder.is_done("print")
+    folder.has("bundle") || folder.is_step_done("print")
 }
 
 const SPARE_NOTICE: &str = "You sign the election, and then one more text for each node that the spare may replace. \
@@ -244,7 +244,7 @@ pub(super) fn sign(
 }
 
 /// A holder's signature line of each version.
-pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> {
+pub(super) fn holder_signatures(folder: &Folder, holder: &Holder) -> CliResult<String> {
     let mut notes = String::new();
     for version in version_folders(folder) {
         notes += &folder.read(&note_file(&version, holder))?;
@@ -254,7 +254,7 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> 
 
 fn version_folders(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY_DIR}/successors");
-    let names = folder.list(&successors).into_iter();
+    let names = folder.names_in(&successors).into_iter();
     let dirs = names.map(|name| format!("{successors}/{name}"));
     let mut versions = vec![CEREMONY_DIR.to_owned()];
     versions.extend(dirs.filter(|version| folder.path(version).is_dir()));

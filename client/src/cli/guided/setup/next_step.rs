@@ -52,14 +52,14 @@ const SCHEMA: &str = "tally.election-setup/v1";
 impl NextStep {
     /// Leaves out the preparations for the night, which has begun.
     pub(super) fn show_after_opening(&self, output: Output) -> CliResult<Exit> {
-        output.result(SCHEMA, self, || {
+        output.print_result(SCHEMA, self, || {
             let next = "The election has opened. `tally results` shows the results, and whether they are certified.";
             format!("{}\n{next}", self.state.join("\n"))
         })
     }
 
     pub(super) fn show(&self, output: Output) -> CliResult<Exit> {
-        output.result(SCHEMA, self, || {
+        output.print_result(SCHEMA, self, || {
             let facts = Facts::default()
                 .with("Next", self.stage.to_string())
                 .with("Who", &self.who)

@@ -116,17 +116,17 @@ impl AnswerOptions {
         let election = preset(&self.election, |it| it.election.clone());
         let is_drill = self.drill || previous.is_some_and(|it| it.is_drill);
         let election =
-            dialogue.text(election, question, None, |text| parse_name(text, is_drill))?;
+            dialogue.ask_text(election, question, None, |text| parse_name(text, is_drill))?;
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
-        let zone = dialogue.text(zone_name, question, None, parse_zone)?;
+        let zone = dialogue.ask_text(zone_name, question, None, parse_zone)?;
         let [opens, closes] = self.ask_hours(dialogue, &zone, previous)?;
         let question = "Address of the pages on the cards, such as report.example.org";
         let pages = preset(&self.pages, |it| it.pages.clone());
-        let pages = dialogue.text(pages, question, None, parse_address)?;
+        let pages = dialogue.ask_text(pages, question, None, parse_address)?;
         let question = "Host names of the three or five machines, separated by commas";
         let machines = preset(&self.machines, |it| it.machines.join(","));
-        let machines = dialogue.text(machines, question, None, parse_hosts)?;
+        let machines = dialogue.ask_text(machines, question, None, parse_hosts)?;
         let second_pages = match previous {
             Some(signed) if is_signed && self.second_pages.is_none() => signed.second_pages.clone(),
             Some(_) | None => self.ask_second_pages(dialogue, previous, &pages, &machines)?,
@@ -137,13 +137,13 @@ impl AnswerOptions {
             "Address for the press and the public; best is one that points to all machines, such as results.example.org (leave empty for one machine, {})",
             unused_machine_url(&machines, &card_urls).unwrap_or_default()
         );
-        let readers = dialogue.text(readers, &question, Some(""), |text| {
+        let readers = dialogue.ask_text(readers, &question, Some(""), |text| {
             parse_extra_address(text, &card_urls)
         })?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
-        let spare = dialogue.text(spare, question, Some(""), |text| {
+        let spare = dialogue.ask_text(spare, question, Some(""), |text| {
             parse_spare_host(text, &machines)
         })?;
         let paper = self.paper.or_else(|| previous.map(|it| it.paper));
@@ -173,7 +173,7 @@ impl AnswerOptions {
         let earlier = previous.map(|it| it.report_telephone.clone().unwrap_or_default());
         let preset = self.report_telephone.clone().or(earlier);
         let question = "Telephone number for reports, which stands only on the chairs' cards (leave empty for none)";
-        dialogue.text(preset, question, Some(""), |text| {
+        dialogue.ask_text(preset, question, Some(""), |text| {
             let number = (!text.is_empty()).then(|| args::parse_telephone(text));
             Ok(number.transpose()?.map(|it| it.to_string()))
         })
@@ -197,7 +197,7 @@ impl AnswerOptions {
         });
         let question = "Second address on the cards, for when the machine behind the first is dead";
         let preset = self.second_pages.clone().or(earlier);
-        let second = dialogue.text(preset, question, default.as_deref(), |text| {
+        let second = dialogue.ask_text(preset, question, default.as_deref(), |text| {
             parse_extra_address(text, &[first])
         })?;
         Ok(second.or(default))
@@ -213,7 +213,7 @@ impl AnswerOptions {
         let now = SystemClock::start().unix();
         let preset = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
         let question = "When the caucuses begin, such as 2028-01-31 7:00 PM";
-        let opens = dialogue.text(preset, question, None, |text| {
+        let opens = dialogue.ask_text(preset, question, None, |text| {
             let opens = parse_time(text, zone)?;
             if previous.is_none() && default_end(opens) < now {
                 return Err(format!("{} has passed", in_words(opens, zone)));
@@ -248,7 +248,7 @@ impl AnswerOptions {
             return Ok(holders.clone());
         }
         let question = "Three people who hold the keys, separated by commas (any two can act)";
-        dialogue.text(None, question, None, |text| {
+        dialogue.ask_text(None, question, None, |text| {
             let holders = text.split(',').map(str::parse);
             let holders = holders.collect::<Result<Vec<_>, _>>()?;
             check_holders(&holders, self.two_holders).map(|()| holders)
@@ -274,7 +274,7 @@ pub(super) fn summary(answers: &Answers) -> Facts {
         .with("hours", hours.ok())
         .with("pages", &answers.pages)
         .with("second_pages", &answers.second_pages)
-        .with("readers", answers.addresses().readers_address)
+        .with("readers", answers.card_addresses().readers_address)
         .with("report_telephone", &answers.report_telephone)
         .with("machines", &answers.machines)
         .with("spare", &answers.spare)

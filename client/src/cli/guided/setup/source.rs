@@ -100,7 +100,7 @@ impl Setup {
         folder: &Folder,
     ) -> CliResult<Option<(Roster, ElectionRules)>> {
         if !self.source.is_dir() {
-            let hash = file_io::hash(&self.source)?;
+            let hash = file_io::sha256_hex(&self.source)?;
             if self.import.has_no_flags() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
@@ -161,7 +161,7 @@ impl Setup {
         if self.source.is_dir() {
             folder.remove(LIST_HASH_FILE)
         } else {
-            folder.write(LIST_HASH_FILE, file_io::hash(&self.source)?)
+            folder.write(LIST_HASH_FILE, file_io::sha256_hex(&self.source)?)
         }
     }
 }
@@ -172,14 +172,14 @@ fn expect_as_signed(
     imported: Option<(Roster, ElectionRules)>,
     has_same_answers: bool,
 ) -> CliResult<()> {
-    let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
+    let (signed_roster, signed_rules) = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
     let is_same = |(roster, rules): (Roster, ElectionRules)| {
-        roster == signed_files.0 && rules == at_newest_level(&signed_files.1)
+        roster == signed_roster && rules == at_newest_level(&signed_rules)
     };
     if !has_same_answers || !imported.is_none_or(is_same) {
         return Err(already_signed_failure(folder));
     }
-    if roster_and_rules(folder)? != signed_files {
+    if roster_and_rules(folder)? != (signed_roster, signed_rules) {
         warn(&format!(
             "changes to roster.txt and rules.txt have no effect after signing; {AMEND_HINT}"
         ));
@@ -210,7 +210,7 @@ fn roster_and_rules(folder: &Folder) -> CliResult<(Roster, ElectionRules)> {
 /// With the amendments and precincts that people added. They are read from the outbox, so the nodes need not run.
 fn rehearsed_roster_and_rules(output: Output, dir: &Folder) -> CliResult<(Roster, ElectionRules)> {
     let election = trust::open_at(&dir.path("bundle"), None)?.election;
-    let roster = election.latest().roster();
+    let roster = election.latest_version().roster();
     let added = added_units(read_acts_to_keep(dir)?.iter().map(|(_, leaf)| leaf));
     for unit in &added {
         output.say(&format!(
@@ -222,7 +222,7 @@ fn rehearsed_roster_and_rules(output: Output, dir: &Folder) -> CliResult<(Roster
     let roster = Roster::new(roster.sections().cloned(), units)
         .map_err(|why| CliError::usage("the rehearsal's roster cannot be used").why(why))?;
     // A rehearsal's time for the first results is not that of the night.
-    let rules = election.latest().rules().clone();
+    let rules = election.latest_version().rules().clone();
     Ok((roster, rules.with_first_results(None)))
 }
 

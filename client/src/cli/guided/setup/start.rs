@@ -31,16 +31,16 @@ impl SetupRun<'_> {
             ca: self.folder.path("ca/ca.crt"),
             fingerprint: Fingerprint::of(*election.genesis()),
         };
-        if let Some(hosting) = self.hosting()? {
+        if let Some(hosting) = self.hosting_settings()? {
             return self.install_by_ssh(hosting, cluster, election.genesis());
         }
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
-        if self.folder.is_done(CLUSTER_START_STEP) {
+        if self.folder.is_step_done(CLUSTER_START_STEP) {
             let state = "Setup is finished. `tally status` shows the cluster.";
             return Ok(self.by_hand_final_step(&cluster, state));
         }
-        cluster.write_environment(&self.answers.addresses())?;
-        if !self.folder.is_done("pack") {
+        cluster.write_environment(&self.answers.card_addresses())?;
+        if !self.folder.is_step_done("pack") {
             self.deployment.pack_machines(cluster.fingerprint)?;
             return Ok(self.missing_machines_step(&cluster, None));
         }
@@ -85,7 +85,7 @@ impl SetupRun<'_> {
                 "headquarters cards"
             })
             .operand(self.folder.path("staff.csv"))
-            .card_addresses(&self.answers.addresses())
+            .card_addresses(&self.answers.card_addresses())
             .option("--paper", pdf::Paper::from(self.answers.paper).name())
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
@@ -225,7 +225,7 @@ impl SetupRun<'_> {
             format!(
                 include_str!("before_the_drill.txt"),
                 print = folder.quoted_path("print"),
-                folder = shell::path(folder.root()),
+                folder = shell::quote_path(folder.root()),
                 read_key = export.unwrap_or_default(),
             )
         } else {

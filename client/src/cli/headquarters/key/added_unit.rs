@@ -36,7 +36,7 @@ pub(crate) struct AddedUnitCards {
         default_value_t = 3,
         requires = "print_cards"
     )]
-    #[arg(value_parser = clap::value_parser!(u8).range(..=i64::from(Vouchers::MAX)))]
+    #[arg(value_parser = clap::value_parser!(u8).range(..=i64::from(Vouchers::MAX_CODES)))]
     vouchers: u8,
     #[command(flatten)]
     layout: CardLayout,
@@ -74,14 +74,14 @@ impl AddedUnitCards {
         let notes = notes.collect::<CliResult<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
         let drawing = self.layout.draw(&cards)?;
-        let mut files = vec![file_io::begin(pdf, &drawing, Access::Owner)?];
+        let mut files = vec![file_io::begin_file(pdf, &drawing, Access::Owner)?];
         for (file, note) in note_files.iter().zip(&notes) {
-            files.push(file_io::begin(file, note.bytes(), Access::Everyone)?);
+            files.push(file_io::begin_file(file, note.bytes(), Access::Everyone)?);
         }
-        file_io::finish(&files)?;
+        file_io::finish_files(&files)?;
         let facts = Facts::default()
             .with("unit", unit.id.as_str())
-            .with_text("precinct", format!("{} ({})", unit.name, unit.id))
+            .with_screen_only("precinct", format!("{} ({})", unit.name, unit.id))
             .only_in_json(&["unit", "notes"])
             .with("cards", cards.len())
             .with_nonempty("pages", &self.layout.pages)
@@ -112,7 +112,7 @@ impl AddedUnitCards {
             let name = super::key_name(&format!("{}/{}/{slot}", election.id(), unit.id))?;
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
-                header: session.header(),
+                header: session.new_header(),
                 purpose: key_owner(unit, slot),
                 key: key.verifier().clone(),
                 replaces: None,
@@ -125,7 +125,7 @@ impl AddedUnitCards {
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(new_code).collect();
         if !codes.is_empty() {
             let leaf = Leaf::Vouchers(Vouchers {
-                header: session.header(),
+                header: session.new_header(),
                 unit: unit.id.clone(),
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
@@ -144,7 +144,7 @@ async fn addition_act(
     reason: &StatedReason,
 ) -> CliResult<Option<Leaf>> {
     let edit = RosterEdit::Add(unit.clone());
-    if let Some(listed_unit) = session.unit(&unit.id).await {
+    if let Some(listed_unit) = session.current_unit(&unit.id).await {
         let log = lookup::fetch_leaves(session.output, session.reachable_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.edit == edit);
         let has_key = |slot| {
@@ -165,7 +165,7 @@ async fn addition_act(
         };
     }
     Ok(Some(Leaf::Roster(RosterChange {
-        header: session.header(),
+        header: session.new_header(),
         edit,
         reason: reason.clone(),
     })))
@@ -228,11 +228,11 @@ async fn send(
     let facts = facts
         .with("sent", results)
         .with_nonempty("notes", (exit != Exit::Done).then_some(note_files));
-    session.output.result(SCHEMA, &facts, || text)?;
+    session.output.print_result(SCHEMA, &facts, || text)?;
     Ok(exit)
 }
 
 fn sign_command(note_files: &[PathBuf]) -> String {
-    let arguments = note_files.iter().map(shell::path).joined(" ");
+    let arguments = note_files.iter().map(shell::quote_path).joined(" ");
     format!("tally sign {arguments}")
 }

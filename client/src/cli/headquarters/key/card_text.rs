@@ -69,15 +69,15 @@ pub(super) fn unit_card(
             ],
         ),
     };
-    let label = unit_label(election.latest().roster(), unit);
+    let label = unit_label(election.latest_version().roster(), unit);
     let mut card = key_card(election, title, (PRECINCT, &label), key, advice);
     card.small_print = format!("precinct id: {} · {}", unit.id, card.small_print);
     if let Some(addresses) = addresses.map(|it| it.for_slot(slot)) {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |base_url: &str| chair::page_url_with_key(base_url, key, fingerprint);
-        card.qr_text = Some(link(&addresses.first));
+        card.qr_text = Some(link(&addresses.first_url));
         card.second_qr = addresses.second_qr("/report", link);
-        let page = chair::page_url(&addresses.first);
+        let page = chair::page_url(&addresses.first_url);
         card.details.push(("page / página".to_owned(), page));
     }
     card.details.push(telephone_fact(telephone));
@@ -115,7 +115,7 @@ fn add_key_id(card: &mut Card, key: &SignerKey) {
 }
 
 fn election_fact(election: &Election) -> (String, String) {
-    let title = Some(election.latest().rules().title());
+    let title = Some(election.latest_version().rules().title());
     let title = title.filter(|it| pdf::unprintable_chars(it).is_empty());
     let title = title.unwrap_or_else(|| election.id().as_str());
     ("election / elección".to_owned(), title.to_owned())
@@ -171,7 +171,7 @@ pub(super) fn voucher_card(
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
         details: vec![
-            (PRECINCT.to_owned(), unit_label(election.latest().roster(), unit)),
+            (PRECINCT.to_owned(), unit_label(election.latest_version().roster(), unit)),
             election_fact(election),
             telephone_fact(telephone),
         ],

@@ -132,7 +132,7 @@ impl KeyCards {
 
     /// The units to print, in the order of the roster.
     fn units<'e>(&self, election: &'e Election) -> CliResult<Vec<&'e Unit>> {
-        let roster = election.latest().roster();
+        let roster = election.latest_version().roster();
         let ids = unit_name::unit_ids(roster, &self.unit)?;
         // The test line has no chair, so it gets cards only if it is named.
         let is_selected = |unit: &&Unit| match ids.as_slice() {
@@ -165,7 +165,7 @@ impl KeyCards {
         let telephone = self.layout.telephone.number(election);
         for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
             let path = file(extension);
-            let key = Passphrases::default().signer(output, &path)?;
+            let key = Passphrases::default().open_signer(output, &path)?;
             check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
             let contacts = (urls, telephone);
             cards.push(card_text::unit_card(election, unit, slot, &key, contacts));
@@ -185,7 +185,7 @@ fn check_roll_key(
     key: &VerifierKey,
     path: &Path,
 ) -> CliResult<()> {
-    let roll_key = election.latest().key_of_slot(unit, slot);
+    let roll_key = election.latest_version().key_of_slot(unit, slot);
     if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }

@@ -15,7 +15,7 @@ pub(crate) fn current_keys(
     leaves: &[Leaf],
     owner: &KeyPurpose,
 ) -> Vec<KeyReference> {
-    let latest = election.latest();
+    let latest = election.latest_version();
     let mut owner_keys: Vec<KeyReference> = match owner {
         KeyPurpose::Slot { unit, slot } => {
             let key = latest.key_of_slot(unit, *slot);
@@ -43,7 +43,7 @@ pub(crate) fn current_keys(
 
 /// The keys of the bundle, and those that these leaves enrol or replace.
 pub(crate) fn known_keys(election: &Election, leaves: &[Leaf]) -> Vec<KeyReference> {
-    let latest = election.latest();
+    let latest = election.latest_version();
     let manifest = latest.manifest();
     let role_keys = Role::ALL.iter().flat_map(|role| manifest.keys_of(*role));
     let mut keys: Vec<KeyReference> = role_keys.map(KeyReference::from).collect();

@@ -119,7 +119,7 @@ impl ReplaceKey {
     async fn replace(self, output: Output) -> CliResult {
         let mut session = self.signers.open(output).await?;
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
-        let owner = super::purpose(unit.map(|it| (it, self.slot)), self.role)?;
+        let owner = super::key_purpose(unit.map(|it| (it, self.slot)), self.role)?;
         let name = key_name(session.election.id(), &owner, self.person.as_deref())?;
         let old_key = match &self.replaces {
             Some(file) => Some(KeyReference::from(&file_io::read_verifier(file)?)),
@@ -135,7 +135,7 @@ impl ReplaceKey {
         let new_files = self.new_files;
         let card = new_files.card(&session, &owner, new_key.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
-            header: session.header(),
+            header: session.new_header(),
             purpose: owner.clone(),
             key: verifier.clone(),
             replaces: old_key.clone(),
@@ -202,7 +202,10 @@ impl NewKeyFiles {
         let election = &session.election;
         let card = match owner {
             KeyPurpose::Slot { unit, slot } => {
-                let unit = session.unit(unit).await.ok_or_else(|| unknown_unit(unit))?;
+                let unit = session
+                    .current_unit(unit)
+                    .await
+                    .ok_or_else(|| unknown_unit(unit))?;
                 let urls = self.layout.addresses(election)?;
                 let contacts = (urls.as_ref(), self.layout.telephone.number(election));
                 card_text::unit_card(election, &unit, *slot, key, contacts)
@@ -226,13 +229,15 @@ impl NewKeyFiles {
                 files: self.new_passphrase_file.iter().cloned().collect(),
             };
             let hint = "the holder of the new key chooses its passphrase";
-            let passphrase = self.encryption.passphrase(output, &passphrases, hint)?;
+            let passphrase = self
+                .encryption
+                .passphrase_for_new_key(output, &passphrases, hint)?;
             container::expect_persistent(out)?;
             let text = secrets::key_text(&SecretKey::Signer(key), passphrase.as_ref())?;
-            files.push(file_io::begin(out, text.as_bytes(), Access::Owner)?);
+            files.push(file_io::begin_file(out, text.as_bytes(), Access::Owner)?);
         }
         if let Some((file, card)) = self.print_card.as_ref().zip(card) {
-            files.push(file_io::begin(file, &card, Access::Owner)?);
+            files.push(file_io::begin_file(file, &card, Access::Owner)?);
             output.say("print the card, seal it, and delete its file");
         }
         Ok(files)
@@ -265,7 +270,7 @@ async fn send(
     files: &[Unfinished],
     facts: Facts,
 ) -> CliResult {
-    file_io::finish(files)?;
+    file_io::finish_files(files)?;
     for (index, note) in notes.iter().enumerate() {
         let saved = send::save(&session.outbox, note);
         if saved.is_err() && index == 0 {
@@ -293,7 +298,9 @@ async fn send(
     }
     let exit = Exit::first_failure(results.iter().map(|result| result.exit));
     let facts = facts.with("sent", results);
-    session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
+    session
+        .output
+        .print_result(SCHEMA, &facts, || lines.join("\n"))?;
     Ok(exit)
 }
 
@@ -308,10 +315,10 @@ fn save_half_signed(
     let note_files = [file.to_owned(), file.with_extension("revoke.note")];
     let mut paths = Vec::new();
     for (note, path) in notes.iter().zip(&note_files) {
-        files.push(file_io::begin(path, note.bytes(), Access::Everyone)?);
-        paths.push(shell::path(path));
+        files.push(file_io::begin_file(path, note.bytes(), Access::Everyone)?);
+        paths.push(shell::quote_path(path));
     }
-    file_io::finish(&files)?;
+    file_io::finish_files(&files)?;
     let keys = session.keys.iter();
     let signers: Vec<&str> = keys.map(|key| key.verifier().name().as_str()).collect();
     let facts = facts
@@ -342,7 +349,7 @@ fn revocation(
         CliError::usage(what).advise("give the stolen public key with --replaces FILE")
     })?;
     Ok(Leaf::Revoke(Revoke {
-        header: session.header(),
+        header: session.new_header(),
         key: old_key.clone(),
         earlier: Earlier::Doubt,
         reason,

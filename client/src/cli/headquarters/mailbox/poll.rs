@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use admin::desks::DeskError;
 use headquarters::{DeskAction, Mail};
 use mailbox::imap::{Mailbox, MailboxError};
-use mailbox::mail::unreadable;
+use mailbox::mail::unreadable_mail;
 use serde::Serialize;
 
 use crate::cli::headquarters::uploader::Uploader;
@@ -78,12 +78,12 @@ impl Poller {
         uploader: &Uploader,
     ) -> Result<(), PollError> {
         // A junk folder that cannot be read must not keep back the inbox.
-        let junk_result = match mailbox.rescue_junk().await {
+        let junk_result = match mailbox.move_junk_to_inbox().await {
             Err(error) if error.backoff().is_some() => return Err(error.into()),
             other => other,
         };
         let uid_validity = mailbox.folder_state_id();
-        let mut pending_uids = mailbox.untaken().await?;
+        let mut pending_uids = mailbox.untaken_uids().await?;
         pending_uids.retain(|uid| !self.skipped.contains(&(uid_validity, *uid)));
         pending_uids.sort_by_key(|uid| self.failure_counts.get(&(uid_validity, *uid)).copied());
         for uid in pending_uids {
@@ -151,7 +151,7 @@ impl Poller {
         let item = Mail {
             subject: name.clone(),
             remarks: vec![format!("{error}; open it in the mailbox")],
-            ..unreadable(name.as_bytes()).mail
+            ..unreadable_mail(name.as_bytes()).mail
         };
         uploader.send_action(DeskAction::Mail(item)).await?;
         self.skipped.insert(key);

@@ -5,15 +5,18 @@ use receipt::Election;
 use receipt::leaf::Amend;
 
 pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String> {
-    let latest = election.latest();
+    let latest = election.latest_version();
     let mut rules = latest.rules().clone();
     let mut roster = latest.roster().clone();
     let mut lines = vec!["Amend the election; the results page lists every change".to_owned()];
     for edit in &amend.edits {
         let result = edit.apply(&mut rules, &mut roster, &[]);
-        let before = result.ok().and_then(|result| result.before);
+        let before = result.ok().and_then(|result| result.replaced_text);
         let edit = edit.clone();
-        let applied = AppliedEdit { edit, before };
+        let applied = AppliedEdit {
+            edit,
+            replaced_text: before,
+        };
         lines.push(format!("  {}", applied.in_words(&rules)));
     }
     for edit in &amend.edits {
@@ -26,9 +29,14 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
             ));
         }
     }
-    let contests = latest.rules().parts().zip(rules.parts());
+    let contests = latest
+        .rules()
+        .contests_in_order()
+        .zip(rules.contests_in_order());
     for (before, after) in contests.filter(|(before, after)| kind_of(before) != kind_of(after)) {
-        let name = after.contest().map_or_else(|| after.title(), |it| &it.name);
+        let name = after
+            .contest_heading()
+            .map_or_else(|| after.title(), |it| &it.name);
         lines.push(format!(
             "  WARNING: `{name}` is {} now, and would become {}.",
             kind_in_words(before),

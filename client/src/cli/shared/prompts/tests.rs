@@ -88,7 +88,7 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
     };
     assert_eq!(game.kind, TieKind::Reduce);
     assert_eq!(
-        (game.by, game.settled_for.as_str()),
+        (game.chance, game.settled_for.as_str()),
         (Chance::Coin, "warren")
     );
     let worksheet = sheet.check(&unit(5), &ElectionRules::iowa_2020()).unwrap();
@@ -218,7 +218,7 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
     assert_eq!(first.asked_questions, questions);
     assert_eq!(second.asked_questions, questions);
     assert_eq!(entry.as_worksheet().as_ref(), Some(&report));
-    let summary = describe::summary(&rules, &unit, &report);
+    let summary = describe::sheet_summary(&rules, &unit, &report);
     assert_eq!(
         summary.split_whitespace().collect::<Vec<_>>().join(" "),
         "One (P-1) Ballots 9 Mayor Votes Ash 9 Blank 0 Dues Votes Yes 7 Blank 2"

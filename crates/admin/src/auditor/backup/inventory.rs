@@ -39,7 +39,7 @@ pub struct Inventory {
     /// When it was taken, by the clock of the machine that took it.
     pub taken_at: UnixSeconds,
     /// How many leaves the checkpoint covers.
-    pub size: TreeSize,
+    pub leaf_count: TreeSize,
     pub root: Hash,
     /// The level that the checkpoint's cosignatures reach.
     pub level: ReceiptLevel,
@@ -51,7 +51,7 @@ pub struct Inventory {
 pub struct ListedFile {
     /// Its path, which stays inside the folder it is unpacked into.
     pub path: String,
-    pub bytes: u64,
+    pub byte_count: u64,
     pub hash: Hash,
 }
 
@@ -65,11 +65,16 @@ impl Inventory {
             format!("origin {}", self.origin),
             format!("manifest {}", self.manifest_version),
             format!("taken {}", self.taken_at.get()),
-            format!("leaves {}", self.size),
+            format!("leaves {}", self.leaf_count),
             format!("root {}", b64::encode_hash(&self.root)),
             format!("level {}", self.level),
         ];
-        for ListedFile { path, bytes, hash } in &self.files {
+        for ListedFile {
+            path,
+            byte_count: bytes,
+            hash,
+        } in &self.files
+        {
             lines.push(format!("file {bytes} {} {path}", b64::encode_hash(hash)));
         }
         let text = lines.join("\n") + "\n";
@@ -89,7 +94,7 @@ impl Inventory {
             origin: Origin::parse(value("origin")?).ok()?,
             manifest_version: parse_decimal(value("manifest")?)?,
             taken_at: UnixSeconds::new(parse_decimal(value("taken")?)?),
-            size: TreeSize::new(parse_decimal(value("leaves")?)?),
+            leaf_count: TreeSize::new(parse_decimal(value("leaves")?)?),
             root: b64::decode_hash(value("root")?)?,
             level: ReceiptLevel::parse(value("level")?)?,
             files: Vec::new(),
@@ -104,11 +109,11 @@ impl Inventory {
     /// Of two backups of one election, the better one has the higher rank. A recovered log has a later manifest, and
     /// may be shorter than the one that it continues.
     pub const fn rank(&self) -> (u64, TreeSize) {
-        (self.manifest_version, self.size)
+        (self.manifest_version, self.leaf_count)
     }
 
     pub fn total_bytes(&self) -> u64 {
-        let sizes = self.files.iter().map(|item| item.bytes);
+        let sizes = self.files.iter().map(|item| item.byte_count);
         sizes.fold(0, u64::saturating_add)
     }
 }
@@ -119,7 +124,7 @@ fn parse_item(text: &str) -> Option<ListedFile> {
     is_safe_path(path).then_some(())?;
     Some(ListedFile {
         path: path.to_owned(),
-        bytes: parse_decimal(bytes)?,
+        byte_count: parse_decimal(bytes)?,
         hash: b64::decode_hash(hash)?,
     })
 }
@@ -139,7 +144,7 @@ mod tests {
     fn inventory() -> Inventory {
         let item = |path: &str| ListedFile {
             path: path.to_owned(),
-            bytes: 7,
+            byte_count: 7,
             hash: sha256(path.as_bytes()),
         };
         Inventory {
@@ -149,7 +154,7 @@ mod tests {
             origin: Origin::parse_election("tally.example/caucus").unwrap(),
             manifest_version: 2,
             taken_at: UnixSeconds::new(1_800_000_000),
-            size: TreeSize::new(12),
+            leaf_count: TreeSize::new(12),
             root: sha256(b"root"),
             level: ReceiptLevel::Final,
             files: vec![item("bundle/roster.txt"), item("checkpoint")],

@@ -49,7 +49,8 @@ impl BackupKeeper {
         let (inventory, archive) = save(narrator, sources, election, &file).await?;
         self.saved_names.push(name);
         let is_covered = |old: &Inventory| {
-            old.origin == inventory.origin && archive.tree().root_at(old.size) == Some(old.root)
+            old.origin == inventory.origin
+                && archive.tree().root_at(old.leaf_count) == Some(old.root)
         };
         if let Err(error) = remove_oldest(&self.folder, self.copies, is_covered, &self.saved_names)
         {
@@ -87,7 +88,7 @@ fn remove_oldest(
         .filter_map(|name| {
             let inventory = read_inventory(&folder.join(&name)).ok()?;
             let index = saved_names.iter().position(|saved| *saved == name);
-            is_covered(&inventory).then_some((inventory.size, index, name))
+            is_covered(&inventory).then_some((inventory.leaf_count, index, name))
         });
     let mut ranked_names: Vec<_> = ranked_names.collect();
     ranked_names.sort_unstable();
@@ -107,7 +108,11 @@ pub(super) fn remove_leftovers(folder: &Path) {
             .and_then(|it| it.strip_suffix(UNFINISHED));
         if let Some(name) = name.filter(|it| is_backup_name(it)) {
             // This fails while another run still writes the file.
-            drop(Unfinished::file(&folder.join(name), &[], Access::Owner));
+            drop(Unfinished::begin_file(
+                &folder.join(name),
+                &[],
+                Access::Owner,
+            ));
         }
     }
 }
@@ -152,7 +157,7 @@ mod tests {
             origin: Origin::parse_election(origin).unwrap(),
             manifest_version: 1,
             taken_at: UnixSeconds::new(0),
-            size: TreeSize::new(leaves),
+            leaf_count: TreeSize::new(leaves),
             root: sha256(&leaves.to_be_bytes()),
             level: receipt::ReceiptLevel::Receipt,
             files: Vec::new(),
@@ -246,7 +251,7 @@ mod tests {
             fs::write(file, "half").unwrap();
         }
         let target = folder.path().join(backup_name(UnixSeconds::new(200)));
-        let running = Unfinished::file(&target, b"half", Access::Owner).unwrap();
+        let running = Unfinished::begin_file(&target, b"half", Access::Owner).unwrap();
         remove_leftovers(folder.path());
         assert!(!killed.exists() && other.exists());
         running.finish().unwrap();
@@ -255,10 +260,10 @@ mod tests {
     #[test]
     fn prometheus_sees_when_the_newest_was_saved() {
         let stats = Runs::default();
-        stats.add(None, UnixSeconds::new(10));
+        stats.record(None, UnixSeconds::new(10));
         assert!(!encode_metrics(&stats, false).contains("timestamp"));
-        stats.add(Some(7), UnixSeconds::new(20));
-        stats.add(None, UnixSeconds::new(30));
+        stats.record(Some(7), UnixSeconds::new(20));
+        stats.record(None, UnixSeconds::new(30));
         let text = encode_metrics(&stats, false);
         for line in [
             "tally_backup_failed_since_success 1",

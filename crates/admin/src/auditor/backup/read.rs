@@ -12,7 +12,7 @@ use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 
 use super::inventory::{INVENTORY, Inventory, ListedFile};
-use super::tar::{self, BLOCK};
+use super::tar::{self, BLOCK_BYTES};
 use crate::auditor::log::folder::Folder;
 
 /// The largest inventory: that of a hundred million leaves.
@@ -109,11 +109,11 @@ impl Reader {
     }
 
     fn item(&mut self, item: &ListedFile) -> Result<Vec<u8>, ReadError> {
-        if item.bytes > LARGEST_FILE {
+        if item.byte_count > LARGEST_FILE {
             return Err(damaged(&item.path, Damage::Contents));
         }
-        self.header(&item.path, Some(item.bytes))?;
-        let bytes = self.contents(&item.path, item.bytes)?;
+        self.header(&item.path, Some(item.byte_count))?;
+        let bytes = self.contents(&item.path, item.byte_count)?;
         if sha256(&bytes) != item.hash {
             return Err(damaged(&item.path, Damage::Contents));
         }
@@ -122,7 +122,7 @@ impl Reader {
 
     /// The size in the next header, which must be the header of this part.
     fn header(&mut self, name: &str, size: Option<u64>) -> Result<u64, ReadError> {
-        let block = self.read_bytes(name, BLOCK)?;
+        let block = self.read_bytes(name, BLOCK_BYTES)?;
         tar::parse_size(&block, name)
             .filter(|stored_size| size.is_none_or(|size| size == *stored_size))
             .ok_or_else(|| damaged(name, Damage::Header))

@@ -2,10 +2,10 @@
 //! and size alone. A reader computes the header again and compares, so every byte of the file is checked.
 
 /// Headers and contents fill whole blocks.
-pub(super) const BLOCK: usize = 512;
+pub(super) const BLOCK_BYTES: usize = 512;
 
 /// Two empty blocks end the file.
-pub(super) const TRAILER: [u8; 2 * BLOCK] = [0; 2 * BLOCK];
+pub(super) const TRAILER: [u8; 2 * BLOCK_BYTES] = [0; 2 * BLOCK_BYTES];
 
 /// The longest name of a file, in bytes; the longest path of a tile has under 40.
 const MAX_NAME_BYTES: usize = 99;
@@ -52,7 +52,7 @@ pub fn tar_of_texts(texts: &[(String, String)]) -> Option<Vec<u8>> {
 /// The zeros that fill the last block of a file of this size.
 pub(super) fn padding(size: u64) -> usize {
     let remainder = usize::try_from(size % 512).unwrap_or(0);
-    BLOCK.saturating_sub(remainder) % BLOCK
+    BLOCK_BYTES.saturating_sub(remainder) % BLOCK_BYTES
 }
 
 /// The size in a header; `None` if it is not the header that [`header`] makes for this name.
@@ -75,7 +75,7 @@ mod tests {
     #[test]
     fn a_header_is_what_the_standard_says() {
         let block = header("a", 0).unwrap();
-        assert_eq!(block.len(), BLOCK);
+        assert_eq!(block.len(), BLOCK_BYTES);
         assert_eq!(&block[148..156], b"006076\0 ");
         assert_eq!(&block[257..265], b"ustar\x0000");
         assert_eq!(block[156], b'0');
@@ -86,7 +86,7 @@ mod tests {
         let block = header("tile/0/000", 8192).unwrap();
         assert_eq!(parse_size(&block, "tile/0/000"), Some(8192));
         assert_eq!(parse_size(&block, "tile/0/001"), None);
-        for bit in 0..BLOCK * 8 {
+        for bit in 0..BLOCK_BYTES * 8 {
             let mut flipped = block.clone();
             flipped[bit / 8] ^= 1 << (bit % 8);
             assert_eq!(parse_size(&flipped, "tile/0/000"), None, "bit {bit}");

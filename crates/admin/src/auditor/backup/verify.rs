@@ -66,7 +66,7 @@ pub fn verify(file: &Path, fingerprint: Option<Fingerprint>) -> CliResult<Verifi
         && inventory.kind == election.kind()
         && version.map(|it| it.manifest().version) == Some(log.manifest_version)
         && inventory.manifest_version == log.manifest_version
-        && inventory.size == log.size
+        && inventory.leaf_count == log.size
         && inventory.root == log.root
         && inventory.level == log.level;
     if !is_consistent {

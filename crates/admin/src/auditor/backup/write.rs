@@ -67,7 +67,7 @@ pub fn write(
         .map_err(|error| verify_failure(folder.path(), &error))?;
     let unwritten = |error: io::Error| file_io::write_failure(NOT_SAVED, &error);
     super::keep::remove_leftovers(files::whole::folder_of(file));
-    let backup = file_io::begin(file, &[], access)?;
+    let backup = file_io::begin_file(file, &[], access)?;
     pack(folder, &backup, &inventory).map_err(unwritten)?;
     read(backup.path(), FileRetention::Discard)
         .or_fail(Exit::Failed, format!("{NOT_SAVED}: it cannot be read back"))?;
@@ -88,7 +88,7 @@ fn describe(
     for path in folder.names_in_memory("") {
         let bytes = folder.read(&path)?;
         files.push(ListedFile {
-            bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
+            byte_count: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
             hash: sha256(&bytes),
             path,
         });
@@ -101,12 +101,12 @@ fn describe(
         origin: checkpoint.origin.clone(),
         manifest_version: cosignatures.manifest_version,
         taken_at,
-        size: checkpoint.size,
+        leaf_count: checkpoint.size,
         root: checkpoint.root,
         level: cosignatures.level,
         files,
     };
-    if election.latest().rules().has_embargo() {
+    if election.latest_version().rules().has_embargo() {
         return Ok((inventory, Access::Group));
     }
     Ok((inventory, Access::Everyone))

@@ -18,8 +18,10 @@ use tlog::{
     prove_inclusion,
 };
 
-use super::folder::{BUNDLE, CHECKPOINT, Change, FileError, Folder, RESULTS, TILES};
-use super::folder_bundle::RECEIPT;
+use super::folder::{
+    BUNDLE_FOLDER, CHECKPOINT_FILE, Change, FileError, Folder, RESULTS_FOLDER, TILE_PREFIX,
+};
+use super::folder_bundle::RECEIPT_SUFFIX;
 use super::hashes::HashTree;
 use super::readme;
 use super::source::LogLocation;
@@ -43,7 +45,7 @@ pub enum ArchiveUpdate {
     /// Leaves were added: those from `from` to the tree's new size.
     Grown { from: TreeSize },
     /// The source's checkpoint covers `size` leaves: the same as the folder's, or fewer.
-    Same { size: TreeSize },
+    NoNewLeaves { size: TreeSize },
     /// The source has published no checkpoint yet.
     NoCheckpoint,
 }
@@ -86,7 +88,7 @@ pub struct Fork {
     pub ours: SignedCheckpoint,
     pub theirs: SignedCheckpoint,
     /// The root of the folder's leaves at the size of the other checkpoint, if the folder has that many.
-    pub own_root: Option<Hash>,
+    pub own_root_at_their_size: Option<Hash>,
 }
 
 impl Archive {
@@ -101,11 +103,11 @@ impl Archive {
             if tree.root_at(head.size) != Some(head.root) {
                 let what =
                     "the tiles do not lead to its root; `tally log verify` names the damaged file";
-                return Err(FileError::invalid(CHECKPOINT, what));
+                return Err(FileError::invalid(CHECKPOINT_FILE, what));
             }
         }
         Ok(Self {
-            had_results: folder.has_folder(RESULTS),
+            had_results: folder.has_folder(RESULTS_FOLDER),
             folder,
             searched_leaves: AtomicU64::new(0),
             size_at_open: tree.size(),
@@ -128,7 +130,7 @@ impl Archive {
     }
 
     /// How many leaves were added since it was opened.
-    pub const fn new_leaves(&self) -> u64 {
+    pub const fn new_leaf_count(&self) -> u64 {
         let size = self.tree.size().get();
         size.saturating_sub(self.size_at_open.get())
     }
@@ -136,21 +138,21 @@ impl Archive {
     /// The files that were found missing or changed since it was opened, and were written again. New leaves change the
     /// results and the receipts anyway, so these count only if there are none.
     pub fn repaired_files(&self) -> Vec<String> {
-        let is_unchanged = self.new_leaves() == 0 && self.had_results;
+        let is_unchanged = self.new_leaf_count() == 0 && self.had_results;
         let is_repair = |(file, change): &(String, Change)| {
-            let is_signed =
-                file.starts_with(TILES) || (file.starts_with(BUNDLE) && !file.ends_with(RECEIPT));
+            let is_signed = file.starts_with(TILE_PREFIX)
+                || (file.starts_with(BUNDLE_FOLDER) && !file.ends_with(RECEIPT_SUFFIX));
             // The files that a later manifest adds have its number after a hyphen.
             let was_expected = *change == Change::Replaced || !file.contains('-');
             self.size_at_open.get() > 0 && (is_unchanged || (is_signed && was_expected))
         };
-        let changes = self.folder.changes().into_iter();
+        let changes = self.folder.changed_files().into_iter();
         changes.filter(is_repair).map(|(file, _)| file).collect()
     }
 
     /// Fetches the leaves that the folder lacks. The source's checkpoint must satisfy the election's
     /// policy, and the leaves must lead to its root.
-    pub async fn follow(
+    pub async fn update_from(
         &mut self,
         source: &LogLocation,
         election: &Election,
@@ -171,13 +173,13 @@ impl Archive {
         let size = checkpoint.size;
         if size <= from {
             self.compare(&signed)?;
-            return Ok(ArchiveUpdate::Same { size });
+            return Ok(ArchiveUpdate::NoNewLeaves { size });
         }
         for leftovers in [LeftoverLeaves::Reuse, LeftoverLeaves::Refetch] {
             let tree = self.fetch(source, size, leftovers).await?;
             if tree.root_at(size) == Some(checkpoint.root) {
                 self.folder.write_tiles(&tree, from)?;
-                self.folder.write(CHECKPOINT, &bytes)?;
+                self.folder.write(CHECKPOINT_FILE, &bytes)?;
                 self.remove_partial_files(from, size);
                 self.tree = tree;
                 self.checkpoint = Some(signed);
@@ -199,7 +201,7 @@ impl Archive {
     fn mismatch_error(&self, theirs: SignedCheckpoint) -> ArchiveError {
         match &self.checkpoint {
             Some(ours) => ArchiveError::Forked(Box::new(Fork {
-                own_root: self.tree.root_at(theirs.checkpoint().size),
+                own_root_at_their_size: self.tree.root_at(theirs.checkpoint().size),
                 ours: ours.clone(),
                 theirs,
             })),
@@ -226,7 +228,7 @@ impl Archive {
                 // leaves. Their hashes in the tree are ours, so the root would not show a difference.
                 if index >= known_leaves {
                     tree.push(hash);
-                } else if tree.leaf(index) != Some(*hash.as_hash()) {
+                } else if tree.leaf_hash(index) != Some(*hash.as_hash()) {
                     return Ok(HashTree::new());
                 }
             }
@@ -260,12 +262,12 @@ impl Archive {
     /// readers with an earlier checkpoint fetch them.
     fn remove_partial_files(&self, old_size: TreeSize, new_size: TreeSize) {
         for tile in Tile::all_of(new_size) {
-            if tile.width == TILE_WIDTH && !tile.fits(old_size) {
+            if tile.width == TILE_WIDTH && !tile.is_within_tree(old_size) {
                 self.folder.remove_partial_files(&tile.path());
             }
         }
         for entry_bundle in EntryBundle::all_of(new_size) {
-            if entry_bundle.width == TILE_WIDTH && !entry_bundle.fits(old_size) {
+            if entry_bundle.width == TILE_WIDTH && !entry_bundle.is_within_tree(old_size) {
                 self.folder.remove_partial_files(&entry_bundle.path());
             }
         }
@@ -290,7 +292,7 @@ impl Archive {
         let mut copy = bundle.clone();
         for bundled_manifest in &mut copy.manifests {
             let version = election.version_of(&bundled_manifest.note.text_hash());
-            let leaf = version.and_then(receipt::Version::leaf);
+            let leaf = version.and_then(receipt::Version::leaf_index);
             let Some(leaf) = leaf.filter(|leaf| leaf.get() < self.tree.size().get()) else {
                 continue;
             };
@@ -318,7 +320,7 @@ impl Archive {
             let entries = file.leaves().zip(entries);
             for (index, entry) in entries.filter(|(_, entry)| Amend::has_heading(entry)) {
                 let leaf = LeafIndex::new(index);
-                let name = format!("{BUNDLE}/{}", bundle::amendment_name(leaf));
+                let name = format!("{BUNDLE_FOLDER}/{}", bundle::amendment_name(leaf));
                 self.folder
                     .write(&name, &self.receipt(entry, leaf, signed)?)?;
             }
@@ -371,7 +373,7 @@ pub(super) fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<Pa
     let their_size = fork.theirs.checkpoint().size;
     let their_root = fork.theirs.checkpoint().root.to_hex();
     let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
-    let conclusion = match fork.own_root.map(|root| root.to_hex()) {
+    let conclusion = match fork.own_root_at_their_size.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {
             format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
         }

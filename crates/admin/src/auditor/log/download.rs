@@ -86,8 +86,8 @@ pub async fn download(
     let mut failure = CliError::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {
         let name = source.name();
-        match archive.follow(source, election).await {
-            Ok(ArchiveUpdate::Grown { .. } | ArchiveUpdate::Same { .. }) => {
+        match archive.update_from(source, election).await {
+            Ok(ArchiveUpdate::Grown { .. } | ArchiveUpdate::NoNewLeaves { .. }) => {
                 let written = archive.write_bundle(bundle, election);
                 written.map_err(|error| archive_failure(archive.folder(), &name, &error))?;
                 return Ok(archive);

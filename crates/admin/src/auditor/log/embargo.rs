@@ -15,10 +15,10 @@ use super::source::LogLocation;
 pub(super) const FILE: &str = "checkpoint-under-embargo";
 
 /// What the monitor says of two checkpoints that no proof connects.
-pub(super) const UNPROVEN: &str = "cannot be shown to be one log";
+pub(super) const NO_PROOF_TEXT: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
-pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
+pub(super) fn newest_checkpoint(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
     let saved_checkpoint = archive.folder().checkpoint_in(FILE)?;
     let checkpoints = saved_checkpoint
         .into_iter()
@@ -36,7 +36,7 @@ pub(super) async fn follow(
     let Some((bytes, their_checkpoint)) = valid_checkpoint(source, election).await? else {
         return Ok(ArchiveUpdate::NoCheckpoint);
     };
-    let our_checkpoint = newest(archive)?;
+    let our_checkpoint = newest_checkpoint(archive)?;
     let size = their_checkpoint.checkpoint().size;
     if let Some(our_checkpoint) = &our_checkpoint {
         compare(archive.folder(), our_checkpoint, &their_checkpoint, sources).await?;
@@ -44,7 +44,7 @@ pub(super) async fn follow(
     if our_checkpoint.is_none_or(|our_checkpoint| our_checkpoint.checkpoint().size < size) {
         archive.folder().write(FILE, &bytes)?;
     }
-    Ok(ArchiveUpdate::Same { size })
+    Ok(ArchiveUpdate::NoNewLeaves { size })
 }
 
 /// Checks that two checkpoints are of one log. One proof that leads to the larger checkpoint decides. Anybody can
@@ -70,7 +70,7 @@ pub(super) async fn compare(
         ArchiveError::Forked(Box::new(Fork {
             ours: our_checkpoint.clone(),
             theirs: their_checkpoint.clone(),
-            own_root,
+            own_root_at_their_size: own_root,
         }))
     };
     if old.size == new.size {
@@ -85,10 +85,10 @@ pub(super) async fn compare(
     }
     // There is one file for each checkpoint of the folder, so a source that never sends a proof cannot fill the disk.
     let name = format!("unproven-{}.txt", our_checkpoint.checkpoint().size);
-    let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.");
+    let heading = format!("Two checkpoints, each with enough signatures, that {NO_PROOF_TEXT}.");
     let file = write_evidence(folder, &name, &heading, [our_checkpoint, their_checkpoint])?;
     Err(ArchiveError::Source(NodeFailure::Unavailable(format!(
-        "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
+        "checkpoints of {} and {} leaves {NO_PROOF_TEXT}: no source sends a valid consistency proof; both are in `{}`",
         old.size,
         new.size,
         file.display()
@@ -99,7 +99,7 @@ pub(super) async fn compare(
 async fn proven_root(source: &LogLocation, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
     let old_root_of =
         |proof: &ConsistencyProof, root| proof.old_root(old.size, new.size, root, &new.root);
-    let answer = source.consistency(old.size, new.size).await;
+    let answer = source.consistency_proof(old.size, new.size).await;
     if let Some(root) = answer.ok().and_then(|it| old_root_of(&it, &old.root).ok()) {
         return Some(root);
     }
@@ -107,7 +107,10 @@ async fn proven_root(source: &LogLocation, old: &Checkpoint, new: &Checkpoint) -
     // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
     let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
     let smaller_size = TreeSize::new(size.saturating_sub(1));
-    let proof = source.consistency(smaller_size, new.size).await.ok()?;
+    let proof = source
+        .consistency_proof(smaller_size, new.size)
+        .await
+        .ok()?;
     let levels = usize::try_from(size.ilog2()).ok()?;
     let ([left, right, siblings @ ..], upper_hashes) =
         proof.hashes.split_at_checked(levels.checked_add(1)?)?

@@ -60,7 +60,7 @@ fn examine_file(
     let examined_notes = entries.par_iter().map(|it| ExaminedNote::of(it, keys));
     let examined_notes: Vec<ExaminedNote> = examined_notes.collect();
     let check = |(index, leaf): (u64, ExaminedNote)| {
-        if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {
+        if tree.leaf_hash(index) == Some(*leaf.leaf_hash().as_hash()) {
             return Ok(leaf);
         }
         let what = format!("leaf {index} is not the one that the checkpoint covers");

@@ -16,15 +16,15 @@ use tlog::{EntryBundle, Hash, LeafHash, SignedCheckpoint, TILE_WIDTH, Tile, Tree
 use super::hashes::HashTree;
 use super::state::entry_bundle_of;
 
-pub const CHECKPOINT: &str = "checkpoint";
+pub const CHECKPOINT_FILE: &str = "checkpoint";
 
 /// The folder of manifests and of the files they name.
-pub const BUNDLE: &str = "bundle";
+pub const BUNDLE_FOLDER: &str = "bundle";
 
 /// The folder of the published results, which `tally log archive` computes from the leaves.
-pub const RESULTS: &str = "results";
+pub const RESULTS_FOLDER: &str = "results";
 
-pub(super) const TILES: &str = "tile/";
+pub(super) const TILE_PREFIX: &str = "tile/";
 
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -165,7 +165,7 @@ impl Folder {
         if let Some(memory) = &self.memory {
             memory.write().insert(file.to_owned(), bytes.to_vec());
         } else if self.record_change(file, bytes) {
-            whole::refresh(&self.path.join(file), bytes)?;
+            whole::replace_if_changed(&self.path.join(file), bytes)?;
         }
         Ok(())
     }
@@ -176,14 +176,14 @@ impl Folder {
             Ok(old) if old == bytes => return false,
             Ok(_) => Change::Replaced,
             // A monitor adds tiles all night.
-            Err(_) if file.starts_with(TILES) => return true,
+            Err(_) if file.starts_with(TILE_PREFIX) => return true,
             Err(_) => Change::Added,
         };
         self.changes.lock().insert(file.to_owned(), change);
         true
     }
 
-    pub(super) fn changes(&self) -> BTreeMap<String, Change> {
+    pub(super) fn changed_files(&self) -> BTreeMap<String, Change> {
         self.changes.lock().clone()
     }
 
@@ -197,10 +197,10 @@ impl Folder {
     /// The files of the bundle, by their names in it.
     pub(super) fn bundle_files(&self) -> Result<Files, FileError> {
         if self.memory.is_none() {
-            return bundle::read_files(&self.path.join(BUNDLE))
-                .map_err(|it| unreadable(BUNDLE, it));
+            return bundle::read_files(&self.path.join(BUNDLE_FOLDER))
+                .map_err(|it| unreadable(BUNDLE_FOLDER, it));
         }
-        let prefix = format!("{BUNDLE}/");
+        let prefix = format!("{BUNDLE_FOLDER}/");
         let mut files = Files::new();
         for path in self.names_in_memory(&prefix) {
             let bytes = repair_text(&self.read(&path)?).into_owned();
@@ -211,24 +211,26 @@ impl Folder {
 
     pub(super) fn write_bundle(&self, bundle: &Bundle) -> io::Result<()> {
         let files = bundle::named_files(bundle).into_iter();
-        let mut files = files.map(|(name, bytes)| (format!("{BUNDLE}/{name}"), bytes));
+        let mut files = files.map(|(name, bytes)| (format!("{BUNDLE_FOLDER}/{name}"), bytes));
         if self.memory.is_some() {
             return files.try_for_each(|(file, bytes)| self.write(&file, bytes));
         }
         for (file, bytes) in files {
             self.record_change(&file, bytes);
         }
-        bundle::write_folder(bundle, &self.path.join(BUNDLE))
+        bundle::write_folder(bundle, &self.path.join(BUNDLE_FOLDER))
     }
 
     /// Looks again at a text file that was found wrong: it may be missing or cut short instead.
     pub(super) fn or_incomplete(&self, error: FileError) -> FileError {
         match &error {
-            FileError::Wrong { file, .. } if !file.starts_with(TILES) => match self.read(file) {
-                Ok(bytes) if ends_within_line(&bytes) => FileError::cut_short(file),
-                Ok(_) => error,
-                Err(unreadable) => unreadable,
-            },
+            FileError::Wrong { file, .. } if !file.starts_with(TILE_PREFIX) => {
+                match self.read(file) {
+                    Ok(bytes) if ends_within_line(&bytes) => FileError::cut_short(file),
+                    Ok(_) => error,
+                    Err(unreadable) => unreadable,
+                }
+            }
             FileError::Wrong { .. }
             | FileError::Unreadable { .. }
             | FileError::Incomplete { .. } => error,
@@ -240,12 +242,12 @@ impl Folder {
     pub fn has_leaves_after(&self, size: TreeSize) -> bool {
         let index = size.get() / u64::from(TILE_WIDTH);
         let mut files = (1..=TILE_WIDTH).map(|width| EntryBundle { index, width });
-        files.any(|file| !file.fits(size) && self.has(&file.path()))
+        files.any(|file| !file.is_within_tree(size) && self.has(&file.path()))
     }
 
     /// The checkpoint; none if there is no such file.
     pub fn checkpoint(&self) -> Result<Option<SignedCheckpoint>, FileError> {
-        self.checkpoint_in(CHECKPOINT)
+        self.checkpoint_in(CHECKPOINT_FILE)
     }
 
     pub(super) fn checkpoint_in(&self, file: &str) -> Result<Option<SignedCheckpoint>, FileError> {
@@ -283,7 +285,7 @@ impl Folder {
     /// Writes the tiles of a tree, except those that the folder has of its first `old_size` leaves.
     pub(crate) fn write_tiles(&self, tree: &HashTree, old_size: TreeSize) -> io::Result<()> {
         for tile in Tile::all_of(tree.size()) {
-            if !tile.fits(old_size) || !self.has(&tile.path()) {
+            if !tile.is_within_tree(old_size) || !self.has(&tile.path()) {
                 let hashes = tree.tile(&tile).unwrap_or_default();
                 self.write(&tile.path(), &Tile::encode(hashes))?;
             }

@@ -9,7 +9,7 @@ use receipt::leaf::{Amend, UnknownKind};
 use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
 use tlog::{LeafIndex, SignedCheckpoint, SignedNote};
 
-use super::folder::{BUNDLE, FileError, Folder};
+use super::folder::{BUNDLE_FOLDER, FileError, Folder};
 use super::hashes::HashTree;
 use super::verify::{VerifyError, read_tree, verify_checkpoint};
 
@@ -94,9 +94,11 @@ fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
         if by_leaf_hash.is_empty() {
             break;
         }
-        if let Some(bundled_manifest) = tree.leaf(index).and_then(|leaf| by_leaf_hash.remove(&leaf))
+        if let Some(bundled_manifest) = tree
+            .leaf_hash(index)
+            .and_then(|leaf| by_leaf_hash.remove(&leaf))
         {
-            bundled_manifest.leaf = Some(LeafIndex::new(index));
+            bundled_manifest.leaf_index = Some(LeafIndex::new(index));
             bundled_manifest.receipt = None;
         }
     }
@@ -107,7 +109,7 @@ fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
 const NOTE: &str = ".note";
 
 /// The ending of the names of their receipts.
-pub(super) const RECEIPT: &str = ".receipt";
+pub(super) const RECEIPT_SUFFIX: &str = ".receipt";
 
 /// The manifests, ascending by version. Two can have the same number: a version that was lost, and the one that
 /// replaced it.
@@ -138,7 +140,10 @@ fn receipts(
     tree: &HashTree,
 ) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
     let mut parsed = Vec::new();
-    for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(RECEIPT)) {
+    for (name, bytes) in files
+        .iter()
+        .filter(|(name, _)| name.ends_with(RECEIPT_SUFFIX))
+    {
         let receipt = UnverifiedReceipt::parse(bytes)
             .map_err(|error| bundle_file_error(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();
@@ -148,12 +153,12 @@ fn receipts(
         let root = checkpoint.root;
         let is_proven = receipt.proof().verify(index, size, hash, &root).is_ok();
         if is_proven && size > tree.size() {
-            let file = format!("{BUNDLE}/{name}");
+            let file = format!("{BUNDLE_FOLDER}/{name}");
             let what = "is newer than the checkpoint; an earlier archive may have been copied over a later one";
             return Err(FileError::Incomplete { file, what });
         }
         let is_of_this_log = is_proven
-            && tree.leaf(index.get()) == Some(*hash.as_hash())
+            && tree.leaf_hash(index.get()) == Some(*hash.as_hash())
             && tree.root_at(size) == Some(root);
         if !is_of_this_log {
             let what = "it is not a receipt of a leaf of this log";
@@ -166,13 +171,13 @@ fn receipts(
         let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
         if is_of_manifest && !files.values().any(|file| file == receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
-            return Err(bundle_file_error(&name.replace(RECEIPT, NOTE), what));
+            return Err(bundle_file_error(&name.replace(RECEIPT_SUFFIX, NOTE), what));
         }
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
     let first_leaf_hash = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
-    if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf(0) {
+    if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf_hash(0) {
         let what = "it is not leaf 0 of the log";
         return Err(bundle_file_error("manifest-1.note", what));
     }
@@ -180,5 +185,5 @@ fn receipts(
 }
 
 fn bundle_file_error(name: &str, what: impl Into<String>) -> FileError {
-    FileError::invalid(format!("{BUNDLE}/{name}"), what)
+    FileError::invalid(format!("{BUNDLE_FOLDER}/{name}"), what)
 }

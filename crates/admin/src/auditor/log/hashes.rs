@@ -53,7 +53,7 @@ impl HashTree {
         tlog::root_at(self, size).ok()
     }
 
-    pub fn leaf(&self, index: u64) -> Option<Hash> {
+    pub fn leaf_hash(&self, index: u64) -> Option<Hash> {
         self.node(0, index).ok()
     }
 

@@ -20,7 +20,7 @@ use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
 use super::archive::{Archive, ArchiveError, ArchiveUpdate, write_fork_evidence};
 use super::embargo;
-use super::folder::{CHECKPOINT, FileError};
+use super::folder::{CHECKPOINT_FILE, FileError};
 use super::source::{LogLocation, WebSource};
 use super::verify::verify_checkpoint;
 
@@ -94,8 +94,8 @@ fn as_text<S: Serializer>(value: &impl Display, serializer: S) -> Result<S::Ok, 
 impl Event {
     /// Whether this is the [trouble](Self::Trouble) that no proof connects two valid checkpoints. That is no evidence of
     /// a fork, but the source may be hiding one.
-    pub fn is_unproven(&self) -> bool {
-        matches!(self, Self::Trouble { what, .. } if what.contains(embargo::UNPROVEN))
+    pub fn lacks_consistency_proof(&self) -> bool {
+        matches!(self, Self::Trouble { what, .. } if what.contains(embargo::NO_PROOF_TEXT))
     }
 
     /// The exit after a round: the most serious event decides.
@@ -105,7 +105,8 @@ impl Event {
             Exit::Invalid
         } else if has_event(|it| matches!(it, Self::Stale { .. } | Self::LeavesMissing { .. })) {
             Exit::Unhealthy
-        } else if has_event(|it| matches!(it, Self::Agrees { .. })) && !has_event(Self::is_unproven)
+        } else if has_event(|it| matches!(it, Self::Agrees { .. }))
+            && !has_event(Self::lacks_consistency_proof)
         {
             Exit::Done
         } else {
@@ -189,7 +190,7 @@ impl Monitor {
         events: &mut Vec<Event>,
     ) -> CliResult<Event> {
         let name = source.name();
-        let mut outcome = self.archive.follow(source, &self.election).await;
+        let mut outcome = self.archive.update_from(source, &self.election).await;
         if matches!(&outcome, Err(ArchiveError::Source(trouble)) if trouble.embargo_notice().is_some())
         {
             self.is_embargoed = true;
@@ -204,7 +205,7 @@ impl Monitor {
                 events.extend(self.read_new_leaves(from)?);
                 self.archive.tree().size()
             }
-            Ok(ArchiveUpdate::Same { size }) => size,
+            Ok(ArchiveUpdate::NoNewLeaves { size }) => size,
             Ok(ArchiveUpdate::NoCheckpoint) => {
                 let what = "it has published no checkpoint".to_owned();
                 return Ok(Event::Trouble { source: name, what });
@@ -222,10 +223,10 @@ impl Monitor {
         let cosignatures =
             signed.and_then(|signed| verify_checkpoint(&signed, &self.election).ok());
         let newest =
-            cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
+            cosignatures.and_then(|it| it.cosigners.into_iter().map(|(_, at)| at.get()).max());
         let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
-        let manifest = self.election.latest().manifest();
-        let is_open = (manifest.opens..manifest.closes).contains(&now) && !self.is_closed;
+        let manifest = self.election.latest_version().manifest();
+        let is_open = (manifest.opens_at..manifest.closes_at).contains(&now) && !self.is_closed;
         if is_open && age_seconds > FRESH_SECONDS {
             Event::Stale {
                 source: name,
@@ -238,12 +239,12 @@ impl Monitor {
     }
 
     async fn poll_witness(&self, witness: &WebSource) -> CliResult<Option<Event>> {
-        let Some(our_checkpoint) = embargo::newest(&self.archive)? else {
+        let Some(our_checkpoint) = embargo::newest_checkpoint(&self.archive)? else {
             return Ok(None);
         };
-        let source = witness.base.clone();
+        let source = witness.base_url.clone();
         let origin_hash = sha256(our_checkpoint.checkpoint().origin.as_str().as_bytes());
-        let file = format!("{}/{CHECKPOINT}", origin_hash.to_hex());
+        let file = format!("{}/{CHECKPOINT_FILE}", origin_hash.to_hex());
         let answer = match witness.get(&file).await {
             Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
             Ok(None) => Err("it has seen no checkpoint of this log".to_owned()),
@@ -299,9 +300,11 @@ impl Monitor {
                 evidence: write_fork_evidence(folder, &fork).or_unwritable(folder.path())?,
             },
             ArchiveError::File(error) => return Err(error.into()),
-            ArchiveError::Disk(error) => return Err(file_io::unwritten(folder.path())(error)),
+            ArchiveError::Disk(error) => {
+                return Err(file_io::write_error_for(folder.path())(error));
+            }
             ArchiveError::Source(NodeFailure::Unavailable(what))
-                if what.contains(embargo::UNPROVEN) =>
+                if what.contains(embargo::NO_PROOF_TEXT) =>
             {
                 Event::Trouble { source, what }
             }
@@ -344,7 +347,7 @@ impl Monitor {
         if units.is_empty() && counties.is_empty() {
             return true;
         }
-        let roster = self.election.latest().roster();
+        let roster = self.election.latest_version().roster();
         let roster_unit = unit.and_then(|id| roster.unit(id));
         let is_in = |county| roster_unit.is_some_and(|it| roster.is_in_county(it, county));
         unit.is_some_and(|id| units.contains(id)) || counties.iter().any(is_in)

@@ -6,7 +6,7 @@ use std::io;
 use receipt::{Election, ElectionKind, Fingerprint};
 use tlog::Checkpoint;
 
-use super::folder::{Folder, RESULTS};
+use super::folder::{Folder, RESULTS_FOLDER};
 
 pub(super) fn write(folder: &Folder, election: &Election, head: &Checkpoint) -> io::Result<()> {
     let rehearsal = match election.kind() {
@@ -32,7 +32,7 @@ pub(super) fn write(folder: &Folder, election: &Election, head: &Checkpoint) -> 
     let text = format!("{title}\n\n{}\n", lines.join("\n\n"));
     folder.write("README.txt", text.as_bytes())?;
     // With documents, this file is the results page, and a web server may be serving it.
-    if !folder.has_folder(RESULTS) {
+    if !folder.has_folder(RESULTS_FOLDER) {
         folder.write("index.html", page(&title, &lines).as_bytes())?;
     }
     Ok(())

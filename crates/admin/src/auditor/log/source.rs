@@ -17,7 +17,7 @@ use tlog::witness::AddCheckpoint;
 use tlog::{ConsistencyProof, EntryBundle, Hash, SignedNote, TreeSize, sha256};
 
 use super::fetch::{self, PAGE_TIMEOUT};
-use super::folder::{BUNDLE, CHECKPOINT, FileError, decode, ends_within_line};
+use super::folder::{BUNDLE_FOLDER, CHECKPOINT_FILE, FileError, decode, ends_within_line};
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -40,7 +40,7 @@ pub enum LogLocation {
 /// A web server that has the files of a log below one address.
 #[derive(Debug, Clone)]
 pub struct WebSource {
-    pub(super) base: String,
+    pub(super) base_url: String,
     client: reqwest::Client,
 }
 
@@ -76,7 +76,7 @@ impl LogLocation {
             Self::Node { connections, node } => connections
                 .address(*node)
                 .map_or_default(ToString::to_string),
-            Self::Web(web) => web.base.clone(),
+            Self::Web(web) => web.base_url.clone(),
         }
     }
 
@@ -87,7 +87,7 @@ impl LogLocation {
                 let (bytes, _, _) = fetch::fetch_checkpoint(connections, *node).await?;
                 Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
             }
-            Self::Web(web) => web.get_text(CHECKPOINT, None).await,
+            Self::Web(web) => web.get_text(CHECKPOINT_FILE, None).await,
         }
     }
 
@@ -102,7 +102,7 @@ impl LogLocation {
     }
 
     /// The proof that the tree of `to` leaves begins with that of `from`. Only nodes have it.
-    pub async fn consistency(
+    pub async fn consistency_proof(
         &self,
         from: TreeSize,
         to: TreeSize,
@@ -193,12 +193,15 @@ impl WebSource {
             builder = builder.tls_certs_only([certificate]);
         }
         let client = builder.build().map_err(setup_error)?;
-        Ok(WebSource { base, client })
+        Ok(WebSource {
+            base_url: base,
+            client,
+        })
     }
 
     /// A file; none if the server does not have it. Many hosts then send their start page.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
-        let url = format!("{}/{file}", self.base);
+        let url = format!("{}/{file}", self.base_url);
         let to_failure = |error: reqwest::Error| {
             if error.is_timeout() {
                 return NodeFailure::TimedOut;
@@ -273,7 +276,7 @@ impl WebSource {
             let (leaf, receipt) = proof.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
-                leaf,
+                leaf_index: leaf,
                 receipt,
             });
         }
@@ -285,7 +288,7 @@ impl WebSource {
         let mut files = Vec::new();
         let mut fetched_hashes = BTreeSet::new();
         for version in 1..=MAX_VERSIONS {
-            let name = format!("{BUNDLE}/manifest-{version}.note");
+            let name = format!("{BUNDLE_FOLDER}/manifest-{version}.note");
             let bytes = match self.get_text(&name, None).await? {
                 Some(bytes) => bytes,
                 None if version == 1 => return Err(missing(&name)),
@@ -293,13 +296,13 @@ impl WebSource {
             };
             for (file_kind, hash) in named_files(&manifest_note(&bytes)?) {
                 if fetched_hashes.insert(hash) {
-                    let file = format!("{BUNDLE}/{}", bundle::file_name(file_kind, version));
+                    let file = format!("{BUNDLE_FOLDER}/{}", bundle::file_name(file_kind, version));
                     let text = self.get_text(&file, Some(hash)).await?;
                     files.push(text.ok_or_else(|| missing(&file))?);
                 }
             }
             files.push(bytes);
-            let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
+            let receipt = format!("{BUNDLE_FOLDER}/manifest-{version}.receipt");
             files.extend(self.get_text(&receipt, None).await?);
         }
         Ok(Bundle::from_files(files))

@@ -95,8 +95,8 @@ impl<'f> State<'f> {
     }
 
     /// The hash of each leaf, and the unit that it is about. This reads no leaf again.
-    pub fn leaves(&self) -> impl Iterator<Item = (LeafHash, Option<&UnitId>)> {
-        let hashes = (0..).map_while(|index| self.tree.leaf(index));
+    pub fn leaf_hashes_and_units(&self) -> impl Iterator<Item = (LeafHash, Option<&UnitId>)> {
+        let hashes = (0..).map_while(|index| self.tree.leaf_hash(index));
         let units = self.units.iter().map(Option::as_ref);
         hashes.map(LeafHash::from_hash).zip(units)
     }
@@ -147,7 +147,8 @@ impl<'f> State<'f> {
         let file = entry_bundle.path();
         let read = self.folder.read_within(&file, *offset, *length);
         let bytes = read.map_err(|error| storage_fault(format!("`{file}`: {error}")))?;
-        let is_leaf = |bytes: &Vec<u8>| Some(*leaf_hash(bytes).as_hash()) == self.tree.leaf(index);
+        let is_leaf =
+            |bytes: &Vec<u8>| Some(*leaf_hash(bytes).as_hash()) == self.tree.leaf_hash(index);
         // In a file whose line ends were changed, the leaf has another position.
         let leaf = Some(bytes).filter(is_leaf).or_else(|| {
             let entries = self.folder.entries(&entry_bundle).ok()?;

@@ -19,7 +19,7 @@ use tlog::{
 };
 
 use super::examine;
-use super::folder::{CHECKPOINT, FileError, Folder, tile_of};
+use super::folder::{CHECKPOINT_FILE, FileError, Folder, tile_of};
 use super::hashes::HashTree;
 pub use super::state::State;
 use super::state::{History, entry_bundle_of};
@@ -31,17 +31,17 @@ pub struct ValidLog {
     pub root: Hash,
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
-    pub signers: Vec<(String, UnixSeconds)>,
+    pub cosigners: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
     pub manifest_version: u64,
     /// Units with a current report.
     pub reported_units: u64,
     /// Units under review.
-    pub held_units: u64,
+    pub units_under_review: u64,
     /// The sums of the contest, as reported.
     pub statewide: Vec<ResultRow>,
     /// The authority's changes of names and candidates, the oldest first.
-    pub edits: Vec<AppliedEdit>,
+    pub amendment_edits: Vec<AppliedEdit>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -107,7 +107,7 @@ pub fn verify(
     bundle: &Bundle,
     election: &Election,
 ) -> Result<ValidLog, VerifyError> {
-    let history = if election.latest().rules().has_safeguards() {
+    let history = if election.latest_version().rules().has_safeguards() {
         History::Kept
     } else {
         History::Dropped
@@ -180,11 +180,11 @@ fn verify_with<R>(
         size: tree.size(),
         root: view.root()?,
         level: cosignatures.level,
-        signers: cosignatures.signers,
+        cosigners: cosignatures.cosigners,
         manifest_version: cosignatures.manifest_version,
         reported_units: counts.reported,
-        held_units: counts.held,
-        edits: view.edits()?,
+        units_under_review: counts.held,
+        amendment_edits: view.edits()?,
         statewide: results.map_or_default(|results| results.statewide),
     };
     Ok(read(valid_log, &state))
@@ -218,7 +218,7 @@ fn cosigned_tree(
 pub struct CosignedHead {
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
-    pub signers: Vec<(String, UnixSeconds)>,
+    pub cosigners: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
     pub manifest_version: u64,
 }
@@ -229,7 +229,7 @@ pub fn verify_checkpoint(
     election: &Election,
 ) -> Result<CosignedHead, VerifyError> {
     let checkpoint = signed.checkpoint();
-    let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT, what));
+    let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT_FILE, what));
     let origin = &checkpoint.origin;
     let version = election
         .version_in_force(origin, checkpoint.size)
@@ -237,29 +237,34 @@ pub fn verify_checkpoint(
     let receipt_check = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
     let final_check = final_policy.map(|policy| policy.evaluate(signed));
-    let failing_checks = final_check.iter().flat_map(|it| &it.failing);
-    if let Some(line) = receipt_check.failing.iter().chain(failing_checks).next() {
+    let failing_checks = final_check.iter().flat_map(|it| &it.failing_lines);
+    if let Some(line) = receipt_check
+        .failing_lines
+        .iter()
+        .chain(failing_checks)
+        .next()
+    {
         let what = format!("the signature of `{}` does not verify", line.name);
         return Err(invalid(what));
     }
-    if !receipt_check.met && !receipt_check.unknown.is_empty() {
+    if !receipt_check.has_log_and_quorum && !receipt_check.unknown_lines.is_empty() {
         return Err(VerifyError::NeedsNewerBundle);
     }
-    if !receipt_check.met {
+    if !receipt_check.has_log_and_quorum {
         let count = receipt_check.cosigners.len();
         return Err(invalid(format!(
             "only {count} of this election's nodes cosigned it, which is not a majority"
         )));
     }
     let level = match &final_check {
-        Some(check) if check.met => ReceiptLevel::Final,
+        Some(check) if check.has_log_and_quorum => ReceiptLevel::Final,
         Some(_) | None => ReceiptLevel::Receipt,
     };
     let mut signers = receipt_check.cosigners;
     signers.extend(final_check.into_iter().flat_map(|it| it.cosigners));
     Ok(CosignedHead {
         level,
-        signers: signers.into_iter().collect(),
+        cosigners: signers.into_iter().collect(),
         manifest_version: version.manifest().version,
     })
 }
@@ -293,8 +298,9 @@ fn find_damaged_file(
             entry_tree.push(leaf_hash(&entry));
         }
     }
-    let bad_leaf = (0..size.get()).find(|index| tile_tree.leaf(*index) != entry_tree.leaf(*index));
-    let file = bad_leaf.map_or_else(|| CHECKPOINT.to_owned(), |it| tile_of(it, size).path());
+    let bad_leaf =
+        (0..size.get()).find(|index| tile_tree.leaf_hash(*index) != entry_tree.leaf_hash(*index));
+    let file = bad_leaf.map_or_else(|| CHECKPOINT_FILE.to_owned(), |it| tile_of(it, size).path());
     let what = match (entry_tree.root_at(size) == Some(checkpoint.root), bad_leaf) {
         (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
         (false, Some(leaf)) => format!(
@@ -315,12 +321,15 @@ fn check_manifest_positions(
     tree: &HashTree,
 ) -> Result<(), VerifyError> {
     for version in election.versions() {
-        let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
+        let Some(leaf) = version
+            .leaf_index()
+            .filter(|leaf| leaf.get() < tree.size().get())
+        else {
             continue;
         };
         let mut notes = bundle.manifests.iter().map(|bundled| &bundled.note);
         let note = notes.find(|note| note.text_hash() == *version.hash());
-        if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf(leaf.get()) {
+        if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf_hash(leaf.get()) {
             let file = format!("bundle/manifest-{}.note", version.manifest().version);
             let leaf_file = entry_bundle_of(leaf.get(), tree.size()).path();
             let what = format!("it is not leaf {leaf}, which is in `{leaf_file}`");
@@ -355,7 +364,7 @@ fn replay<'b, S: Absorb + Send>(
     let view = View::new(&state);
     if view.tree_size()? != tree.size() || Some(view.root()?) != tree.root_at(tree.size()) {
         let what = "the state recomputed from the leaves is not the one that it covers";
-        return Err(FileError::invalid(CHECKPOINT, what).into());
+        return Err(FileError::invalid(CHECKPOINT_FILE, what).into());
     }
     Ok(state)
 }

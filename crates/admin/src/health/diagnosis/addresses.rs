@@ -42,7 +42,9 @@ pub(super) fn diagnose(observation: &Observation, diagnosis: &mut Diagnosis) -> 
 pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis) {
     for site_probe in observation.external.card_and_results_sites() {
         for machine in machines(site_probe) {
-            let remaining = machine.expiry.map(|it| it.saturating_sub(observation.now));
+            let remaining = machine
+                .certificate_expiry
+                .map(|it| it.saturating_sub(observation.now));
             if let Some(remaining @ ..limits::MIN_VALIDITY_SECONDS) = remaining {
                 let site = &site_probe.site;
                 let machine = machine_name(machine, machine.node.as_deref());

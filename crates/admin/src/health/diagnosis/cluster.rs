@@ -195,7 +195,7 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
             let message = format!(
                 "{node}: its release applies older rules than the others: install the same release"
             );
-            diagnosis.add(checks::MEMBERSHIP, message);
+            diagnosis.add(checks::MEMBERSHIP_PROBLEM, message);
         }
         let drained_message = format!("{node} is drained, and takes no reports");
         if status.draining {
@@ -204,7 +204,7 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
         if !nodes::may_vote(view, status) {
             diagnosis.add(checks::NO_VOTE, format!("{node} is {role} and has no vote"));
         } else if status.draining {
-            diagnosis.add(checks::MEMBERSHIP, drained_message);
+            diagnosis.add(checks::MEMBERSHIP_PROBLEM, drained_message);
         }
     }
     if diagnosis.impact == Impact::NoMargin && diagnosis.problems().is_empty() {
@@ -222,6 +222,6 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
             leader.manifest_version,
             ids.join(", ")
         );
-        diagnosis.add(checks::MEMBERSHIP, message);
+        diagnosis.add(checks::MEMBERSHIP_PROBLEM, message);
     }
 }

@@ -115,7 +115,7 @@ fn check_embargo(view: &View, diagnosis: &mut Diagnosis) {
     };
     if embargo.readers == 0 {
         let problem = "the election is under embargo and has no reader, so the backup service cannot read the log";
-        diagnosis.add(checks::NO_READER, problem);
+        diagnosis.add(checks::NO_READER_KEY, problem);
     } else if embargo.overdue_seconds > 0 {
         let problem = format!("{message}, which has passed");
         diagnosis.add(checks::EMBARGO_OVERDUE, problem);

@@ -16,11 +16,11 @@ use crate::members::contact::{Contact, Reach};
 use crate::members::{EMPTY_MEMBER_ADVICE, View, faults, health, view};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
-const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
+const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::ReadUnconfirmed];
 
 /// Faults that several nodes may have together. Each is then listed once, and blames no node.
 const SHARED_CAUSES: [Cause; 4] = [
-    Cause::Uncommitted,
+    Cause::EntriesUncommitted,
     Cause::AwaitsInit,
     Cause::LogTimeAhead,
     Cause::ReceiptsPending,
@@ -54,8 +54,8 @@ pub(super) fn check_answers(
             Reach::NotContacted => {
                 unseen_count += 1;
                 let message = format!("{name} was not asked, because its address was not given");
-                diagnosis.add(checks::NOT_ASKED, &message);
-                diagnosis.add(checks::MEMBERSHIP, message);
+                diagnosis.add(checks::NODE_NOT_ASKED, &message);
+                diagnosis.add(checks::MEMBERSHIP_PROBLEM, message);
                 State::NotChecked.badge("Not asked").panel(name, Vec::new())
             }
         });
@@ -180,7 +180,7 @@ fn add_failure(
         | NodeFailure::Unavailable(_)
         | NodeFailure::Busy(_)
         | NodeFailure::UnknownName(_)
-        | NodeFailure::SameNode(_) => plain_cause(&error),
+        | NodeFailure::SameNodeAs(_) => plain_cause(&error),
     };
     let check = if is_node {
         checks::NODE_DOWN
@@ -223,7 +223,7 @@ pub(super) fn check_faults(view: &View, diagnosis: &mut Diagnosis) {
         for fault in health::local_faults(status, is_leaderless) {
             let name = fault.name;
             let why = fault.reason();
-            let check = checks::of_cause(fault.cause);
+            let check = checks::check_for_cause(fault.cause);
             let sentence = format!("{node} fails its check \"{name}\": {why}");
             if !may_vote(view, status) {
                 diagnosis.add(checks::SPARE_FAULT, sentence);

@@ -56,7 +56,7 @@ pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis)
 pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
     let (age, interval, failure_streak) = if let Some(canary) = observation.canary {
-        let last_receipt = canary.last_receipt;
+        let last_receipt = canary.last_receipt_at;
         let age = last_receipt.map(|it| observation.now.saturating_sub(it));
         (age, canary.every_seconds, canary.failure_streak)
     } else {
@@ -65,7 +65,7 @@ pub(super) fn test_report_row(observation: &Observation, diagnosis: &mut Diagnos
     };
     if failure_streak > 0 {
         if failure_streak >= limits::FAILED_TESTS {
-            diagnosis.raise_impact(Impact::TestsFail);
+            diagnosis.raise_impact(Impact::TestReportsFail);
         }
         let failures = counted(failure_streak, "test report");
         let reports = failures.trim_start_matches("1 ");

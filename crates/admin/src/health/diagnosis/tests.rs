@@ -48,7 +48,7 @@ fn site_probe(name: &str, machines: &[u8]) -> SiteProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
-        expiry: Some(NOW + 15 * 86_400),
+        certificate_expiry: Some(NOW + 15 * 86_400),
     };
     SiteProbe {
         site: name.parse().unwrap(),
@@ -70,7 +70,7 @@ fn healthy() -> Observation {
             nodes: (1..=3).map(answer).collect(),
         },
         activities: vec![Some(activity); 3],
-        earlier_ids: [1, 2, 3]
+        last_id_by_address: [1, 2, 3]
             .map(|it| (format!("h:{it}"), format!("n{it}")))
             .into(),
         external: ExternalChecks {
@@ -101,7 +101,8 @@ impl Observation {
     }
 
     fn kill(&mut self, index: usize) {
-        self.view.nodes[index].1 = Err(NodeFailure::Unreachable("Connection refused".to_owned()));
+        let (_, answer) = &mut self.view.nodes[index];
+        *answer = Err(NodeFailure::Unreachable("Connection refused".to_owned()));
         for status in self.statuses() {
             status.members[index].unreached = true;
             status.members[index].answered_ms_ago = Some(9_000);
@@ -110,7 +111,8 @@ impl Observation {
 
     fn fail(&mut self, indexes: &[usize], cause: Cause, problem: &str) {
         for index in indexes {
-            let status = self.view.nodes[*index].1.as_mut().unwrap();
+            let (_, answer) = &mut self.view.nodes[*index];
+            let status = answer.as_mut().unwrap();
             status.ready = false;
             status.checks = vec![proto::v1::node_status::Check {
                 name: problem.split(':').next().unwrap().to_owned(),
@@ -211,8 +213,13 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
         );
     };
     check(kill_two_nodes, [NO_RECEIPTS, "TallyNodeDown", "n2"]);
-    let unsigned =
-        |it: &mut Observation| it.fail(&[1, 2], Cause::OtherRoot, "cosigning: its root differs");
+    let unsigned = |it: &mut Observation| {
+        it.fail(
+            &[1, 2],
+            Cause::LeaderRootDiffers,
+            "cosigning: its root differs",
+        );
+    };
     check(
         unsigned,
         [
@@ -221,8 +228,13 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
             "n2 fails its check \"cosigning\"",
         ],
     );
-    let stall_commits =
-        |it: &mut Observation| it.fail(&[0, 1, 2], Cause::Uncommitted, "commits: 2 entries wait");
+    let stall_commits = |it: &mut Observation| {
+        it.fail(
+            &[0, 1, 2],
+            Cause::EntriesUncommitted,
+            "commits: 2 entries wait",
+        );
+    };
     let health = check(stall_commits, [NO_RECEIPTS, "TallyNodeUnwell", "commits"]);
     assert_eq!(health.verdict.problems.len(), 2, "{health}");
 }
@@ -230,7 +242,11 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
 #[test]
 fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     let wait = |it: &mut Observation| {
-        it.fail(&[1, 2], Cause::OtherRoot, "cosigning: its root differs");
+        it.fail(
+            &[1, 2],
+            Cause::LeaderRootDiffers,
+            "cosigning: its root differs",
+        );
         it.statuses().for_each(|it| it.waited_ms = Some(41_000));
     };
     let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
@@ -257,14 +273,17 @@ fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
         "TallyLeaderSlow",
         "n1 leads and is slow. Move the lead",
     ];
-    let health = check(|it| it.fail(&[1, 2], Cause::Unconfirmed, SLOW_READ), slow);
+    let health = check(
+        |it| it.fail(&[1, 2], Cause::ReadUnconfirmed, SLOW_READ),
+        slow,
+    );
     assert_eq!(health.verdict.faults().len(), 1, "{health}");
     check(
-        |it| it.fail(&[2], Cause::Unconfirmed, SLOW_READ),
+        |it| it.fail(&[2], Cause::ReadUnconfirmed, SLOW_READ),
         [NO_MARGIN, "TallyLinkBroken", "n3"],
     );
     let unlinked = |it: &mut Observation| {
-        it.fail(&[1, 2], Cause::Unconfirmed, SLOW_READ);
+        it.fail(&[1, 2], Cause::ReadUnconfirmed, SLOW_READ);
         it.view.nodes[1].1.as_mut().unwrap().members[2].unreached = true;
     };
     check(unlinked, [NO_MARGIN, "TallyLinkBroken", "n2"]);
@@ -297,7 +316,7 @@ fn health_follows_the_waits_of_chairs_and_not_the_calls_of_one_node() {
 #[test]
 fn health_claims_no_outage_for_nodes_that_it_did_not_ask() {
     let mut observation = healthy();
-    observation.fail(&[2], Cause::Uncommitted, "commits: 2 entries wait");
+    observation.fail(&[2], Cause::EntriesUncommitted, "commits: 2 entries wait");
     observation.view.nodes.drain(..2);
     assert_eq!(
         Verdict::of_nodes(&observation.view).headline,
@@ -454,7 +473,7 @@ fn health_names_a_certificate_that_ends_soon() {
             .is_empty()
     );
     let second = observation.external.card_sites[1].as_mut().unwrap();
-    second.machines.as_mut().unwrap()[0].expiry = Some(NOW + 3 * 86_400);
+    second.machines.as_mut().unwrap()[0].certificate_expiry = Some(NOW + 3 * 86_400);
     let problems = evaluate(&observation, &History::default()).verdict.problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
     assert_eq!(problems[0].message, expected);

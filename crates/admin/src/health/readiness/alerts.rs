@@ -34,7 +34,7 @@ pub struct AlertCheck {
     pub alertmanager: Option<Url>,
     pub sends_test: bool,
     /// The codes that the person on call has read back.
-    pub codes: Vec<u32>,
+    pub read_back_codes: Vec<u32>,
     /// A name for this Prometheus, if several send alerts.
     pub sender: Option<String>,
 }
@@ -70,7 +70,7 @@ impl AlertCheck {
         }
         // Other sets of rules have a `Watchdog` too.
         let query = [("type", "alert")];
-        let rules = prometheus.text("api/v1/rules", &query).await?;
+        let rules = prometheus.get_text("api/v1/rules", &query).await?;
         if !rules.contains("\"TallyNoLeader\"") {
             return missing("Prometheus lacks Tally's alert rules", SET_UP_ADVICE);
         }
@@ -78,12 +78,12 @@ impl AlertCheck {
             return missing("Prometheus knows no Alertmanager", SET_UP_ADVICE);
         };
         let watchdog = [("filter", "alertname=\"Watchdog\"")];
-        let alerts: Vec<IgnoredAny> = alertmanager.json("api/v2/alerts", &watchdog).await?;
+        let alerts: Vec<IgnoredAny> = alertmanager.get_json("api/v2/alerts", &watchdog).await?;
         if alerts.is_empty() {
             let message = "the alert `Watchdog`, which always fires, has not reached Alertmanager";
             return missing(message, SET_UP_ADVICE);
         }
-        let silences: Vec<Silence> = alertmanager.json("api/v2/silences", &[]).await?;
+        let silences: Vec<Silence> = alertmanager.get_json("api/v2/silences", &[]).await?;
         if let Some(Silence { id, .. }) = silences.iter().find(|it| it.may_hide_faults()) {
             let message = format!("the silence {id} in Alertmanager may hide alerts");
             let remedy = "end it with `amtool --alertmanager.url=URL silence expire ID`";
@@ -92,7 +92,12 @@ impl AlertCheck {
         let now = SystemClock::start().unix().get();
         let sender = self.sender.as_deref();
         if !self.sends_test {
-            return Ok(check_codes(&self.codes, &node.genesis, sender, now));
+            return Ok(check_codes(
+                &self.read_back_codes,
+                &node.genesis,
+                sender,
+                now,
+            ));
         }
         let alert = test_alert(node, sender, now);
         alertmanager.post("api/v2/alerts", &[alert]).await?;

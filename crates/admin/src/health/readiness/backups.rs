@@ -63,7 +63,7 @@ pub(super) async fn check_folder(
             Topic::Backup,
             format!(
                 "{name} was valid and {age} old when checked, and had {} of the log's {leaves} leaves",
-                inventory.size
+                inventory.leaf_count
             ),
             "that backups continue, or that a copy is away from the nodes",
         ),
@@ -145,7 +145,13 @@ fn newest_backup(
             && inventory.origin.as_str() == node.origin;
         same_log.then_some((file, inventory))
     });
-    Ok(backups.max_by_key(|(_, it)| (!is_ahead(it.taken_at.get(), now), it.taken_at, it.size)))
+    Ok(backups.max_by_key(|(_, it)| {
+        (
+            !is_ahead(it.taken_at.get(), now),
+            it.taken_at,
+            it.leaf_count,
+        )
+    }))
 }
 
 /// The size of the node's log, if it begins with the backup. The node is asked again, because its log may have grown.
@@ -155,7 +161,7 @@ async fn log_begins_with(
     connections: &Connections,
 ) -> Result<Option<u64>, NodeFailure> {
     let log = NodeLog::fetch(connections, node).await?;
-    let is_prefix = log.begins_with(backup.size, &backup.root).await?;
+    let is_prefix = log.begins_with(backup.leaf_count, &backup.root).await?;
     Ok(is_prefix.then_some(log.size.get()))
 }
 

@@ -28,7 +28,7 @@ pub(super) fn read(
         lines.advance();
         let omitted = read_omitted(lines, form)?;
         let settings = ContestSettings {
-            omitted,
+            omitted_column: omitted,
             method: method::read(lines, &form.for_contest(omitted))?,
             delegate_rule: delegate_rule::read(lines)?,
             line_kinds: super::read_line_kinds(lines)?,
@@ -69,7 +69,11 @@ pub(super) fn read(
 fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
     let what = "an `each` number that checks only add to their left side";
     optional(lines, "without", what, |text| {
-        let id = form.each().iter().find(|it| it.id.as_str() == text)?.id;
+        let id = form
+            .per_contest_columns()
+            .iter()
+            .find(|it| it.id.as_str() == text)?
+            .id;
         let mut checks = form.checks.iter();
         checks
             .all(|it| it.left.0 != [id] && !it.right.0.contains(&id))

@@ -39,7 +39,7 @@ pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
         .any(|(id, _)| id.is_statewide());
     Some(if part.award().is_some() {
         "a caucus with alignments divides its national delegates by its own rules"
-    } else if part.method().is_partial() {
+    } else if part.method().is_partial_count() {
         "a count with only a part of the votes cannot divide delegates"
     } else if part.method() != Method::default() || part.is_question() {
         "a vote that divides delegates has no `seats` and no `needs`, and is no question; for the share that a \

@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 
 use super::{Group, field, read_thresholds, required};
 use crate::column::{Column, ColumnId};
-use crate::form::{Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum};
+use crate::form::{
+    Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM_COLUMNS, Relation, Sum,
+};
 use crate::line_reader::{LineError, Lines, parse_name};
 use crate::rules::{AwardInputs, AwardRules, AwardVariant};
 
@@ -48,8 +50,8 @@ pub(super) fn is_next(lines: &Lines<'_>) -> bool {
 
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let mut ids = BTreeSet::new();
-    let precinct_columns = read_columns(lines, "room", MAX_ROOM, &mut ids)?;
-    let room_left = MAX_ROOM.saturating_sub(precinct_columns.len());
+    let precinct_columns = read_columns(lines, "room", MAX_ROOM_COLUMNS, &mut ids)?;
+    let room_left = MAX_ROOM_COLUMNS.saturating_sub(precinct_columns.len());
     let contest_columns = read_columns(lines, "each", room_left, &mut ids)?;
     let columns = read_columns(lines, "column", MAX_COLUMNS, &mut ids)?;
     if columns.is_empty() {

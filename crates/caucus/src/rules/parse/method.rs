@@ -14,7 +14,7 @@ pub(super) fn read_top_level(
     has_award: bool,
 ) -> Result<Method, LineError> {
     if has_award {
-        return Ok(Method::default().with_partial(take_partial(lines)));
+        return Ok(Method::default().with_partial_count(take_partial(lines)));
     }
     let method = read(lines, form)?;
     if method != Method::default() && lines.peek_after("contest").is_some() {
@@ -38,7 +38,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineErr
     let threshold = optional(lines, "needs", what, |text| parse_threshold(text, form))?;
     let method = Method::new(seats, marks.unwrap_or(seats), threshold);
     let method = method.map_err(|what| LineError::new(first_line, what))?;
-    Ok(method.with_partial(take_partial(lines)))
+    Ok(method.with_partial_count(take_partial(lines)))
 }
 
 fn take_partial(lines: &mut Lines<'_>) -> bool {

@@ -3,7 +3,7 @@
 use std::error::Error as _;
 use std::time::Duration;
 
-use proto::embargo::EMBARGOED;
+use proto::embargo::NOTICE_PREFIX;
 use proto::v1;
 use tonic::Code;
 
@@ -22,8 +22,10 @@ pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
             NodeFailure::Unreachable(cause::root_cause(status))
         }
         Code::Unavailable => unavailable(),
-        Code::FailedPrecondition if message.starts_with(NodeFailure::NO_ELECTION) => unavailable(),
-        Code::PermissionDenied if message.starts_with(EMBARGOED) => unavailable(),
+        Code::FailedPrecondition if message.starts_with(NodeFailure::NO_ELECTION_PREFIX) => {
+            unavailable()
+        }
+        Code::PermissionDenied if message.starts_with(NOTICE_PREFIX) => unavailable(),
         Code::NotFound => NodeFailure::UnknownName(cause::sanitise(message)),
         Code::ResourceExhausted => NodeFailure::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => NodeFailure::TimedOut,
@@ -78,7 +80,9 @@ impl From<v1::Refusal> for NodeRefusal {
 
 /// Whether most nodes run but cannot answer yet. That is so just after the leader has died, and on a busy machine.
 pub(super) fn may_answer_soon(failures: &[(NodeAddress, NodeFailure)]) -> bool {
-    let transient_failures = failures.iter().filter(|(_, failure)| failure.may_pass());
+    let transient_failures = failures
+        .iter()
+        .filter(|(_, failure)| failure.is_transient());
     transient_failures.count() > failures.len() / 2
 }
 

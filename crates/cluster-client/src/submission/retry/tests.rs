@@ -201,7 +201,7 @@ fn a_forged_receipt_is_not_believed_and_the_next_node_is_asked() {
         panic!("{end:?}")
     };
     assert_eq!(
-        (receipted.node, receipted.bytes.as_slice()),
+        (receipted.node_index, receipted.bytes.as_slice()),
         (2, b"good".as_slice())
     );
 }
@@ -316,10 +316,10 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
         vec![Behaviour::Hang],
     ];
     let (end, elapsed) = run_delivery(&Network::new(scripts));
-    let Delivery::NotYet(not_yet) = end else {
+    let Delivery::NoReceiptYet(not_yet) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(elapsed, RetrySchedule::default().budget);
+    assert_eq!(elapsed, RetrySchedule::default().time_limit);
     let message = not_yet.failures[&0].to_string();
     assert!(
         message.contains("`unknown_unit`") && message.contains("no such unit"),
@@ -360,12 +360,12 @@ fn a_refusal_after_a_recording_does_not_end_it() {
 #[test]
 fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
     let (end, elapsed) = run_delivery(&three_nodes_with(vec![Behaviour::Down]));
-    let Delivery::NotYet(not_yet) = end else {
+    let Delivery::NoReceiptYet(not_yet) = end else {
         panic!("{end:?}")
     };
     assert_eq!(not_yet.failures.len(), 3);
-    assert_eq!(not_yet.recorded, None);
-    assert_eq!(elapsed, RetrySchedule::default().budget);
+    assert_eq!(not_yet.claimed_record, None);
+    assert_eq!(elapsed, RetrySchedule::default().time_limit);
     assert!(
         not_yet.attempts > 30 && not_yet.attempts < 400,
         "{}",
@@ -376,10 +376,10 @@ fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
 #[test]
 fn recorded_without_a_receipt_says_which_leaf() {
     let (end, _) = run_delivery(&three_nodes_with(vec![Behaviour::Record]));
-    let Delivery::NotYet(not_yet) = end else {
+    let Delivery::NoReceiptYet(not_yet) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(not_yet.recorded, Some((Effect::Recorded, leaf())));
+    assert_eq!(not_yet.claimed_record, Some((Effect::Recorded, leaf())));
 }
 
 /// The receipt comes with the second answer, which does not repeat the effect that the first one
@@ -409,7 +409,7 @@ fn a_busy_cluster_is_left_alone_as_long_as_it_asks() {
 #[test]
 fn no_nodes_at_all_ends_at_once() {
     let (end, elapsed) = run_delivery(&Network::new(Vec::new()));
-    assert!(matches!(end, Delivery::NotYet(_)), "{end:?}");
+    assert!(matches!(end, Delivery::NoReceiptYet(_)), "{end:?}");
     assert_eq!(elapsed, Duration::ZERO);
 }
 
@@ -461,7 +461,7 @@ proptest! {
         ),
     ) {
         let (end, elapsed) = run_delivery(&Network::new(scripts));
-        prop_assert!(matches!(end, Delivery::NotYet(_)));
-        prop_assert_eq!(elapsed, RetrySchedule::default().budget);
+        prop_assert!(matches!(end, Delivery::NoReceiptYet(_)));
+        prop_assert_eq!(elapsed, RetrySchedule::default().time_limit);
     }
 }

@@ -36,7 +36,7 @@ impl ScriptStage {
             let newest = view.tree_size().unwrap().get() - 1;
             let known_leaf = words.option("saw").map_or(newest, |it| it.parse().unwrap());
             let known_leaf = view.leaf(LeafIndex::new(known_leaf)).unwrap().unwrap();
-            leaf = leaf.naming(&tlog::leaf_hash(&known_leaf));
+            leaf = leaf.naming_seen_leaf(&tlog::leaf_hash(&known_leaf));
         }
         let signers = words.signers(&default_signers);
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
@@ -104,7 +104,7 @@ impl ScriptStage {
             worksheet,
             evidence: Vec::new(),
         }
-        .attested();
+        .to_attested();
         if words.counts.contains(&"-") {
             // Cells that could not be read: those of the group, and the columns that depend on them.
             let groups = ["biden", "buttigieg", "sanders", "warren"];

@@ -70,14 +70,16 @@ impl ScriptStage {
                 };
                 format!(
                     "by={} totals={}{suffix}",
-                    certification.leaf, certification.totals
+                    certification.leaf, certification.totals_leaf
                 )
             },
         )
     }
 
     pub(super) fn describe_uncounted(&self) -> String {
-        let units = View::new(&self.night.state).uncounted_units().unwrap();
+        let units = View::new(&self.night.state)
+            .units_after_certification()
+            .unwrap();
         let units: Vec<&str> = units.iter().map(UnitId::as_str).collect();
         if units.is_empty() {
             return "none".to_owned();
@@ -136,7 +138,7 @@ impl ScriptStage {
             .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();
         let leaves = own_trail.iter().map(|change| change.leaf.index.to_string());
-        let typed_report = view.operator_report(&unit).unwrap();
+        let typed_report = view.newest_operator_report(&unit).unwrap();
         let typed_report = typed_report.map(|(leaf, _)| format!("entered={}", leaf.index));
         leaves.chain(typed_report).collect::<Vec<_>>().join(" ")
     }

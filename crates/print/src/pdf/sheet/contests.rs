@@ -32,8 +32,8 @@ pub(super) enum Row<'r> {
 pub(super) fn rows(rules: &ElectionRules) -> Vec<Row<'_>> {
     let form = rules.form();
     let mut rows = Vec::new();
-    for contest_rules in rules.parts() {
-        let Some(contest) = contest_rules.contest() else {
+    for contest_rules in rules.contests_in_order() {
+        let Some(contest) = contest_rules.contest_heading() else {
             continue;
         };
         rows.push(Row::Heading(contest_rules, contest));
@@ -75,7 +75,7 @@ impl SheetPage<'_> {
                     self.draw_contest_name(canvas, area, contest_rules, &contest_name);
                 }
                 Row::Candidate(contest_rules, group) => {
-                    let row_id = contest_rules.whole_group(&group.id);
+                    let row_id = contest_rules.group_in_report(&group.id);
                     self.draw_candidate(canvas, area, (&row_id, &group.name), is_striped);
                 }
                 Row::Totals(contest_rules) => self.draw_totals(canvas, area, contest_rules),
@@ -85,9 +85,10 @@ impl SheetPage<'_> {
             }
             is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
         }
-        if grid.is_last() {
+        if grid.is_last_page() {
             let spare_row = grid.row(grid.rows_on_page);
-            canvas.underline(BLACK, spare_row.split_top(0.0).0);
+            let (top_edge, _) = spare_row.split_top(0.0);
+            canvas.underline(BLACK, top_edge);
             self.draw_spare_row(canvas, spare_row, words::ADDED_TO_CONTEST);
         }
     }
@@ -113,7 +114,8 @@ impl SheetPage<'_> {
     }
 
     fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, contest_rules: &ContestRules) {
-        canvas.underline(BLACK, row.split_top(0.0).0);
+        let (top_edge, _) = row.split_top(0.0);
+        canvas.underline(BLACK, top_edge);
         let name = self.grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Bold, 12.0, name, "Total");
         self.draw_cells(canvas, row, |column| self.total(contest_rules, column));

@@ -38,7 +38,7 @@ impl SheetPage<'_> {
         let grid = self.grid;
         let subtitle = format!(
             "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
-            grid.page, grid.pages
+            grid.page, grid.page_count
         );
         let next_to_corner = |y, height| heading_line(y, height).split_left(CORNER_CLEARANCE).1;
         if banner.is_empty() {
@@ -56,7 +56,14 @@ impl SheetPage<'_> {
             let line = heading_line(46.0, 19.0);
             draw_field(canvas, line, 100.0, "Precinct / Precinto");
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
-            if self.election.latest().rules().sheets().next().is_some() {
+            if self
+                .election
+                .latest_version()
+                .rules()
+                .sheets()
+                .next()
+                .is_some()
+            {
                 let line = heading_line(89.0, 20.0);
                 canvas.text(Typeface::Bold, SMALL_TYPE, line, words::SPARE_SHEET_WARNING);
             }
@@ -64,7 +71,7 @@ impl SheetPage<'_> {
         if self.rules.award().is_some() {
             let line = heading_line(89.0, 18.0);
             let label = "Delegates to elect / Delegados por elegir";
-            match self.sheet.unit.and_then(Unit::size) {
+            match self.sheet.unit.and_then(Unit::delegates_or_voters) {
                 Some(delegates) => {
                     canvas.text(Typeface::Bold, 11.0, line, &format!("{label}: {delegates}"));
                 }
@@ -96,7 +103,7 @@ impl SheetPage<'_> {
 
     pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
         let last_line = Rect::full_width(BODY_BOTTOM + 6, 24);
-        if self.grid.is_last() {
+        if self.grid.is_last_page() {
             let height = footnotes_height(canvas.fonts, &self.footnotes);
             let (footnotes, rest) = self.grid.below_totals().split_top(height.into());
             let text = self.footnotes.join("\n");
@@ -113,7 +120,7 @@ impl SheetPage<'_> {
         let (officer_boxes, rest) =
             Rect::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
         let mut observer_box = rest.inset(CORNER_CLEARANCE, 3.0);
-        if self.grid.is_last() {
+        if self.grid.is_last_page() {
             let stub;
             (observer_box, stub) = observer_box.split_left(observer_box.width - STUB_WIDTH);
             self.draw_stub(canvas, stub.split_left(6.0).1);
@@ -126,7 +133,12 @@ impl SheetPage<'_> {
         canvas.draw_cutting_line(area);
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
-        canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
+        canvas.text(
+            Typeface::Plain,
+            SMALL_TYPE,
+            advice,
+            words::STUB_INSTRUCTIONS,
+        );
         let check_text = match self.sheet.site_url {
             Some(url) => format!("{url}/check"),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
@@ -178,7 +190,7 @@ fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Rect, width: f32, gap: f32
     for symbols in RECEIPT_CHUNKS {
         let chunk;
         (chunk, rest) = rest.split_left(width * f32::from(symbols));
-        rest = rest.split_left(gap).1;
+        (_, rest) = rest.split_left(gap);
         canvas.draw_boxes(chunk.columns(symbols));
     }
 }

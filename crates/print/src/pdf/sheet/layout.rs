@@ -13,7 +13,7 @@ pub(super) const WIDTH: u16 = 520;
 pub(super) const HEIGHT: u16 = 716;
 
 /// The side of a corner mark. 12 points around it stay white.
-pub(super) const MARK_SIDE: f32 = 18.0;
+pub(super) const CORNER_MARK_SIDE: f32 = 18.0;
 
 /// The dark part of the code. 16 points around it stay white.
 pub(super) const QR_AREA: Rect = Rect::new(376.0, 0.0, 116.0, 116.0);
@@ -99,14 +99,14 @@ impl Rect {
 pub(super) struct Grid {
     /// The page's number, from 1.
     pub(super) page: u16,
-    pub(super) pages: u16,
+    pub(super) page_count: u16,
     /// The number of candidates on earlier pages. With contests it counts all kinds of rows, as `rows` does.
     pub(super) first_row: u16,
     /// The number of candidates on this page.
     pub(super) rows_on_page: u16,
     /// The upper edge of the first row.
     pub(super) top: u16,
-    pub(super) pitch: u16,
+    pub(super) row_height: u16,
     pub(super) column_width: u16,
     columns: u16,
     /// The number of rows that follow on the last page.
@@ -114,8 +114,8 @@ pub(super) struct Grid {
 }
 
 impl Grid {
-    pub(super) const fn is_last(self) -> bool {
-        self.page == self.pages
+    pub(super) const fn is_last_page(self) -> bool {
+        self.page == self.page_count
     }
 
     pub(super) fn header(self) -> Rect {
@@ -124,7 +124,7 @@ impl Grid {
     }
 
     pub(super) fn row(self, row: u16) -> Rect {
-        Rect::full_width(self.top + row * self.pitch, self.pitch)
+        Rect::full_width(self.top + row * self.row_height, self.row_height)
     }
 
     pub(super) fn name_cell(self, row: Rect) -> Rect {
@@ -138,7 +138,7 @@ impl Grid {
 
     /// The space under the totals of the last page.
     pub(super) fn below_totals(self) -> Rect {
-        let top = self.top + (self.rows_on_page + self.closing_rows) * self.pitch;
+        let top = self.top + (self.rows_on_page + self.closing_rows) * self.row_height;
         Rect::full_width(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
@@ -176,7 +176,8 @@ fn paginate(
     let begins_contest =
         |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
     let column_width = MAX_COLUMN_WIDTH.min((WIDTH - MIN_NAME_WIDTH) / columns.max(1));
-    let mut sheet_wide_height = len_u16(rules.form().room()).div_ceil(2) * SHEET_WIDE_HEIGHT;
+    let mut sheet_wide_height =
+        len_u16(rules.form().room_columns()).div_ceil(2) * SHEET_WIDE_HEIGHT;
     let mut grids = Vec::new();
     let mut first_row = 0;
     while first_row < row_count {
@@ -197,11 +198,11 @@ fn paginate(
         let page = len_u16(&grids) + 1;
         grids.push(Grid {
             page,
-            pages: page,
+            page_count: page,
             first_row,
             rows_on_page: rows,
             top,
-            pitch,
+            row_height: pitch,
             column_width,
             columns,
             closing_rows,
@@ -209,7 +210,13 @@ fn paginate(
         first_row += rows;
     }
     let pages = len_u16(&grids);
-    grids.iter().map(|&grid| Grid { pages, ..grid }).collect()
+    grids
+        .iter()
+        .map(|&grid| Grid {
+            page_count: pages,
+            ..grid
+        })
+        .collect()
 }
 
 // A later page always takes the last candidate, so `paginate` ends.

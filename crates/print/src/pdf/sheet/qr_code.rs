@@ -27,15 +27,15 @@ use receipt::Fingerprint;
 
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
-use super::layout::{Grid, HEIGHT, MARK_SIDE, QR_AREA, Rect, WIDTH};
+use super::layout::{CORNER_MARK_SIDE, Grid, HEIGHT, QR_AREA, Rect, WIDTH};
 use crate::pdf::drawing::{EC_LEVEL, QrImage};
 
 impl SheetPage<'_> {
     pub(super) fn draw_marks_and_qr(&self, canvas: &mut Canvas<'_>) -> QrResult<()> {
         let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
         let mark = |(x, y)| {
-            let [left, top] = [x, y].map(|centre: u16| f32::from(centre) - MARK_SIDE / 2.0);
-            Rect::new(left, top, MARK_SIDE, MARK_SIDE)
+            let [left, top] = [x, y].map(|centre: u16| f32::from(centre) - CORNER_MARK_SIDE / 2.0);
+            Rect::new(left, top, CORNER_MARK_SIDE, CORNER_MARK_SIDE)
         };
         canvas.fill(BLACK, corners.map(mark));
         // Version 4 has room for the longest id of a unit.
@@ -71,11 +71,11 @@ impl SheetPage<'_> {
         let [hash_high, hash_low, ..] = *tlog::sha256(ids.join(" ").as_bytes()).as_bytes();
         let Grid {
             page,
-            pages,
+            page_count: pages,
             first_row,
             rows_on_page: rows,
             top,
-            pitch,
+            row_height: pitch,
             column_width,
             ..
         } = self.grid;

@@ -32,7 +32,7 @@ impl SheetPage<'_> {
             let candidate = (&group.id, group.name.as_str());
             self.draw_candidate(canvas, grid.row(index), candidate, index % 2 == 1);
         }
-        if grid.is_last() {
+        if grid.is_last_page() {
             self.draw_closing_rows(canvas);
         }
     }
@@ -72,7 +72,7 @@ impl SheetPage<'_> {
     }
 
     fn draw_sheet_wide_figures(&self, canvas: &mut Canvas<'_>) {
-        for (index, column) in (0..).zip(self.rules.form().room()) {
+        for (index, column) in (0..).zip(self.rules.form().room_columns()) {
             // The gap and the shade show which label belongs to which boxes.
             let gap = f32::from(index % 2 * 14);
             let (_, field) = layout::sheet_wide_cell(index).split_left(gap);
@@ -101,7 +101,7 @@ impl SheetPage<'_> {
         let spare_row = grid.row(grid.rows_on_page);
         let totals = grid.row(grid.rows_on_page + 1);
         self.draw_spare_row(canvas, spare_row, "If added by HQ:\nSi lo añade la sede:");
-        let total = if grid.pages == 1 {
+        let total = if grid.page_count == 1 {
             "Total"
         } else {
             "Total of all pages / de todas las páginas"
@@ -123,7 +123,7 @@ impl SheetPage<'_> {
     /// The sum of a column over the candidates of one count.
     pub(super) fn total(&self, rules: &SheetRules, column: ColumnId) -> Option<u64> {
         rules.groups().iter().try_fold(0, |sum, group| {
-            let row_id = rules.whole_group(&group.id);
+            let row_id = rules.group_in_report(&group.id);
             self.figure(column, Some(&row_id))?.checked_add(sum)
         })
     }
@@ -152,7 +152,7 @@ impl SheetPage<'_> {
     }
 
     pub(super) fn box_count(&self, column: ColumnId) -> u16 {
-        let size = self.sheet.unit.and_then(Unit::size);
+        let size = self.sheet.unit.and_then(Unit::delegates_or_voters);
         let size_digits = size.map(|size| len_u16(size.to_string().as_bytes()));
         let result_sum = self.rules.form().result_sum();
         let is_result = result_sum.columns().any(|id| id == column);

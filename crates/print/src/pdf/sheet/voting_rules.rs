@@ -10,7 +10,7 @@ pub(super) fn rule_lines(
     let method = contest.method();
     let mut english = contest.method_in_words();
     let mut spanish = Vec::new();
-    match (method.seats(), method.marks()) {
+    match (method.seats(), method.marks_per_ballot()) {
         (1, _) => {}
         (seats, 1) => spanish.push(format!("{seats} puestos, vote por 1")),
         (seats, marks) => spanish.push(format!("{seats} puestos, vote por hasta {marks}")),
@@ -26,17 +26,17 @@ pub(super) fn rule_lines(
 
 /// Whether the votes of this contest need not add up to the ballots.
 pub(super) fn skips_sum_check(sheet_rules: &ElectionRules, contest: &ContestRules) -> bool {
-    contest.method().marks() > 1
+    contest.method().marks_per_ballot() > 1
         || sheet_rules.is_split_here(contest)
         || contest.omitted_column().is_some()
 }
 
 pub(super) fn exception_notes(sheet_rules: &ElectionRules) -> Vec<&'static str> {
     let mut footnotes = Vec::new();
-    let contests = || sheet_rules.parts();
-    let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
+    let contests = || sheet_rules.contests_in_order();
+    let multi_mark = || contests().filter(|contest| contest.method().marks_per_ballot() > 1);
     let has_blanks = |contest: &ContestRules| {
-        let mut room = contest.form().room().iter();
+        let mut room = contest.form().room_columns().iter();
         room.any(|it| it.id.as_str() == "rejected")
     };
     if multi_mark().any(has_blanks) {

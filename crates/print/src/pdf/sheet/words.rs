@@ -35,7 +35,7 @@ pub(super) const SIGNERS: [&str; 3] = [
     "Campaigns and observers: names and signatures\nCampañas y observadores: nombres y firmas",
 ];
 
-pub(super) const STUB: &str = "Cut out and keep. Copy the receipt's code, and check it at\n\
+pub(super) const STUB_INSTRUCTIONS: &str = "Cut out and keep. Copy the receipt's code, and check it at\n\
     Recorte y guarde. Copie el código y compruébelo en";
 
 /// Stands in place of the address if the command was not given one.
@@ -111,7 +111,10 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
         }
     }
     if rules.award().is_none() {
-        if rules.parts().all(|it| skips_sum_check(rules, it)) {
+        if rules
+            .contests_in_order()
+            .all(|it| skips_sum_check(rules, it))
+        {
             footnotes.clear();
         }
         let exceptions = exception_notes(rules).into_iter().map(str::to_owned);
@@ -121,7 +124,10 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
         footnotes.splice(..0, lines.map(|line| printable_name(fonts, &line, "")));
         return footnotes;
     }
-    if let Some(delegates) = unit.and_then(Unit::size).and_then(Delegates::new) {
+    if let Some(delegates) = unit
+        .and_then(Unit::delegates_or_voters)
+        .and_then(Delegates::new)
+    {
         footnotes.extend(viability_note(rules, delegates));
     } else {
         footnotes.extend(unit.map(|_| satellite_delegates(rules)));
@@ -155,7 +161,10 @@ fn check_sentences(fonts: &Fonts, rules: &ElectionRules, check: &Check) -> [Stri
     let right = describe_sum(&check.right);
     let opening = if is_per_row {
         ("Check in each row", "Compruebe en cada fila")
-    } else if rules.parts().any(|it| skips_sum_check(rules, it)) {
+    } else if rules
+        .contests_in_order()
+        .any(|it| skips_sum_check(rules, it))
+    {
         (
             "Check in each other contest",
             "Compruebe en cada otra contienda",

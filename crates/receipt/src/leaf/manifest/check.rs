@@ -38,7 +38,7 @@ pub(super) fn validate(manifest: &Manifest, first_key_line: u32) -> Result<(), L
     check_people(manifest, first_key_line, &mut used_names)?;
     check_machines(manifest, first_node_line, &mut used_names)?;
     check_witnesses(manifest, first_witness_line, &mut used_names)?;
-    if manifest.opens > manifest.closes {
+    if manifest.opens_at > manifest.closes_at {
         let opens = line_at(first_witness_line, manifest.witnesses.len());
         let line = line_at(opens, 1);
         return Err(LineError::new(line, "it closes before it opens"));

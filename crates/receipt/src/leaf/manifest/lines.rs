@@ -53,8 +53,8 @@ impl Manifest {
             nodes: lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?,
             spares: lines.sorted_list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?,
             witnesses: lines.sorted_list("witness", WITNESS_SHAPE, NO_LIMIT, parse_witness)?,
-            opens: lines.value("opens", "<seconds>", seconds)?,
-            closes: lines.value("closes", "<seconds>", seconds)?,
+            opens_at: lines.value("opens", "<seconds>", seconds)?,
+            closes_at: lines.value("closes", "<seconds>", seconds)?,
             receipt_policy_hash: lines.value("policy", "receipt <hash>", |it| {
                 parse_named_hash(it, "receipt")
             })?,
@@ -101,8 +101,8 @@ impl Manifest {
         for WitnessLine { id, key } in &self.witnesses {
             writeln!(f, "witness {id} {key}")?;
         }
-        writeln!(f, "opens {}", self.opens)?;
-        writeln!(f, "closes {}", self.closes)?;
+        writeln!(f, "opens {}", self.opens_at)?;
+        writeln!(f, "closes {}", self.closes_at)?;
         for (level, hash) in [
             ("receipt", self.receipt_policy_hash),
             ("final", self.final_policy_hash),

@@ -21,7 +21,7 @@ fn slow_disk() -> SimDisk {
 
 fn config() -> ReplicaConfig {
     let mut config = ReplicaConfig::new(3, 1);
-    config.blocking = BlockingExecutor::InPlace;
+    config.executor = BlockingExecutor::InPlace;
     config
 }
 
@@ -49,7 +49,7 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     let ours = tempfile::tempdir().unwrap();
     let theirs = tempfile::tempdir().unwrap();
     let (_, state) = suite::open_rocks(ours.path());
-    let log = Arc::new(slow_disk().log());
+    let log = Arc::new(slow_disk().open_log());
     let replica = Replica::start(
         config(),
         log,
@@ -75,7 +75,7 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     let answer = send(Duration::from_millis(10)).await.unwrap();
     assert_eq!(wire::decode_vote(answer.vote).unwrap(), vote);
     replica
-        .wait_for_status(|status| status.applied == Some(9))
+        .wait_for_status(|status| status.applied_index == Some(9))
         .await;
     assert_eq!(replica.status().failure, None);
     replica.shutdown().await;
@@ -86,8 +86,8 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
 #[tokio::test(start_paused = true)]
 async fn an_answered_snapshot_is_on_this_nodes_disk() {
     let disk = slow_disk();
-    let log = Arc::new(disk.log());
-    let state = Arc::new(disk.state());
+    let log = Arc::new(disk.open_log());
+    let state = Arc::new(disk.open_state());
     let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
@@ -104,10 +104,10 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
     let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let appending = tokio::spawn(replica.inbound().append(1, requests).collect::<Vec<_>>());
     replica
-        .wait_for_status(|status| status.committed == Some(1))
+        .wait_for_status(|status| status.committed_index == Some(1))
         .await;
     assert_eq!(disk.durable_index(), None, "nothing is written yet");
-    let theirs = SimDisk::new(2, 0..1).state();
+    let theirs = SimDisk::new(2, 0..1).open_state();
     let frames = snapshot_up_to(&theirs, Some(&vote), log_id_at(2, 1)).map(Ok::<_, RefusedMessage>);
     replica.inbound().snapshot(1, frames).await.unwrap();
     assert_eq!(disk.durable_index(), Some(1));
@@ -118,12 +118,12 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
 #[tokio::test(start_paused = true)]
 async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_another() {
     let disk = slow_disk();
-    let log = Arc::new(disk.log());
-    let state = Arc::new(disk.state());
+    let log = Arc::new(disk.open_log());
+    let state = Arc::new(disk.open_state());
     let replica = Replica::start(config(), log, state, Arc::new(OtherMembers::default()));
     let replica = replica.await.unwrap();
     let send = |vote: Vote, last| {
-        let theirs = SimDisk::new(2, 0..1).state();
+        let theirs = SimDisk::new(2, 0..1).open_state();
         let frames = snapshot_up_to(&theirs, Some(&vote), last).map(Ok::<_, RefusedMessage>);
         let inbound = replica.inbound();
         async move {

@@ -87,7 +87,7 @@ impl Image for SimImage {
     fn files(&self) -> io::Result<Vec<ImageFile>> {
         let file = |(name, bytes): (&String, &Bytes)| ImageFile {
             name: name.clone(),
-            bytes: bytes.len() as u64,
+            size_bytes: bytes.len() as u64,
         };
         Ok(self.files.iter().map(file).collect())
     }

@@ -104,7 +104,7 @@ impl Log for SimLog {
     fn bounds(&self) -> io::Result<Bounds> {
         let view = self.shared.view.lock().unwrap();
         Ok(Bounds {
-            purged: view.purged.as_ref().map(|(_, label)| label.clone()),
+            purged_log_id: view.purged.as_ref().map(|(_, label)| label.clone()),
             last: view
                 .records
                 .last_key_value()

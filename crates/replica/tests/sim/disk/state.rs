@@ -60,8 +60,9 @@ impl State for SimState {
         let mut commits = vec![(changes, applied.clone())];
         view.apply(&commits[0]);
         if has_mutant("system-time-in-apply") {
-            let local_time =
-                View::new(&view.memory).last_time().unwrap().get() + 1 + data.random.below(1_000);
+            let local_time = View::new(&view.memory).latest_command_time().unwrap().get()
+                + 1
+                + data.random.below(1_000);
             let empty_note = Command::note(UnixMillis::new(local_time), Vec::new());
             let (_, changes) = ledger::apply(&view.memory, &empty_note).unwrap();
             commits.push((changes, applied));

@@ -120,7 +120,7 @@ impl<'a> UnitTree<'a> {
         let stated_counts = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
             self.check_totals(&unit.id, stated_counts, leaves, problems);
-        } else if stated_counts.0.is_some() {
+        } else if unit.sub_units_reported.is_some() {
             let what = "SubUnitsReported is present without TotalSubUnits";
             problems.push(Problem::new(ProblemKind::SubUnits, &unit.id, what));
         }

@@ -33,9 +33,9 @@ impl MatchRate {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReproducedAwards {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.
-    pub consistent: MatchRate,
+    pub consistent_precincts: MatchRate,
     /// Precincts with both alignments. A single delegate must have gone to a largest group.
-    pub all: MatchRate,
+    pub all_precincts: MatchRate,
 }
 
 /// How many units with awards have exactly the published equivalents, to four decimals.
@@ -74,10 +74,10 @@ impl SnapshotChecks<'_> {
             let is_reproduced =
                 is_award_permitted(rules, unit, sheet, &alignments.reported_delegates)
                     && !has_code(FindingCode::SingleDelegateNotTop);
-            reproduction.all.record(is_reproduced);
+            reproduction.all_precincts.record(is_reproduced);
             let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
             if elects_several && !UNCLEAN_CODES.into_iter().any(has_code) {
-                reproduction.consistent.record(is_reproduced);
+                reproduction.consistent_precincts.record(is_reproduced);
             }
         }
         reproduction

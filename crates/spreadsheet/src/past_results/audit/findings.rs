@@ -81,7 +81,12 @@ impl<'a> SnapshotChecks<'a> {
             }
         }
         self.add_duplicates(&mut by_code);
-        for (id, finding) in self.sheets.sde_findings.iter().chain(self.series.changed()) {
+        for (id, finding) in self
+            .sheets
+            .sde_findings
+            .iter()
+            .chain(self.series.changed_units())
+        {
             self.add_finding(&mut by_code, id, finding.clone());
         }
         self.add_pool_findings(&mut by_code);
@@ -192,8 +197,8 @@ impl<'a> SnapshotChecks<'a> {
 /// Finds a different number of people in the two alignments. [`findings`] does not report this for a
 /// sheet without delegates, because it regards the sheet as incomplete.
 fn totals_differ(published_unit: &PublishedUnit) -> Option<Finding> {
-    let first = published_unit.first_total();
-    let last = published_unit.final_total();
+    let first = published_unit.first_alignment_total();
+    let last = published_unit.final_alignment_total();
     let has_both = first > People::ZERO && last > People::ZERO;
     (has_both && first != last).then(|| Finding::totals_differ(first, last))
 }

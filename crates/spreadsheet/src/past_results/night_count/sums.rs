@@ -69,7 +69,10 @@ fn clear_sum_precinct(
     let has_votes = |it: &&ListedPrecinct<'_>| it.votes.values().any(|(_, votes)| *votes > 0);
     let precinct_count = area.iter().filter(has_votes).count();
     let is_half = |precinct: &&mut ListedPrecinct<'_>| {
-        let doubled_votes = |candidate| precinct.votes.get(candidate)?.1.checked_mul(2);
+        let doubled_votes = |candidate| {
+            let (_, votes) = precinct.votes.get(candidate)?;
+            votes.checked_mul(2)
+        };
         precinct_count > 1
             && totals
                 .iter()

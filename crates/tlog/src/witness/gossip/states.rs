@@ -10,7 +10,7 @@ use crate::merkle::TreeSize;
 
 /// The least time between the first comparison of a place and one that confirms it: longer than a node takes to
 /// announce what it has written, shorter than a round of gossip.
-pub const CONFIRMED_AFTER: Duration = Duration::from_millis(500);
+pub const MIN_RECHECK_DELAY: Duration = Duration::from_millis(500);
 
 /// How many of a peer's log positions may wait for a comparison. The newest are kept, and every round tries each.
 pub const MAX_RECHECKS: usize = 8;
@@ -31,7 +31,7 @@ pub enum StateComparison {
     NotCompared,
     Agrees,
     /// The states differ at this place for the first time. That does not count yet.
-    Unconfirmed(DigestPosition),
+    FirstMismatch(DigestPosition),
     Differs(DigestPosition),
 }
 
@@ -64,7 +64,7 @@ impl StateMismatches {
         let confirmed_position = differing_positions().find(|position| {
             let mismatch_since = mismatches.get(position);
             mismatch_since.is_some_and(|mismatch_since| {
-                now.saturating_sub(*mismatch_since) >= CONFIRMED_AFTER
+                now.saturating_sub(*mismatch_since) >= MIN_RECHECK_DELAY
             })
         });
         for position in differing_positions() {
@@ -81,14 +81,14 @@ impl StateMismatches {
         }
         match (confirmed_position, differing_positions().next()) {
             (Some(position), _) => StateComparison::Differs(position),
-            (None, Some(position)) => StateComparison::Unconfirmed(position),
+            (None, Some(position)) => StateComparison::FirstMismatch(position),
             (None, None) if equal.is_empty() => StateComparison::NotCompared,
             (None, None) => StateComparison::Agrees,
         }
     }
 
     /// The places at which to compare with `peer` again.
-    pub fn to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
+    pub fn positions_to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
         let mismatches = self.mismatches.get(&peer);
         mismatches
             .into_iter()
@@ -124,11 +124,14 @@ mod tests {
     #[test]
     fn a_difference_counts_when_it_is_found_again_at_the_same_place() {
         let mut states = StateMismatches::default();
-        let first = StateComparison::Unconfirmed(DigestPosition::SideState(7));
+        let first = StateComparison::FirstMismatch(DigestPosition::SideState(7));
         assert_eq!(compare(&mut states, 0, &[(7, false)]), first);
         // The node may still be about to announce what it has written.
         assert_eq!(compare(&mut states, 499, &[(7, false)]), first);
-        assert_eq!(states.to_recheck(PEER), [DigestPosition::SideState(7)]);
+        assert_eq!(
+            states.positions_to_recheck(PEER),
+            [DigestPosition::SideState(7)]
+        );
         let again = compare(&mut states, 500, &[(7, false), (90, false)]);
         assert_eq!(
             again,
@@ -142,9 +145,9 @@ mod tests {
         let mut states = StateMismatches::default();
         for second in 0..100 {
             let found = compare(&mut states, second * 1_000, &[(second * 50, false)]);
-            assert!(matches!(found, StateComparison::Unconfirmed(_)));
+            assert!(matches!(found, StateComparison::FirstMismatch(_)));
         }
-        assert_eq!(states.to_recheck(PEER).len(), MAX_RECHECKS);
+        assert_eq!(states.positions_to_recheck(PEER).len(), MAX_RECHECKS);
     }
 
     #[test]
@@ -155,11 +158,14 @@ mod tests {
             compare(&mut states, 1_000, &[(8, true)]),
             StateComparison::Agrees
         );
-        assert_eq!(states.to_recheck(PEER), [DigestPosition::SideState(9)]);
+        assert_eq!(
+            states.positions_to_recheck(PEER),
+            [DigestPosition::SideState(9)]
+        );
         let found = compare(&mut states, 2_000, &[(7, false)]);
         assert_eq!(
             found,
-            StateComparison::Unconfirmed(DigestPosition::SideState(7))
+            StateComparison::FirstMismatch(DigestPosition::SideState(7))
         );
     }
 
@@ -171,7 +177,7 @@ mod tests {
         let found = states.compare(3, &other, Duration::from_secs(1));
         assert_eq!(
             found,
-            StateComparison::Unconfirmed(DigestPosition::SideState(7))
+            StateComparison::FirstMismatch(DigestPosition::SideState(7))
         );
         assert_eq!(
             states.compare(3, &BTreeMap::new(), Duration::from_secs(2)),

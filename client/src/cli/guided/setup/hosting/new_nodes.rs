@@ -23,7 +23,7 @@ impl HostedRun<'_> {
         self.sync_members()?;
         self.cluster.fetch_bundle(setup.output)?;
         let election = trust::open_at(&folder.path("bundle"), None)?.election;
-        let manifest = election.latest().manifest();
+        let manifest = election.latest_version().manifest();
         let id = self
             .installer
             .add_node(manifest, host, lost_node, || setup.unlock_machines_ca())?;
@@ -46,10 +46,10 @@ impl HostedRun<'_> {
         }
         let version = format!("with-{id}");
         if !folder.has(&version) {
-            folder.mark_undone(&version)?;
+            folder.mark_step_undone(&version)?;
         }
         // A repeated command keeps the text, and so the signatures that it has.
-        let inputs = election.latest().hash().to_hex() + &folder.read("machines.txt")?;
+        let inputs = election.latest_version().hash().to_hex() + &folder.read("machines.txt")?;
         folder.run_if_changed(&version, &inputs, || {
             folder.remove(&version)?;
             Step::new("election next")
@@ -120,8 +120,8 @@ fn replacement_commands(folder: &Folder, holders: &[Holder], id: &str, host: &st
     };
     let version = folder.quoted_path(&format!("with-{id}"));
     let bundle = folder.quoted_path("bundle");
-    let setup = format!("tally election setup {}", shell::path(folder.root()));
-    let address = shell::word(&format!("{host}:443"));
+    let setup = format!("tally election setup {}", shell::quote_path(folder.root()));
+    let address = shell::quote_word(&format!("{host}:443"));
     let admin_key = keys(Role::Admin).next().unwrap_or_default();
     let mut commands = vec![format!(". {}", folder.quoted_path("tally.env"))];
     commands.extend(keys(Role::Authority).take(MIN_SIGNERS).map(|key| {

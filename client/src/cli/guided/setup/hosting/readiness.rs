@@ -62,7 +62,7 @@ impl HostedRun<'_> {
         let leader = view.leader().ok();
         let is_frozen = leader.map(|it| !it.status.allowed_builds.is_empty());
         let mut readiness = self.checklist(&watchers, self.doctor_step())?;
-        if is_frozen.is_some() && inspection.required_faults().is_empty() {
+        if is_frozen.is_some() && inspection.blocking_faults().is_empty() {
             readiness = self.wait_for_services(&watchers, readiness)?;
             if state_of(&readiness, Topic::Alerts) == Some(State::NotChecked) {
                 self.test_alerts(&watchers)?;
@@ -202,7 +202,7 @@ impl HostedRun<'_> {
         };
         while let Some(code) = ask_or_parse(None, &question, parse)? {
             self.installer.hosting.alert_codes.insert(code);
-            self.installer.save()?;
+            self.installer.save_settings()?;
             let readiness = self.checklist(std::slice::from_ref(watcher), self.doctor_step())?;
             match check_of(&readiness, Topic::Alerts).filter(|it| it.state != State::Proven) {
                 Some(check) => warn(&check.says),

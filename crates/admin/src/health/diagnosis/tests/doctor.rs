@@ -4,7 +4,7 @@ use cluster_client::answer::NodeFailure;
 use proto::v1::NodeStatus;
 
 use super::{NO_MARGIN, healthy};
-use crate::health::doctor::check_certificates_last;
+use crate::health::doctor::check_expiry_at_close;
 use crate::health::observation::Observation;
 use crate::health::{CheckName, Checkup, Severity, Verdict};
 use crate::members::View;
@@ -22,7 +22,8 @@ fn problems(checkup: &Checkup) -> Vec<(CheckName, Severity)> {
 fn ask(observation: &Observation, indexes: &[usize]) -> View {
     let nodes = (1..).zip(indexes).map(|(port, index)| {
         let address = format!("alias:{port}").parse().unwrap();
-        (address, observation.view.nodes[*index].1.clone())
+        let (_, answer) = &observation.view.nodes[*index];
+        (address, answer.clone())
     });
     View {
         nodes: nodes.collect(),
@@ -116,7 +117,8 @@ fn checkup_looks_at_each_machine() {
         spoil(observation.statuses().next().unwrap());
         let checkup = checkup(&observation.view);
         assert_eq!(problems(&checkup), [expected]);
-        assert_eq!(checkup.healthy, expected.1 == Severity::Warning);
+        let (_, severity) = expected;
+        assert_eq!(checkup.healthy, severity == Severity::Warning);
         assert!(checkup.verdict.faults().is_empty());
     }
 }
@@ -139,7 +141,7 @@ fn check_certificates_last_names_those_that_end_before_the_election_closes() {
     observation.statuses().next().unwrap().certificate_expires = Some(90 * 86_400);
     let mut verdict = Verdict::of_nodes(&healthy().view);
     for days in [89, 91] {
-        check_certificates_last(&observation.view, days * 86_400, &mut verdict.diagnosis);
+        check_expiry_at_close(&observation.view, days * 86_400, &mut verdict.diagnosis);
     }
     let checkup = Checkup::new(&observation.view, verdict);
     let mut lines = checkup.checks.iter();

@@ -43,7 +43,7 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let frozen = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = frozen.local_addr().unwrap();
     let nodes = [NodeAddress::parse(&address.to_string()).unwrap()];
-    let ca = authority.pair().certificate.as_bytes();
+    let ca = authority.certificate_and_key().certificate.as_bytes();
     let connections =
         Connections::with_connect_timeout(&nodes, ca, Duration::from_millis(500)).unwrap();
     let request = v1::SubmitRequest::default();
