@@ -318,7 +318,7 @@ async fn slow_recovery_continues_after_a_full_disk() {
     let folders = &recovery.folders;
     let new_nodes = format!("--bundle {} --nodes {}", folders.bundle, recovery.addresses);
     let mut scene = Scene::of(&stage);
-    scene.variables.push(("COPY", folders.log_copy.clone()));
+    scene.variables.push(("COPY", folders.copy.clone()));
     scene.variables.push(("NEW_NODES", new_nodes));
     scene.play(RECOVERY);
 }

@@ -85,7 +85,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         0,
     );
     stage.cluster.wait_for_same_tree(4).await.unwrap();
-    laptop.run_json(&["log", "archive", &folders.log_copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     let leaves = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
         .unwrap();
@@ -164,14 +164,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     submit(2, &[&cluster_options[..], &["--wait", "3"]].concat(), 3);
 
     let admin = &key_files(&stage, "admin")[0];
-    let second_start = [
-        "recover",
-        "start",
-        "--from",
-        &folders.log_copy,
-        "--key",
-        admin,
-    ];
+    let second_start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
         let started = laptop.run_json(&[&second_start[..], &cluster_options].concat(), 0);
         assert_eq!(started["refill"]["recorded"], recorded, "{started}");

@@ -217,7 +217,7 @@ async fn every_step_of_a_recovery() {
     let stage = nights::start(Stage::prepare(3, 3).unwrap()).await;
     let recovery = Recovery::prepare(&stage).await;
     let mut scene = Scene::of(&stage);
-    scene.set_variable("COPY", &recovery.folders.log_copy);
+    scene.set_variable("COPY", &recovery.folders.copy);
     scene.set_variable("BUNDLE", &recovery.folders.bundle);
     scene.play(steps::OLD_NODES).await;
     scene.relay_to(&recovery.connections);

@@ -22,7 +22,7 @@ const LATER: usize = 3;
 
 /// The folders of the recovery, as arguments for the commands.
 pub(crate) struct Folders {
-    pub(crate) log_copy: String,
+    pub(crate) copy: String,
     pub(crate) receipts: String,
     recovery: String,
     pub(crate) bundle: String,
@@ -33,7 +33,7 @@ impl Folders {
     pub(crate) fn of(stage: &Stage) -> Self {
         let path_of = |name: &str| stage.folder().join(name).display().to_string();
         Self {
-            log_copy: path_of("copy"),
+            copy: path_of("copy"),
             receipts: path_of("outbox"),
             recovery: path_of("recovery"),
             bundle: path_of("recovery/bundle"),
@@ -50,7 +50,7 @@ async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     let size = u64::try_from(COPIED + 1).unwrap();
     stage.cluster.wait_for_same_tree(size).await.unwrap();
     let laptop = laptop(stage);
-    laptop.run_json(&["log", "archive", &folders.log_copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     for n in COPIED..COPIED + LATER {
         stage.send_report(n).await.unwrap();
     }
@@ -68,7 +68,7 @@ pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
 
 /// Lists the missing leaves, using only the receipts.
 fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
-    let list = ["recover", "list", "--from", &folders.log_copy];
+    let list = ["recover", "list", "--from", &folders.copy];
     let without_receipts = laptop.run_json(&list, 0);
     assert_eq!(without_receipts["leaves"], COPIED + 1, "{without_receipts}");
     assert!(
@@ -110,7 +110,7 @@ pub(crate) fn start_new_nodes(
         .collect();
     let origin = format!("{}/r2", stage.cluster.keyed_election.plan.origin);
     let development = stage.cluster.paths.folder.display().to_string();
-    let mut words = vec!["recover", "manifest", "--from", &folders.log_copy];
+    let mut words = vec!["recover", "manifest", "--from", &folders.copy];
     words.extend(["--origin", &origin, "--out", &folders.recovery]);
     words.extend(["--development", &development]);
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
@@ -168,14 +168,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
 
     let admin = stage.cluster.admin_key_file();
     let key = admin.to_str().unwrap();
-    let start = [
-        "recover",
-        "start",
-        "--from",
-        &folders.log_copy,
-        "--key",
-        key,
-    ];
+    let start = ["recover", "start", "--from", &folders.copy, "--key", key];
     let started = retry_start(&laptop, &[&start[..], &cluster_options[..]].concat()).await;
     assert_eq!(started["leaves"], COPIED + 1, "{started}");
     let results = || {
@@ -263,7 +256,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         stage.send_report(n).await.unwrap();
     }
     let reader = &key_files(&stage, "reader")[0];
-    let backup = &format!("{}.tar", folders.log_copy);
+    let backup = &format!("{}.tar", folders.copy);
     laptop.run_json(
         &["backup", "save", "--out", backup, "--read-key", reader],
         0,
@@ -273,17 +266,14 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
-    laptop.run_json(
-        &["backup", "restore", backup, "--out", &folders.log_copy],
-        0,
-    );
+    laptop.run_json(&["backup", "restore", backup, "--out", &folders.copy], 0);
     let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = [
         "recover",
         "start",
         "--from",
-        &folders.log_copy,
+        &folders.copy,
         "--key",
         &key_files(&stage, "admin")[0],
     ];
@@ -341,7 +331,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     stage.cluster.wait_for_same_tree(1).await.unwrap();
-    laptop.run_json(&["log", "archive", &folders.log_copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     amend_and_certify(&laptop);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -350,14 +340,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let admin = &key_files(&stage, "admin")[0];
-    let start = [
-        "recover",
-        "start",
-        "--from",
-        &folders.log_copy,
-        "--key",
-        admin,
-    ];
+    let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     let without_receipts = ["--outbox", &folders.new_receipts];
     let started = retry_start(
         &laptop,

@@ -130,13 +130,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
 
     let first_backup = first_backup.to_str().unwrap();
     laptop.run_json(
-        &[
-            "backup",
-            "restore",
-            first_backup,
-            "--out",
-            &folders.log_copy,
-        ],
+        &["backup", "restore", first_backup, "--out", &folders.copy],
         0,
     );
     let (nodes, _running) = start_new_nodes(&laptop, &folders);
@@ -146,7 +140,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     laptop.run_json(&["backup", "save", "--out", &file], 0);
     laptop.run_json(&["backup", "restore", &file, "--out", &second_log], 0);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let start = ["recover", "start", "--from", &folders.log_copy];
+    let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
     let sources = ["--receipts", &outboxes, "--log", &second_log];
     let other_words = [
@@ -161,7 +155,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
         "--from",
         &second_log,
         "--log",
-        &folders.log_copy,
+        &folders.copy,
     ];
     laptop
         .tally(&[&swapped[..], &other_words, &cluster_options].concat())
@@ -196,7 +190,7 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let laptop = laptop(&stage);
     stage.send_report(0).await.unwrap();
     stage.cluster.wait_for_same_tree(2).await.unwrap();
-    laptop.run_json(&["log", "archive", &folders.log_copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     let (unit, _) = stage.unit(1).unwrap();
     let stolen = stage.folder().join("stolen.pub").display().to_string();
     let verifier = stage.chair_key(&unit).unwrap().verifier();
@@ -212,7 +206,7 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let program = |words: &[&str]| laptop.program(words).args(cluster_options);
     // This computer has none of the receipts.
-    let start = program(&["recover", "start", "--from", &folders.log_copy]);
+    let start = program(&["recover", "start", "--from", &folders.copy]);
     start
         .variable("TALLY_OUTBOX", &folders.new_receipts)
         .arg("--key")

@@ -144,10 +144,8 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
                     "a read saw {read_size} leaves, but this log has {size}"
                 )));
             }
-            match usize::try_from(*read_size)
-                .ok()
-                .and_then(|read_size| log.roots.get(read_size))
-            {
+            let position = usize::try_from(*read_size).ok();
+            match position.and_then(|position| log.roots.get(position)) {
                 Some(log_root) if log_root == root => {}
                 Some(_) => {
                     return Err(Verdict::Violated(format!(
@@ -159,11 +157,8 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
                 }
             }
             // A read comes after the last leaf that it saw and before the next one.
-            Ok(Some(point(
-                read_size.saturating_mul(2),
-                None,
-                op.returned_at,
-            )))
+            let rank = read_size.saturating_mul(2);
+            Ok(Some(point(rank, None, op.returned_at)))
         }
         OperationKind::Write {
             id,

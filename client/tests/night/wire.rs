@@ -270,15 +270,8 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     assert_eq!(second_answer["effect"], "already_recorded");
     // The receipt verifies offline, with the bundle that the program has fetched and stored.
     let receipt = answer["receipt"].as_str().unwrap();
-    let bundle = format!(
-        "box/bundle-{}",
-        night
-            .lock()
-            .unwrap()
-            .keyed_election
-            .fingerprint
-            .short_code()
-    );
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint;
+    let bundle = format!("box/bundle-{}", fingerprint.short_code());
     let (exit, verified) = run_json_in(
         folder.path(),
         &[

@@ -40,7 +40,7 @@ impl Recovery {
         let laptop = laptop(stage);
         stage.send_report(0).await.unwrap();
         cluster.wait_for_same_tree(2).await.unwrap();
-        laptop.run_json(&["log", "archive", &folders.log_copy], 0);
+        laptop.run_json(&["log", "archive", &folders.copy], 0);
         for (unit, name) in [(1, "early.receipt"), (2, "late.receipt")] {
             let receipt = stage.send_report(unit).await.unwrap().receipt;
             std::fs::write(stage.folder().join(name), receipt.to_bytes()).unwrap();

@@ -90,7 +90,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     let notes = split_notes(&repaired);
     let mut acts = notes.iter().map(|note| parse_act(note));
     let first = acts.next().ok_or_else(not_a_note)??;
-    let narrower_acts = acts.collect::<CliResult<Vec<PendingAct>>>()?;
+    let for_narrower_scopes = acts.collect::<CliResult<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let kind_and_reason = |leaf: &Leaf| {
         let gate = effect::as_publish_or_hold(leaf)?;
@@ -99,12 +99,12 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     let is_like_first = |act: &PendingAct| {
         kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
-    if !narrower_acts.iter().all(is_like_first) {
+    if !for_narrower_scopes.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several different acts"));
     }
     Ok(Acts {
         first,
-        narrower_acts,
+        for_narrower_scopes,
         allows_early_publish: may_be_early,
     })
 }
@@ -155,7 +155,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
         "Sign and send it?"
     };
     let request = GetEffectRequest {
-        with_named: !acts.narrower_acts.is_empty(),
+        with_named: !acts.for_narrower_scopes.is_empty(),
         ..GetEffectRequest::default()
     };
     let effect = session.preview_effect(leaf, request).await?;

@@ -125,9 +125,10 @@ fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>
         Some(base_leaf) => PendingAct::from(leaf.naming_seen_leaf(&LeafHash::from_hash(base_leaf))),
         None => leaf.into(),
     };
-    let narrower_acts = listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
+    let for_narrower_scopes =
+        listed_acts.filter_map(|act| act_for_scope(session, &leaf, &act.scope));
     Acts {
-        narrower_acts: narrower_acts.map(pending).collect(),
+        for_narrower_scopes: for_narrower_scopes.map(pending).collect(),
         first: pending(leaf),
         allows_early_publish: false,
     }

@@ -35,7 +35,7 @@ pub(crate) struct PendingAct {
 pub(crate) struct Acts {
     pub(crate) first: PendingAct,
     /// The same publish or hold for counties and units that an earlier act has named.
-    pub(crate) narrower_acts: Vec<PendingAct>,
+    pub(crate) for_narrower_scopes: Vec<PendingAct>,
     /// Whether `--yes` also confirms a publication before the planned time.
     pub(crate) allows_early_publish: bool,
 }
@@ -49,7 +49,7 @@ impl From<Leaf> for PendingAct {
 
 impl Acts {
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
-        std::iter::once(&self.first).chain(&self.narrower_acts)
+        std::iter::once(&self.first).chain(&self.for_narrower_scopes)
     }
 }
 
@@ -104,7 +104,7 @@ impl SigningSession {
     ) -> CliResult {
         let leaf = &acts.first.leaf;
         let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
-        for act in &acts.narrower_acts {
+        for act in &acts.for_narrower_scopes {
             self.check_signers(&act.leaf, &act.signatures)?;
         }
         let required_signers = answer.and_then(|it| usize::try_from(it.signers).ok());
@@ -147,9 +147,10 @@ impl SigningSession {
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
         let mut description = describe::leaf_lines(leaf, &self.election, wording);
-        let narrower_acts = acts.narrower_acts.iter().map(|act| &act.leaf);
-        let narrower_acts = narrower_acts.filter_map(effect::as_publish_or_hold);
-        let names = narrower_acts.map(|act| describe::scope(&self.election, &act.scope, wording));
+        let for_narrower_scopes = acts.for_narrower_scopes.iter().map(|act| &act.leaf);
+        let for_narrower_scopes = for_narrower_scopes.filter_map(effect::as_publish_or_hold);
+        let names =
+            for_narrower_scopes.map(|act| describe::scope(&self.election, &act.scope, wording));
         let names: Vec<String> = names.collect();
         description.extend((!names.is_empty()).then(|| row("also by name", names.join(", "))));
         // The nodes cannot preview these, because their effect depends on the signer.
