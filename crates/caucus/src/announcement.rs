@@ -51,11 +51,8 @@ impl Ranking {
         fail: (&'static str, &str),
     ) -> Vec<Sentence> {
         let mut sentences = self.leader_sentences(|line| {
-            let (kind, text) = if line.seat == Seat::Winning {
-                pass
-            } else {
-                fail
-            };
+            let is_winning = line.seat == Seat::Winning;
+            let (kind, text) = if is_winning { pass } else { fail };
             let title = self.yes_line().map(|_| Sentence::plain(kind, text));
             let threshold_text = self.threshold_sentence(line, false);
             title.into_iter().chain(threshold_text).collect()
@@ -189,10 +186,8 @@ impl Ranking {
 
     /// `None` if no candidate is ahead alone.
     fn most_votes_title(&self) -> Option<Sentence> {
-        let leaders = self
-            .candidates()
-            .iter()
-            .filter(|it| it.seat == Seat::Winning);
+        let candidates = self.candidates().iter();
+        let leaders = candidates.filter(|it| it.seat == Seat::Winning);
         let (kind, title) = match (self.method().is_partial_count(), self.measure) {
             (true, Measure::Delegates) => {
                 ("most_delegates_here", "Most state delegates in this count")
@@ -293,10 +288,8 @@ impl Ranking {
                 count_with_noun(&votes, "vote")
             );
             let challenged_lines = self.candidates_among(&winners.write_ins_may_beat);
-            causes.push(
-                Sentence::new("write_ins_to_count", challenged_lines, votes, text)
-                    .with_template_args(lines),
-            );
+            let sentence = Sentence::new("write_ins_to_count", challenged_lines, votes, text);
+            causes.push(sentence.with_template_args(lines));
         }
         causes
     }
@@ -333,13 +326,8 @@ impl Ranking {
             ),
         };
         let text = format!("{lead_in} {threshold_text}, which is {needed_votes}");
-        Some(
-            Sentence::new(kind, [line], votes, text).with_template_args(vec![
-                base,
-                share,
-                needed_votes,
-            ]),
-        )
+        let args = vec![base, share, needed_votes];
+        Some(Sentence::new(kind, [line], votes, text).with_template_args(args))
     }
 
     /// The candidates with these ids, the best first.
@@ -401,14 +389,10 @@ impl Sentence {
 
     /// The words instead of a certified outcome, while some of its precincts are not shown.
     pub fn outcome_withheld() -> [Self; 2] {
+        let title = "The certified outcome is not shown here";
         let text = "These figures leave out precincts that are not published";
-        [
-            Self::plain(
-                "outcome_withheld",
-                "The certified outcome is not shown here",
-            ),
-            Self::plain("leaves_out", text),
-        ]
+        let title = Self::plain("outcome_withheld", title);
+        [title, Self::plain("leaves_out", text)]
     }
 
     pub(crate) fn plain(kind: &'static str, text: &str) -> Self {

@@ -49,10 +49,8 @@ pub(crate) fn threshold_text(
         numer: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         denom: u128::from(share.denominator()),
     };
-    let start = format!(
-        "a group needs {share} of {}: {exact}",
-        people_text(attendees)
-    );
+    let room = people_text(attendees);
+    let start = format!("a group needs {share} of {room}: {exact}");
     let threshold_is_floor = exact.whole() == u128::from(people.get());
     match rounding {
         Rounding::Up if exact.remainder() > 0 => format!("{start}, rounded up to {people}"),
@@ -146,10 +144,8 @@ pub(crate) fn gain_text(
 
 /// Groups have equal claims, and a game of chance is due (R7a).
 pub(crate) fn tie_text(kind: TieKind, groups: &[GroupId], prizes: u64) -> String {
-    let start = format!(
-        "{} are exactly equal here: chance decides which",
-        join_groups(groups)
-    );
+    let groups = join_groups(groups);
+    let start = format!("{groups} are exactly equal here: chance decides which");
     match (kind, prizes) {
         (TieKind::Award, 1) => format!("{start} one of them is given one more"),
         (TieKind::Award, _) => format!("{start} {prizes} of them are given one more"),

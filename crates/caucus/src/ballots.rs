@@ -75,10 +75,8 @@ impl ContestRules {
             return "votes".to_string();
         };
         let name = |id| self.form().column(id).map(|it| it.name.to_lowercase());
-        match (
-            column.as_str(),
-            deducted_column.as_ref().map(ColumnId::as_str),
-        ) {
+        let deducted = deducted_column.as_ref().map(ColumnId::as_str);
+        match (column.as_str(), deducted) {
             ("ballots", None) => "ballots".to_string(),
             ("ballots", Some("rejected")) => "ballots with a vote".to_string(),
             _ => {
@@ -102,10 +100,8 @@ impl ContestRules {
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
     pub fn has_more_ballots_than_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
         let ballots = self.base_terms_of(sheet).gross;
-        self.threshold_counts_ballots()
-            && unit
-                .delegates_or_voters()
-                .is_some_and(|voters| ballots > voters)
+        let voters = unit.delegates_or_voters();
+        self.threshold_counts_ballots() && voters.is_some_and(|voters| ballots > voters)
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
@@ -154,9 +150,7 @@ impl ContestRules {
         }
         let groups = self.groups().iter().filter(|it| !it.id.is_write_ins());
         let per_group = groups.map(|group| sheet.sum_of_group(votes, &group.id));
-        per_group.fold(
-            total.div_ceil(self.method().marks_per_ballot().into()),
-            u64::max,
-        )
+        let full_ballots = total.div_ceil(self.method().marks_per_ballot().into());
+        per_group.fold(full_ballots, u64::max)
     }
 }

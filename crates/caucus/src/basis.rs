@@ -58,11 +58,8 @@ impl Basis {
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());
         let numbers_of = |column| (column, worksheet.numbers(column, rules));
-        let mut columns: Vec<_> = form
-            .group_columns()
-            .iter()
-            .map(|it| numbers_of(it.id))
-            .collect();
+        let columns = form.group_columns().iter();
+        let mut columns: Vec<_> = columns.map(|it| numbers_of(it.id)).collect();
         let mut result_columns: Vec<_> = form.result_sum().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let awarded_delegates = recomputed_delegates

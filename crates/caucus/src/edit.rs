@@ -106,9 +106,8 @@ impl Edit {
         if before.as_deref() == Some(text) {
             return Err(format!("{} is `{text}` already", self.subject));
         }
-        let edit = self.clone();
         Ok(AppliedEdit {
-            edit,
+            edit: self.clone(),
             replaced_text: before,
         })
     }
@@ -125,13 +124,9 @@ impl Edit {
         let group = self.subject.group()?;
         let folded = fold(&self.text);
         let current = sibling_names(rules, group);
-        let former = earlier.iter().filter_map(|applied_edit| {
-            applied_edit
-                .edit
-                .subject
-                .group()
-                .zip(applied_edit.replaced_text.as_ref())
-        });
+        let former = earlier
+            .iter()
+            .filter_map(|it| it.edit.subject.group().zip(it.replaced_text.as_ref()));
         let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
         let mut names = current.iter().copied().chain(former);
         names.find_map(|(id, name)| (id != group && fold(name) == folded).then_some(id))
@@ -143,10 +138,8 @@ fn sibling_names<'a>(rules: &'a ElectionRules, row: &GroupId) -> Vec<(&'a GroupI
     let contest_rules = match ContestId::parse_row(row).filter(|_| rules.has_contests()) {
         None => rules.only_contest(),
         Some((_, None)) => {
-            return rules
-                .contests_in_order()
-                .filter_map(ContestRules::contest_row)
-                .collect();
+            let contests = rules.contests_in_order();
+            return contests.filter_map(ContestRules::contest_row).collect();
         }
         Some((contest, Some(_))) => rules.contest_rules(contest),
     };

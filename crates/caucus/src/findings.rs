@@ -68,11 +68,8 @@ fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<F
     let each_gets_one = rules.guarantees_one_delegate();
     let rows = group_rows(rules, counts);
     let seats = match threshold {
-        Threshold::AtLeast {
-            people: needed_people,
-            ..
-        } if each_gets_one => {
-            let viable = count_viable(&rows, needed_people, |row| row.final_size);
+        Threshold::AtLeast { people, .. } if each_gets_one => {
+            let viable = count_viable(&rows, people, |row| row.final_size);
             planned_delegates.max(Delegates::of_sum(viable))
         }
         Threshold::AtLeast { .. } | Threshold::WholeRoom => planned_delegates,
@@ -92,16 +89,12 @@ fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<F
     let mut findings = Vec::new();
     facts.check_missing(&mut findings);
     facts.check_totals(&mut findings);
-    if let Threshold::AtLeast {
-        people: needed_people,
-        ..
-    } = facts.threshold
-    {
-        facts.check_swaps(needed_people, &mut findings);
-        facts.check_alignment(needed_people, &mut findings);
+    if let Threshold::AtLeast { people, .. } = facts.threshold {
+        facts.check_swaps(people, &mut findings);
+        facts.check_alignment(people, &mut findings);
         if facts.reported_total > Delegates::ZERO {
             facts.check_delegate_total(&mut findings);
-            facts.check_distribution(needed_people, &mut findings);
+            facts.check_distribution(people, &mut findings);
         }
     } else {
         facts.check_single_delegate(&mut findings);
@@ -302,10 +295,8 @@ impl SheetFacts<'_> {
         } else {
             return;
         };
-        let detail = alloc::format!(
-            "{viable} viable, {} delegates, needed {needed_people}",
-            self.seats
-        );
+        let seats = self.seats;
+        let detail = alloc::format!("{viable} viable, {seats} delegates, needed {needed_people}");
         findings.push(column_finding(code, ColumnId::FINAL, detail));
     }
 }

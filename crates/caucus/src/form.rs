@@ -103,12 +103,8 @@ impl Form {
 
     /// A column of the room, the contests or the groups.
     pub fn column(&self, id: ColumnId) -> Option<&Column> {
-        let mut all = self
-            .precinct_columns
-            .iter()
-            .chain(&self.contest_columns)
-            .chain(&self.columns);
-        all.find(|column| column.id == id)
+        let totals = self.precinct_columns.iter().chain(&self.contest_columns);
+        totals.chain(&self.columns).find(|column| column.id == id)
     }
 
     /// The form of one contest, whose `each` numbers are in the room. Without one of them, a sum that had it may be too
@@ -119,13 +115,9 @@ impl Form {
         form.precinct_columns
             .retain(|it| Some(it.id) != omitted_column);
         for check in &mut form.checks {
-            if let Some(index) = check
-                .left
-                .0
-                .iter()
-                .position(|id| Some(*id) == omitted_column)
-            {
-                check.left.0.remove(index);
+            let terms = &mut check.left.0;
+            if let Some(index) = terms.iter().position(|id| Some(*id) == omitted_column) {
+                terms.remove(index);
                 check.relation = Relation::AtMost;
             }
         }

@@ -75,11 +75,7 @@ impl Ranking {
             seats => self.seat_sentences(seats.into(), seated_lines),
         };
         sentences.extend(self.never_wins_sentence());
-        sentences.extend(
-            self.threshold_line()
-                .into_iter()
-                .flat_map(threshold_sentences),
-        );
+        sentences.extend(self.threshold_line().map_or_default(threshold_sentences));
         sentences.extend(write_in_sentence);
         sentences
     }
@@ -105,23 +101,17 @@ impl Ranking {
             return ("Write-ins".into(), Vec::new());
         }
         let quoted_names: Vec<String> = lines.clone().map(|it| format!("“{}”", it.name)).collect();
-        (
-            format!("The people under {}", list_in_words(&quoted_names, "and")),
-            lines.map(|it| it.name.clone()).collect(),
-        )
+        let subject = format!("The people under {}", list_in_words(&quoted_names, "and"));
+        (subject, lines.map(|it| it.name.clone()).collect())
     }
 
     /// Says that a line which never wins has more votes than any candidate.
     pub(crate) fn never_wins_sentence(&self) -> Option<Sentence> {
-        let line = self
-            .lines()
-            .iter()
-            .find(|it| it.kind == LineKind::NeverWins)?;
+        let mut lines = self.lines().iter();
+        let line = lines.find(|it| it.kind == LineKind::NeverWins)?;
         let top_total = self.candidates().first().map(|it| it.total.clone());
-        let text = format!(
-            "“{}” has more votes than any candidate, but cannot win",
-            line.name
-        );
+        let name = &line.name;
+        let text = format!("“{name}” has more votes than any candidate, but cannot win");
         (line.total > top_total.unwrap_or_default())
             .then(|| Sentence::new("cannot_win", [line], String::new(), text))
     }
@@ -144,11 +134,8 @@ impl Ranking {
         let yes_line = self.yes_line();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
-        let share = RequiredShare::percent(
-            &thresholds,
-            &line.total,
-            &Score::of_number(votes_needed.base),
-        );
+        let base = Score::of_number(votes_needed.base);
+        let share = RequiredShare::percent(&thresholds, &line.total, &base);
         Some(share.unwrap_or_else(|| "0.0".to_string()))
     }
 
@@ -220,13 +207,8 @@ impl Ranking {
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {threshold} is {votes_needed}"
         );
-        Some(
-            Sentence::new(kind, [line], votes, text).with_template_args(vec![
-                base,
-                share,
-                votes_needed,
-            ]),
-        )
+        let args = vec![base, share, votes_needed];
+        Some(Sentence::new(kind, [line], votes, text).with_template_args(args))
     }
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.

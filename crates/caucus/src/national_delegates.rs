@@ -64,10 +64,7 @@ pub enum OpenSeats {
 impl NationalDelegates {
     /// A group's seats in all allocations, without open seats.
     pub fn seats_of(&self, group: &GroupId) -> Delegates {
-        Delegates::sum(
-            self.allocations()
-                .map(|allocation| allocation.seats_of(group)),
-        )
+        Delegates::sum(self.allocations().map(|it| it.seats_of(group)))
     }
 
     /// Every allocation: the districts, at large, party leaders.
@@ -211,16 +208,12 @@ impl DelegateRule {
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
         let mut qualified_votes = self.qualified_groups(votes);
-        if let Some(&(_, top_votes)) = qualified_votes
-            .first()
-            .filter(|_| !self.rounding.is_proportional())
+        if !self.rounding.is_proportional()
+            && let Some(&(_, top_votes)) = qualified_votes.first()
         {
             qualified_votes.retain(|(_, count)| *count == top_votes);
         }
-        let total: Score = qualified_votes
-            .iter()
-            .map(|(_, count)| (*count).clone())
-            .sum();
+        let total: Score = qualified_votes.iter().map(|&(_, it)| it.clone()).sum();
         let shares = qualified_votes.iter().map(|(group, count)| {
             let (whole, remainder) = count.share_of(&total, seats);
             (*group, whole, remainder)
@@ -238,20 +231,16 @@ impl DelegateRule {
             DelegateRounding::LargestFraction => {
                 shares.sort();
                 let awarded_total = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
-                give_remaining(
-                    &mut shares,
-                    seats.checked_sub(awarded_total).unwrap_or_default(),
-                )
+                let vacant = seats.checked_sub(awarded_total).unwrap_or_default();
+                give_remaining(&mut shares, vacant)
             }
         };
         shares.retain(|(_, seats, _)| *seats > Delegates::ZERO);
         let by_group = shares.into_iter();
-        let by_group = by_group
-            .map(|(group, seats, _)| (group.clone(), seats))
-            .collect();
+        let by_group = by_group.map(|(group, seats, _)| (group.clone(), seats));
         Allocation {
             seats,
-            by_group,
+            by_group: by_group.collect(),
             open,
         }
     }
@@ -275,10 +264,7 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> Op
             undivided_seats = undivided_seats.saturating_sub(whole.get());
         }
         if claimed_seats > vacant && undivided_seats > 0 {
-            let groups = equal_shares
-                .iter()
-                .map(|(group, ..)| (*group).clone())
-                .collect();
+            let groups = equal_shares.iter().map(|&(id, ..)| id.clone()).collect();
             let seats = Delegates::of_sum(undivided_seats);
             open = OpenSeats::Tied { groups, seats };
         }
@@ -307,10 +293,8 @@ impl Roster {
         rules: &ElectionRules,
         part: &ContestRules,
     ) -> Result<(), String> {
-        let in_rules = part
-            .delegate_rule_of_count()
-            .into_iter()
-            .flat_map(|it| &it.districts);
+        let rule = part.delegate_rule_of_count();
+        let in_rules = rule.into_iter().flat_map(|it| &it.districts);
         let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();
         in_rules.retain(|id| !id.is_statewide());
         if in_rules.is_empty() {
@@ -345,10 +329,8 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Deleg
         let groups: Vec<GroupId> = tied_shares.map(|(group, ..)| (*group).clone()).collect();
         let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
         let Some(rest) = vacant.get().checked_sub(count) else {
-            return OpenSeats::Tied {
-                groups,
-                seats: vacant,
-            };
+            let seats = vacant;
+            return OpenSeats::Tied { groups, seats };
         };
         for (_, seats, _) in shares.iter_mut().filter(|(_, _, rest)| *rest == largest) {
             *seats = seats.checked_add(one).unwrap_or(*seats);

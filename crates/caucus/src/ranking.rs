@@ -192,22 +192,19 @@ impl Ranking {
         withdrawn: &[GroupId],
         total: impl Fn(&ResultRow) -> Score,
     ) -> Self {
-        let lines = part
-            .groups()
-            .iter()
-            .enumerate()
-            .map(|(group_index, group)| {
-                let row = rows.iter().find(|it| it.group.as_ref() == Some(&group.id));
-                Line {
-                    group: group.id.clone(),
-                    name: group.name.clone(),
-                    group_index,
-                    total: row.map_or_default(&total),
-                    seat: Seat::Ineligible,
-                    withdrawn: withdrawn.contains(&group.id),
-                    kind: part.line_kind(&group.id),
-                }
-            });
+        let groups = part.groups().iter().enumerate();
+        let lines = groups.map(|(group_index, group)| {
+            let row = rows.iter().find(|it| it.group.as_ref() == Some(&group.id));
+            Line {
+                group: group.id.clone(),
+                name: group.name.clone(),
+                group_index,
+                total: row.map_or_default(&total),
+                seat: Seat::Ineligible,
+                withdrawn: withdrawn.contains(&group.id),
+                kind: part.line_kind(&group.id),
+            }
+        });
         let measure = match part.award() {
             Some(_) => Measure::Delegates,
             None if part.is_question() => Measure::Answers,
@@ -258,9 +255,7 @@ impl Ranking {
         without_doubtful.assign_seats();
         let seats = |it: &Self| {
             let lines = it.seat_claimants().into_iter();
-            lines
-                .map(|it| (it.group_index, it.seat))
-                .collect::<Vec<_>>()
+            Vec::from_iter(lines.map(|it| (it.group_index, it.seat)))
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.votes_needed().is_some();

@@ -73,11 +73,8 @@ impl Results {
             let test_line_rows = self.counties.get(&county.id).map_or(&[][..], Vec::as_slice);
             for sum in sums {
                 let test_line_row = test_line_rows.iter().filter(|row| row.group == sum.group);
-                for (sum, number) in sum
-                    .numbers
-                    .iter_mut()
-                    .zip(test_line_row.flat_map(|it| &it.numbers))
-                {
+                let test_numbers = test_line_row.flat_map(|it| &it.numbers);
+                for (sum, number) in sum.numbers.iter_mut().zip(test_numbers) {
                     *sum = sum.saturating_sub(*number);
                 }
             }

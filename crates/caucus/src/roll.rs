@@ -98,11 +98,7 @@ impl Roll {
             },
             RollKind::Voucher { hash } => self.vouchers.insert((unit, hash)),
         };
-        if is_new {
-            Ok(())
-        } else {
-            Err(LISTED_TWICE.to_string())
-        }
+        is_new.then_some(()).ok_or_else(|| LISTED_TWICE.to_string())
     }
 
     pub fn key(&self, unit: &UnitId, slot: Slot) -> Option<&str> {

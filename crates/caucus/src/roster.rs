@@ -3,6 +3,7 @@
 mod sections;
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
@@ -159,7 +160,7 @@ impl Roster {
     fn check_county(&self, unit: &Unit) -> Result<(), String> {
         match &unit.kind {
             UnitKind::Precinct { county, .. } if !self.sections.contains_key(county) => {
-                Err(alloc::format!("county `{county}` is not listed"))
+                Err(format!("county `{county}` is not listed"))
             }
             UnitKind::Precinct { .. } | UnitKind::Satellite { .. } => Ok(()),
         }
@@ -168,7 +169,7 @@ impl Roster {
     /// Returns the name before.
     pub(crate) fn rename_county(&mut self, id: &CountyId, name: &str) -> Result<String, String> {
         let county = self.sections.get_mut(id);
-        let county = county.ok_or_else(|| alloc::format!("there is no county `{id}`"))?;
+        let county = county.ok_or_else(|| format!("there is no county `{id}`"))?;
         let old_name = core::mem::replace(&mut county.name, name.into());
         self.join_sections();
         Ok(old_name)
@@ -177,7 +178,7 @@ impl Roster {
     /// Returns the name before.
     pub(crate) fn rename_unit(&mut self, id: &UnitId, name: &str) -> Result<String, String> {
         let unit = self.units.get_mut(id);
-        let unit = unit.ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?;
+        let unit = unit.ok_or_else(|| format!("there is no precinct `{id}`"))?;
         Ok(core::mem::replace(&mut unit.name, name.into()))
     }
 
@@ -188,48 +189,39 @@ impl Roster {
         id: &UnitId,
         district: &DistrictId,
     ) -> Result<Option<String>, String> {
-        let old = self
-            .unit(id)
-            .filter(|it| !self.is_test_line(it))
-            .and_then(|it| self.section(it.section()?));
-        let old = old
-            .ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?
-            .clone();
+        let unit = self.unit(id).filter(|it| !self.is_test_line(it));
+        let old = unit.and_then(|it| self.section(it.section()?)).cloned();
+        let old = old.ok_or_else(|| format!("there is no precinct `{id}`"))?;
         let in_district = || {
             self.sections()
                 .filter(|it| it.district.as_ref() == Some(district))
         };
         if in_district().next().is_none() || old.district.as_ref() == Some(district) {
-            return Err(alloc::format!(
+            return Err(format!(
                 "`{district}` is not another district of this election"
             ));
         }
         let section_id = in_district()
             .find(|it| it.county_name() == old.county_name())
             .map(|it| it.id.clone());
-        let new_id = CountyId::parse(&alloc::format!("{}.{district}", old.id)).ok();
+        let new_id = CountyId::parse(&format!("{}.{district}", old.id)).ok();
         let section_id = section_id.or_else(|| new_id.filter(|id| self.county(id).is_none()));
         let section_id = section_id
-            .ok_or_else(|| alloc::format!("no id is free for this part of county `{}`", old.id))?;
+            .ok_or_else(|| format!("no id is free for this part of county `{}`", old.id))?;
         for (id, district) in [
             (&section_id, Some(district)),
             (&old.id, old.district.as_ref()),
         ] {
-            let name = district.and_then(|it| {
-                parse_name(&alloc::format!("{} (district {it})", old.county_name()))
-            });
-            let county = self
-                .sections
-                .entry(id.clone())
-                .or_insert_with(|| old.clone());
+            let name = district
+                .and_then(|it| parse_name(&format!("{} (district {it})", old.county_name())));
+            let entry = self.sections.entry(id.clone());
+            let county = entry.or_insert_with(|| old.clone());
             county.id = id.clone();
             county.district = district.cloned();
             county.name = name.unwrap_or_else(|| old.name.clone());
         }
-        if let Some(Unit {
-            kind: UnitKind::Precinct { county, .. },
-            ..
-        }) = self.units.get_mut(id)
+        if let Some(unit) = self.units.get_mut(id)
+            && let UnitKind::Precinct { county, .. } = &mut unit.kind
         {
             *county = section_id;
         }
@@ -317,7 +309,7 @@ impl Roster {
                     }
                     None => "`- -` in place of two numbers: votes are counted, not delegates",
                 };
-                return Err(alloc::format!("county `{}` needs {what}", county.id));
+                return Err(format!("county `{}` needs {what}", county.id));
             }
         }
         self.units().try_for_each(|unit| unit.check(rules))?;
@@ -386,10 +378,10 @@ impl County {
         let Self { id, name, .. } = self;
         match self.worth {
             CountyWorth::Delegates { convention, state } => {
-                alloc::format!("county {id} {convention} {state} {district} {name}")
+                format!("county {id} {convention} {state} {district} {name}")
             }
-            CountyWorth::Votes => alloc::format!("county {id} - - {district} {name}"),
-            CountyWorth::TestOnly => alloc::format!("county {id} - 0 {district} {name}"),
+            CountyWorth::Votes => format!("county {id} - - {district} {name}"),
+            CountyWorth::TestOnly => format!("county {id} - 0 {district} {name}"),
         }
     }
 
@@ -483,22 +475,22 @@ impl Unit {
                 let has_valid_size = size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size));
                 if rules.award().is_some() && !has_valid_size {
                     let what = "elects 1 to 10000 delegates, and its line has another number";
-                    return Err(alloc::format!("precinct `{id}` {what}"));
+                    return Err(format!("precinct `{id}` {what}"));
                 }
             }
             UnitKind::Satellite { pool } if rules.pool(pool).is_none() => {
-                return Err(alloc::format!("the rules have no pool for unit `{id}`"));
+                return Err(format!("the rules have no pool for unit `{id}`"));
             }
             UnitKind::Satellite { .. } => {}
         }
         match self.sheet_id() {
             // A part does not know the sheets.
             Some(sheet) if rules.contest_heading().is_none() && rules.sheet(sheet).is_none() => {
-                Err(alloc::format!(
+                Err(format!(
                     "the rules have no sheet `{sheet}` for precinct `{id}`"
                 ))
             }
-            None if rules.sheets().next().is_some() => Err(alloc::format!(
+            None if rules.sheets().next().is_some() => Err(format!(
                 "precinct `{id}` names no sheet, and the rules have `sheet` lines"
             )),
             Some(_) | None => Ok(()),
@@ -510,12 +502,12 @@ impl Unit {
         let Self { id, kind, name } = self;
         match kind {
             UnitKind::Precinct { county, size, .. } => {
-                let sheet = self.sheet_id().map(|id| alloc::format!("/{id}"));
+                let sheet = self.sheet_id().map(|id| format!("/{id}"));
                 let sheet = sheet.unwrap_or_default();
                 let size = size.map_or_else(|| "-".to_string(), |size| size.to_string());
-                alloc::format!("unit {id} precinct {county}{sheet} {size} {name}")
+                format!("unit {id} precinct {county}{sheet} {size} {name}")
             }
-            UnitKind::Satellite { pool } => alloc::format!("unit {id} satellite {pool} {name}"),
+            UnitKind::Satellite { pool } => format!("unit {id} satellite {pool} {name}"),
         }
     }
 }
@@ -574,7 +566,7 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
     fn sections_of_one_name_are_one_county() {
         let lines = "county a - - 1 Ash\ncounty a-2 - - 2 Ash\ncounty b-1 - - 1 Birch (district 1)\n\
             county b-2 - - 2 Birch (district 2)\ncounty c - - 1 Cedar\ncounty d - - 1 Cedar\nunit u precinct b-2 - U";
-        let roster = Roster::parse(&alloc::format!("{HEADING}\n{lines}\n")).unwrap();
+        let roster = Roster::parse(&format!("{HEADING}\n{lines}\n")).unwrap();
         let counties: Vec<String> = roster.counties().map(County::to_line).collect();
         let expected = [
             "county a - - - Ash",

@@ -5,6 +5,7 @@
 //! that contradicts the rules is still a valid sheet, and [`crate::findings`] reports what is wrong with it.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Ordering;
@@ -85,9 +86,7 @@ impl<N> Worksheet<N> {
     }
 
     pub fn get(&self, cell: &Cell) -> Option<&N> {
-        let index = self
-            .cells
-            .binary_search_by(|(listed_cell, _)| listed_cell.cmp(cell));
+        let index = self.cells.binary_search_by(|(other, _)| other.cmp(cell));
         self.cells.get(index.ok()?).map(|(_, number)| number)
     }
 
@@ -157,13 +156,10 @@ impl<N> Worksheet<N> {
             cells.map(|(cell, _)| cell.group.as_ref())
         };
         // The groups of the rules ascend, as those of a column do.
-        form.room_columns()
-            .iter()
-            .all(|column| groups_in(column).eq([None]))
-            && form
-                .group_columns()
-                .iter()
-                .all(|it| groups_in(it).eq(groups()))
+        let mut room_columns = form.room_columns().iter();
+        let mut group_columns = form.group_columns().iter();
+        room_columns.all(|column| groups_in(column).eq([None]))
+            && group_columns.all(|it| groups_in(it).eq(groups()))
             && self.cells.len() == rules.cells().count()
     }
 }
@@ -227,7 +223,7 @@ impl RawWorksheet {
         if self.unit != unit.id.as_str() {
             let stated_unit = &self.unit;
             let actual = &unit.id;
-            let what = alloc::format!("the sheet says `{stated_unit}`, it is sent for `{actual}`");
+            let what = format!("the sheet says `{stated_unit}`, it is sent for `{actual}`");
             problems.push(problem("unit", what));
         }
         let mut cells = Vec::new();
@@ -250,10 +246,8 @@ impl RawWorksheet {
         }
         let form = rules.form();
         let empty = RawRow::new();
-        let groups = rules
-            .groups()
-            .iter()
-            .map(|it| (&it.id, form.group_columns()));
+        let groups = rules.groups().iter();
+        let groups = groups.map(|it| (&it.id, form.group_columns()));
         let contests = rules
             .contests_in_order()
             .filter_map(ContestRules::contest_row);
@@ -284,7 +278,7 @@ impl RawWorksheet {
         for (number, raw) in (1_usize..).zip(&self.ties) {
             match raw.check(rules) {
                 Ok(tie) => ties.push(tie),
-                Err(what) => problems.push(problem(&alloc::format!("tie {number}"), what)),
+                Err(what) => problems.push(problem(&format!("tie {number}"), what)),
             }
         }
         ties
@@ -296,7 +290,7 @@ impl RawTie {
         let to_id = |text: &String| {
             let mut ids = rules.groups().iter().map(|group| &group.id);
             let id = ids.find(|id| id.as_str() == text).cloned();
-            id.ok_or_else(|| alloc::format!("there is no group `{text}`"))
+            id.ok_or_else(|| format!("there is no group `{text}`"))
         };
         let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
         let settled_for = to_id(&self.settled_for)?;
@@ -307,10 +301,7 @@ impl RawTie {
                 return Err("a count has no ties to settle".to_string());
             }
             let names = names.join(" or ");
-            return Err(alloc::format!(
-                "it is settled by {names}, not by {}",
-                self.chance
-            ));
+            return Err(format!("it is settled by {names}, not by {}", self.chance));
         }
         let groups = groups.into_iter().collect();
         Tie::new(self.kind, groups, settled_for, self.chance).map_err(|error| error.to_string())
@@ -328,7 +319,7 @@ fn problem(field: &str, what: impl Into<String>) -> Problem {
 fn check_unknown(row: &RawRow, columns: &[Column], group: &str, problems: &mut Vec<Problem>) {
     for name in row.keys() {
         if columns.iter().all(|column| column.id.as_str() != name) {
-            let field = alloc::format!("{group} {name}");
+            let field = format!("{group} {name}");
             problems.push(problem(field.trim_start(), "there is no such column"));
         }
     }
@@ -338,10 +329,10 @@ fn check_unknown(row: &RawRow, columns: &[Column], group: &str, problems: &mut V
 fn read_number(cell: &Cell, entered_number: Option<&i64>, problems: &mut Vec<Problem>) -> u64 {
     let what = match entered_number {
         None => "is missing; write 0 where there is nobody".to_string(),
-        Some(number) if *number < 0 => alloc::format!("`{number}` is below zero"),
+        Some(number) if *number < 0 => format!("`{number}` is below zero"),
         Some(number) => match u64::try_from(*number) {
             Ok(count) if count <= MAX_WRITTEN_COUNT => return count,
-            Ok(_) | Err(_) => alloc::format!("`{number}` is more than can be written"),
+            Ok(_) | Err(_) => format!("`{number}` is more than can be written"),
         },
     };
     problems.push(problem(&cell.to_string(), what));

@@ -106,10 +106,8 @@ impl<'a> Shares<'a> {
 
     /// The strongest claim to the next step, and how many groups have it.
     fn strongest_claim(&self, direction: Direction) -> Option<(i128, u64)> {
-        let claims = self
-            .rows
-            .iter()
-            .filter_map(|it| it.claim(direction, self.attendees));
+        let rows = self.rows.iter();
+        let claims = rows.filter_map(|it| it.claim(direction, self.attendees));
         let strongest = claims.clone().max()?;
         let count = claims.filter(|claim| *claim == strongest).count();
         Some((strongest, u64::try_from(count).unwrap_or(u64::MAX)))

@@ -27,10 +27,8 @@ pub(super) fn can_change(
         return false;
     };
     // A satellite changes the worth of its whole pool.
-    if open
-        .iter()
-        .any(|it| it.is_unbounded() || it.unit.section().is_none())
-    {
+    let has_no_limit = |it: &OpenUnit<'_>| it.is_unbounded() || it.unit.section().is_none();
+    if open.iter().any(|it| has_no_limit(it)) {
         return true;
     }
     let worth = |unit: &OpenUnit<'_>, number| {
@@ -55,10 +53,8 @@ pub(super) fn can_change(
         let units = open.iter().filter(|it| is_in_area(it.unit));
         let claimed_units = units.clone().filter(|it| it.max_votes() == Some(0));
         let gains = by_group(&|index| {
-            claimed_units
-                .clone()
-                .map(|it| worth(it, it.max_gain(index)))
-                .sum()
+            let units = claimed_units.clone();
+            units.map(|it| worth(it, it.max_gain(index))).sum()
         });
         let free_votes = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
         extreme_cases(votes, &gains, &free_votes.sum())
@@ -83,10 +79,8 @@ pub(super) fn can_change(
 fn extreme_cases(fixed_votes: &Votes, gains: &Votes, free_votes: &Score) -> BTreeSet<Votes> {
     let gaining_groups = gains.iter().filter(|(_, it)| **it > Score::zero());
     let mut base_cases = BTreeSet::from([fixed_votes.clone()]);
-    for lowest_line in gaining_groups.clone().map(|(id, _)| Some(id)).chain([None]) {
-        let others = gaining_groups
-            .clone()
-            .filter(|(id, _)| Some(*id) != lowest_line);
+    for lowest in gaining_groups.clone().map(|(id, _)| Some(id)).chain([None]) {
+        let others = gaining_groups.clone().filter(|(id, _)| Some(*id) != lowest);
         base_cases.insert(others.fold(fixed_votes.clone(), |votes, (id, it)| {
             with_gain(votes, id, it)
         }));

@@ -177,12 +177,7 @@ impl OpenPool<'_> {
     pub(super) fn why_attendance_is_open(&self) -> Option<OpenReason> {
         let kinds = self.units.iter().map(|unit| unit.reason);
         let kinds = kinds.filter(|kind| *kind != OpenReason::UnrecordedChance);
-        kinds.min_by_key(|kind| {
-            (
-                *kind != OpenReason::UnderReview,
-                *kind == OpenReason::Missing,
-            )
-        })
+        kinds.min_by_key(|it| (*it != OpenReason::UnderReview, *it == OpenReason::Missing))
     }
 
     /// How much the leader's margin over the rival shrinks if the whole pool goes to the rival.
@@ -214,10 +209,8 @@ fn tie_ranges(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Option<
         return None;
     };
     let ranges = rules.groups().iter().map(|group| {
-        let so_far = tie
-            .awarded_so_far
-            .get(&group.id)
-            .map_or(0, |count| count.get());
+        let so_far = tie.awarded_so_far.get(&group.id);
+        let so_far = so_far.map_or(0, |count| count.get());
         if !tie.groups.contains(&group.id) {
             return (so_far, so_far);
         }

@@ -6,6 +6,7 @@
 //! surely not, and the write-ins are surely enough for a seat or surely not.
 
 use alloc::vec::Vec;
+use core::iter::{once, repeat};
 
 use super::open_questions::OpenUnit;
 use crate::ranking::{Line, Ranking, Seat};
@@ -76,11 +77,8 @@ impl VoteBounds<'_> {
             return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
         // A ballot's marks are shared among these lines, so the first gets them all.
-        let unnamed_lines = self.ranking.unnamed_lines().zip(
-            [method.marks_per_ballot()]
-                .into_iter()
-                .chain(core::iter::repeat(0)),
-        );
+        let marks = once(method.marks_per_ballot()).chain(repeat(0));
+        let unnamed_lines = self.ranking.unnamed_lines().zip(marks);
         let unnamed_lines = unnamed_lines.map(|(line, marks)| self.range(line, marks));
         let (min_write_ins, max_write_ins) =
             unnamed_lines.fold((0_u64, 0_u64), |(min_sum, max_sum), (min, max)| {
@@ -88,10 +86,8 @@ impl VoteBounds<'_> {
             });
         let seats = usize::from(method.seats());
         let count = |is_wanted: &dyn Fn(u64, u64) -> bool| {
-            ranges
-                .iter()
-                .filter(|(min, max)| is_wanted(*min, *max))
-                .count()
+            let ranges = ranges.iter();
+            ranges.filter(|(min, max)| is_wanted(*min, *max)).count()
         };
         let stays_out = |max: u64| max < least_needed || count(&|other, _| other > max) >= seats;
         let stays_in = |min: u64| {

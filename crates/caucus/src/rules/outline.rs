@@ -51,10 +51,9 @@ impl ElectionRules {
             groups: contest.groups.clone(),
         });
         let sheets = self.sheets().map(|(id, sheet)| {
-            let contests = sheet
-                .contests_in_order()
-                .filter_map(|it| Some(it.contest_heading()?.id));
-            (id.clone(), contests.collect())
+            let contests = sheet.contests_in_order();
+            let ids = contests.filter_map(|it| Some(it.contest_heading()?.id));
+            (id.clone(), ids.collect())
         });
         Outline {
             preamble: Preamble::clone(&self.preamble),
@@ -88,9 +87,7 @@ impl Outline {
         }
         let whole = combined_sheet(&template, contests);
         let sheets = self.sheets.into_iter().map(|(id, contests)| {
-            let contests = contests
-                .into_iter()
-                .filter_map(|id| whole.contest_rules(id));
+            let contests = contests.iter().filter_map(|id| whole.contest_rules(*id));
             let rules = ElectionRules(Contests::Listed {
                 sheet: combined_sheet(&template, contests.cloned().collect()),
                 sheet_id: Some(id.clone()),
@@ -123,9 +120,7 @@ fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules
 fn combined_sheet(template: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRules> {
     let mut groups = Vec::new();
     for contest in &contests {
-        let contest_name = contest
-            .contest_heading()
-            .map_or("", |heading| &heading.name);
+        let contest_name = contest.contest_heading().map_or("", |it| &it.name);
         groups.extend(contest.groups.iter().map(|group| Group {
             id: contest.group_in_report(&group.id),
             name: format!("{contest_name}: {}", group.name),

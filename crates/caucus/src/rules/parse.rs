@@ -45,9 +45,8 @@ impl ElectionRules {
         if (settings.delegate_rule.is_some() || !settings.line_kinds.is_empty())
             && lines.peek_after("contest").is_some()
         {
-            return Err(
-                lines.error("write the `delegates` and `line` lines below their `contest` line")
-            );
+            let what = "write the `delegates` and `line` lines below their `contest` line";
+            return Err(lines.error(what));
         }
         let (contests, sheets) = read_contests(&mut lines, &form, award.as_ref(), settings)?;
         let national = match award {
@@ -100,11 +99,9 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
             .zip(text.lines())
             .filter_map(move |(line, it)| it.starts_with(start).then_some(line))
     };
-    let mut kind_lines = line_numbers("line ").zip(
-        rules
-            .contests_in_order()
-            .flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id))),
-    );
+    let parts = || rules.contests_in_order();
+    let kinds = parts().flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id)));
+    let mut kind_lines = line_numbers("line ").zip(kinds);
     if let Some((line, _)) = kind_lines
         .find(|(_, (part, id))| part.group(id).is_none() || !id.can_lead() || part.award.is_some())
     {
@@ -112,11 +109,8 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
         return Err(LineError::new(line, what));
     }
     // Each count with delegates has one such line.
-    let mut delegate_lines = line_numbers("delegates at-large ").zip(
-        rules
-            .contests_in_order()
-            .filter(|it| it.delegate_rule_of_count().is_some()),
-    );
+    let with_delegates = parts().filter(|it| it.delegate_rule_of_count().is_some());
+    let mut delegate_lines = line_numbers("delegates at-large ").zip(with_delegates);
     let error = delegate_lines
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
     error.map_or(Ok(()), Err)
@@ -130,9 +124,8 @@ fn read_line_kinds(lines: &mut Lines<'_>) -> Result<LineKinds, LineError> {
         let parse_kind = |word| LineKind::parse(word).filter(|it| *it != LineKind::Candidate);
         Ok((id, field(words.next(), "`several` or `never`", parse_kind)?))
     };
-    Ok(repeated(lines, "line", parse_line, |(id, _)| id.clone())?
-        .into_iter()
-        .collect())
+    let kinds = repeated(lines, "line", parse_line, |(id, _)| id.clone())?;
+    Ok(kinds.into_iter().collect())
 }
 
 /// Reads the form with its award, and returns the line of the first pool.
@@ -235,10 +228,10 @@ fn required<T>(
     parse: impl FnOnce(&str) -> Option<T>,
 ) -> Result<T, LineError> {
     let Some(rest) = lines.peek_after(keyword) else {
-        return Err(lines.error(alloc::format!("expected `{keyword} …`")));
+        return Err(lines.error(format!("expected `{keyword} …`")));
     };
     let value = field(Some(rest), what, parse)
-        .map_err(|what| lines.error(alloc::format!("`{keyword}`: {what}")))?;
+        .map_err(|what| lines.error(format!("`{keyword}`: {what}")))?;
     lines.advance();
     Ok(value)
 }
@@ -253,11 +246,11 @@ fn repeated<T, K: Ord>(
     let mut items: Vec<T> = Vec::new();
     while let Some(rest) = lines.peek_after(keyword) {
         if items.len() == MAX_LINES {
-            return Err(lines.error(alloc::format!("at most {MAX_LINES} `{keyword}` lines")));
+            return Err(lines.error(format!("at most {MAX_LINES} `{keyword}` lines")));
         }
-        let item = read(rest).map_err(|what| lines.error(alloc::format!("`{keyword}`: {what}")))?;
+        let item = read(rest).map_err(|what| lines.error(format!("`{keyword}`: {what}")))?;
         if items.last().is_some_and(|last| key(last) >= key(&item)) {
-            return Err(lines.error(alloc::format!("`{keyword}` lines must ascend, each once")));
+            return Err(lines.error(format!("`{keyword}` lines must ascend, each once")));
         }
         items.push(item);
         lines.advance();
@@ -316,10 +309,7 @@ fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineErro
         })
     };
     let steps = repeated(lines, "satellite", parse_step, |step| step.min_attendees)?;
-    if steps
-        .first()
-        .is_none_or(|step| step.min_attendees.get() != 1)
-    {
+    if steps.first().is_none_or(|it| it.min_attendees.get() != 1) {
         return Err(LineError::new(first_line, "expected `satellite 1 …` first"));
     }
     let mut before = Delegates::ZERO;
@@ -360,9 +350,8 @@ fn check_districts(
         if let Some(district) = &pool.district
             && !national.districts.iter().any(|(id, _)| id == district)
         {
-            let what = alloc::format!(
-                "`pool`: there is no `national district {district}` line for its district"
-            );
+            let what =
+                format!("`pool`: there is no `national district {district}` line for its district");
             return Err(LineError::new(line, what));
         }
     }
@@ -384,7 +373,7 @@ fn read_group_lines(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     let mut names = BTreeSet::new();
     for (line, group) in (first_line..).zip(&groups) {
         if !names.insert(&group.name) {
-            let what = alloc::format!("`group`: another one is called `{}` as well", group.name);
+            let what = format!("`group`: another one is called `{}` as well", group.name);
             return Err(LineError::new(line, what));
         }
     }

@@ -33,10 +33,8 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
 /// Why a count cannot have its delegates.
 pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
     let delegate_rule = part.delegate_rule_of_count()?;
-    let has_state = delegate_rule
-        .districts
-        .iter()
-        .any(|(id, _)| id.is_statewide());
+    let mut districts = delegate_rule.districts.iter();
+    let has_state = districts.any(|(id, _)| id.is_statewide());
     Some(if part.award().is_some() {
         "a caucus with alignments divides its national delegates by its own rules"
     } else if part.method().is_partial_count() {
