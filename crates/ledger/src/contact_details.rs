@@ -68,10 +68,8 @@ pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refus
     {
         return Ok(None);
     }
-    let (Some(rules), Some(roster)) = (
-        rows::rules(tables)?,
-        crate::View::new(tables).shared_roster()?,
-    ) else {
+    let view = crate::View::new(tables);
+    let (Some(rules), Some(roster)) = (rows::rules(tables)?, view.shared_roster()?) else {
         return Ok(None);
     };
     Ok(has_contact_details(leaf, &rules, &roster).then_some(Refusal::PrivateData))
@@ -89,7 +87,7 @@ fn is_public(number: &str, leaf: &Leaf, rules: &ElectionRules, roster: &Roster) 
     is_amended
         || rules
             .telephone()
-            .is_some_and(|known_number| matches_number(known_number.as_str()))
+            .is_some_and(|it| matches_number(it.as_str()))
         || leaf.unit().is_some_and(|id| id.as_str().contains(number))
         || names.any(|name| name.contains(number))
 }
@@ -115,16 +113,9 @@ fn numbers_in(text: &str) -> impl Iterator<Item = Range<usize>> {
         let match_shape = |shape: &&str| {
             after_shape(shape, rest).filter(|after| stands_alone(before, rest, after))
         };
-        let doubtful = || {
-            DOUBTFUL_SHAPES
-                .iter()
-                .find_map(match_shape)
-                .filter(|_| announces_number(before))
-        };
-        let after = NUMBER_SHAPES
-            .iter()
-            .find_map(match_shape)
-            .or_else(doubtful)?;
+        let find_in = |shapes: &[&str]| shapes.iter().find_map(match_shape);
+        let doubtful = || find_in(&DOUBTFUL_SHAPES).filter(|_| announces_number(before));
+        let after = find_in(&NUMBER_SHAPES).or_else(doubtful)?;
         Some(start..text.len().checked_sub(after.len())?)
     })
 }

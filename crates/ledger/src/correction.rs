@@ -34,11 +34,7 @@ pub(crate) fn record<T: Tables>(
     let mut changes = caucus::differences(unit_rules, &old_figures, figures);
     changes.sort_by(|one, other| one.cell.cmp(&other.cell));
     let old_cells = changes.iter().map(|it| (&it.cell, it.head_figure));
-    if !old_cells.eq(correction
-        .was
-        .iter()
-        .map(|(cell, old_number)| (cell, *old_number)))
-    {
+    if !old_cells.eq(correction.was.iter().map(|(cell, number)| (cell, *number))) {
         return Err(Refusal::WrongCells.into());
     }
 
@@ -47,11 +43,8 @@ pub(crate) fn record<T: Tables>(
     if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
         status.changed_after_shown = Some(leaf.index);
     }
-    let lasting_codes = lasting_accepted_codes(
-        txn,
-        &status,
-        unchanged_contest_errors(&unit, unit_rules, correction),
-    )?;
+    let lasting_findings = unchanged_contest_errors(&unit, unit_rules, correction);
+    let lasting_codes = lasting_accepted_codes(txn, &status, lasting_findings)?;
     keep_settlements(&mut status, &lasting_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
@@ -204,12 +197,11 @@ impl UncorrectedSheet {
             let filled_cells = before.figures.cells().iter().filter(|(_, it)| *it > 0);
             changed_cells.count().saturating_mul(2) <= filled_cells.count()
         };
-        Ok(
-            match Self::of_head(tables, head)?.filter(is_mostly_unchanged) {
-                Some(before) => (Cow::Owned(before.figures), before.leaf),
-                None => (Cow::Borrowed(current), head.leaf.index),
-            },
-        )
+        let uncorrected = Self::of_head(tables, head)?;
+        Ok(match uncorrected.filter(is_mostly_unchanged) {
+            Some(before) => (Cow::Owned(before.figures), before.leaf),
+            None => (Cow::Borrowed(current), head.leaf.index),
+        })
     }
 
     /// The sheet with only the rows for which somebody has given a figure, and its leaf. A correction lists all rows.

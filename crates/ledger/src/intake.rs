@@ -223,24 +223,16 @@ fn check_election<'l, T: Tables>(
     let header = leaf.header().ok_or(Refusal::WrongRole)?;
     if header.election != election {
         let expected = election.to_string();
-        let found_election = header.election.to_string();
-        return Err(Refusal::WrongElection {
-            expected,
-            found: found_election,
-        }
-        .into());
+        let found = header.election.to_string();
+        return Err(Refusal::WrongElection { expected, found }.into());
     }
     if header.genesis != Some(genesis) {
         // A rehearsal or another instance can have the same name. Only the genesis differs.
         let describe = |hash| alloc::format!("{election}, genesis {}", b64::encode_hash(hash));
         let expected = describe(&genesis);
-        let found_election = header.genesis.as_ref();
-        let found_election = found_election.map_or_else(|| "-".to_string(), describe);
-        return Err(Refusal::WrongElection {
-            expected,
-            found: found_election,
-        }
-        .into());
+        let found = header.genesis.as_ref();
+        let found = found.map_or_else(|| "-".to_string(), describe);
+        return Err(Refusal::WrongElection { expected, found }.into());
     }
     Ok(None)
 }

@@ -45,10 +45,8 @@ pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope
         && !rows::UNITS.scan(tables, &[], 1)?.is_empty()
         && let Some(roster) = roster_of_counties(tables)?
     {
-        return Ok(roster
-            .sections_of(id)
-            .map(|it| Scope::County(it.id.clone()))
-            .collect());
+        let sections = roster.sections_of(id);
+        return Ok(sections.map(|it| Scope::County(it.id.clone())).collect());
     }
     Ok(alloc::vec![scope.clone()])
 }

@@ -59,11 +59,11 @@ pub(crate) fn check<T: Tables>(
             min_signers(tables, requirement, leaf)?
         };
     if signer_count < required_count {
-        return Err(Refusal::TooFewSigners {
+        let refusal = Refusal::TooFewSigners {
             need: required_count,
             got: signer_count,
-        }
-        .into());
+        };
+        return Err(refusal.into());
     }
     let is_revoked = keys.iter().any(|(_, row)| row.revoked.is_some());
     if is_revoked || grants.iter().any(|grant| grant.state == GrantState::Ended) {
@@ -110,14 +110,12 @@ pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool,
 }
 
 fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
-    manifest
-        .keys_of(Role::Authority)
-        .map(|key| {
-            let mut row = KeyRow::new(key.to_string());
-            row.activate_grant(KeyPurpose::Role(Role::Authority));
-            (KeyReference::from(key), Arc::new(row))
-        })
-        .collect()
+    let rows = manifest.keys_of(Role::Authority).map(|key| {
+        let mut row = KeyRow::new(key.to_string());
+        row.activate_grant(KeyPurpose::Role(Role::Authority));
+        (KeyReference::from(key), Arc::new(row))
+    });
+    rows.collect()
 }
 
 /// The key's best grant for a place that may sign this leaf. `None` if it never had one.

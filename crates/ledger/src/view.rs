@@ -291,10 +291,8 @@ impl<'a, T: Tables> View<'a, T> {
     pub fn shared_roster(&self) -> Result<Option<Arc<Roster>>, Fault> {
         if self.contest.is_some() {
             let whole_roster = self.of_contest(None).shared_roster()?;
-            let contest_roster = whole_roster
-                .map(|whole_roster| self.contest_roster(&whole_roster))
-                .transpose()?;
-            return Ok(contest_roster.flatten().map(Arc::new));
+            let contest_roster = whole_roster.map(|it| self.contest_roster(&it));
+            return Ok(contest_roster.transpose()?.flatten().map(Arc::new));
         }
         if let Some(roster) = self.tables.kept_roster() {
             return Ok(Some(roster));
@@ -430,10 +428,9 @@ impl<'a, T: Tables> View<'a, T> {
     /// The vouchers of one unit, or of all.
     pub fn vouchers(&self, unit: Option<&UnitId>) -> Result<Vec<VoucherView>, Fault> {
         let prefix = unit.map_or_default(RowKey::to_prefix);
-        let rows = rows::VOUCHERS
-            .scan(self.tables, &prefix, usize::MAX)?
-            .into_iter();
-        Ok(rows.map(|(key, row)| VoucherView::new(key, row)).collect())
+        let rows = rows::VOUCHERS.scan(self.tables, &prefix, usize::MAX)?;
+        let to_view = |(key, row)| VoucherView::new(key, row);
+        Ok(rows.into_iter().map(to_view).collect())
     }
 
     pub fn voucher(&self, unit: &UnitId, code: &VoucherCode) -> Result<Option<VoucherView>, Fault> {
@@ -490,9 +487,8 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The latest time that came with a command.
     pub fn latest_command_time(&self) -> Result<UnixMillis, Fault> {
-        Ok(rows::LATEST_COMMAND_TIME
-            .get(self.tables)?
-            .unwrap_or_default())
+        let time = rows::LATEST_COMMAND_TIME.get(self.tables)?;
+        Ok(time.unwrap_or_default())
     }
 
     /// How many authentic notes were refused, by refusal code.

@@ -213,9 +213,7 @@ impl<'m> ChangedSums<'m> {
 
     /// Writes the changed sums. An area without a head has no row.
     fn write<T: Tables>(self, txn: &mut Transaction<'_, T>) {
-        write_sums(txn, rows::COUNTY_TOTALS, self.counties, |sum| {
-            sum.unit_count
-        });
+        write_sums(txn, rows::COUNTY_TOTALS, self.counties, |it| it.unit_count);
         write_sums(txn, rows::POOL_TOTALS, self.pools, |sum| sum.unit_count);
         write_sums(txn, rows::DISTRICT_TOTALS, self.districts, |it| {
             it.unit_count
@@ -259,9 +257,8 @@ fn write_sums<T: Tables, K: RowKey, V: CacheableRow>(
 fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
     let county = rows::COUNTIES.get(tables, county)?;
     let county = county.ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
-    let ratio = rows::WORTH_SCALE
-        .get(tables)?
-        .and_then(|it| it.worth_in(&county));
+    let scale = rows::WORTH_SCALE.get(tables)?;
+    let ratio = scale.and_then(|it| it.worth_in(&county));
     let ratio = ratio.ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
     let district = county.district;
     Ok(CountyInputs { ratio, district })

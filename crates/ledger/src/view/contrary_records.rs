@@ -63,9 +63,7 @@ impl ContraryRecord {
     /// Its cells that belong to the contest with these rules.
     fn cells_in(&self, rules: &SheetRules) -> Vec<&Cell> {
         let cells = self.cells.iter().map(|(cell, _)| cell);
-        cells
-            .filter(|it| rules.cell_in_contest(it).is_some())
-            .collect()
+        Vec::from_iter(cells.filter(|it| rules.cell_in_contest(it).is_some()))
     }
 
     /// Whether it is a recanvass or recount that contradicts figures which count.
@@ -204,9 +202,8 @@ impl<T: Tables> View<'_, T> {
     ) -> Result<Option<LeafIndex>, Fault> {
         let (_, mut cells) = stated_cells(record).unwrap_or((RecordKind::Report, Vec::new()));
         cells.retain(|(cell, number)| current.and_then(|it| it.get(cell)) != Some(number));
-        Ok(self
-            .corrected_cells(unit)?
-            .overruling_leaf(index, cells.iter().map(|(cell, _)| cell)))
+        let corrected = self.corrected_cells(unit)?;
+        Ok(corrected.overruling_leaf(index, cells.iter().map(|(cell, _)| cell)))
     }
 
     /// Those of [`Self::contrary_records_of`] that nothing has settled.
@@ -219,10 +216,9 @@ impl<T: Tables> View<'_, T> {
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
     pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
         let trail = rows::unit_trail(self.tables, &unit.id)?;
-        let (Some(rules), true) = (
-            self.shared_rules()?,
-            !trail.is_empty() && self.includes_unit(unit)?,
-        ) else {
+        let rules = self.shared_rules()?;
+        let has_records = !trail.is_empty() && self.includes_unit(unit)?;
+        let Some(rules) = rules.filter(|_| has_records) else {
             return Ok(Vec::new());
         };
         let current_sheet = self.figures_of_optional(self.head(&unit.id)?)?;
@@ -236,14 +232,10 @@ impl<T: Tables> View<'_, T> {
             };
             let sheet = current_sheet.as_ref();
             let number_of = |cell| sheet.and_then(|it| it.get(cell)).unwrap_or(&0);
-            let cells = claims
-                .iter()
-                .filter(|(cell, claim)| claim != number_of(cell));
+            let cells = claims.iter().filter(|(cell, it)| it != number_of(cell));
             let cells: Vec<(Cell, u64)> = cells.cloned().collect();
-            if cells
-                .iter()
-                .any(|(it, _)| rules.cell_in_contest(it).is_some())
-            {
+            let is_in_contest = |(cell, _): &(Cell, u64)| rules.cell_in_contest(cell).is_some();
+            if cells.iter().any(is_in_contest) {
                 if steps.is_empty() {
                     steps = self.steps(&unit.id, &trail)?;
                 }
@@ -398,11 +390,9 @@ impl<T: Tables> View<'_, T> {
                 .or_else(|| head.filter(|_| !status.review_codes.contains(&code))));
         }
         let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
-        for entry in later
-            .iter()
-            .filter(|it| matches!(*it.leaf, Leaf::Attest(_)))
-        {
-            if code == FindingCode::AttestDiffers
+        for entry in later {
+            if matches!(*entry.leaf, Leaf::Attest(_))
+                && code == FindingCode::AttestDiffers
                 && second_entry::signers_of_leaf(self.tables, entry.index)? == signers
             {
                 return Ok(Some(entry.index));

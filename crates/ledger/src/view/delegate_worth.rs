@@ -37,23 +37,14 @@ impl WorthInputs {
     }
 
     /// A sheet with the delegates that the rules give, in place of those that it reports.
-    pub fn recomputed_sheet(
-        &self,
-        sheet: &Worksheet,
-        recomputed_award: &caucus::AwardByRules,
-    ) -> Worksheet {
+    pub fn recomputed_sheet(&self, sheet: &Worksheet, award: &caucus::AwardByRules) -> Worksheet {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
         let result = rules.form().result_sum().columns().next();
         let delegates_column = rules.award().and(result);
         let cells = delegates_column.into_iter().flat_map(|column| {
             let groups = rules.groups().iter().map(|group| &group.id);
-            groups.map(move |id| {
-                (
-                    Cell::of(column, id),
-                    recomputed_award.by_group.get(id).get(),
-                )
-            })
+            groups.map(move |id| (Cell::of(column, id), award.by_group.get(id).get()))
         });
         sheet.clone().with(cells)
     }

@@ -91,21 +91,17 @@ impl<T: Tables> View<'_, T> {
                     .is_none_or(|it| it >= end)
             {
                 let names = review.findings.iter();
-                let accepted_findings = names.filter_map(|it| FindingCode::parse(it.as_str()));
-                codes.extend(
-                    accepted_findings
-                        .filter(|code| lasting_findings.iter().all(|it| it.contains(code))),
-                );
+                let accepted = names.filter_map(|it| FindingCode::parse(it.as_str()));
+                let lasts =
+                    |code: &FindingCode| lasting_findings.iter().all(|it| it.contains(code));
+                codes.extend(accepted.filter(lasts));
             }
             if let Leaf::CellCorrection(correction) = &*leaf
                 && rows::LEAF_BY_HASH.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {
-                lasting_findings.push(unchanged_contest_errors(
-                    unit,
-                    rules.of_unit(unit),
-                    correction,
-                ));
+                let unit_rules = rules.of_unit(unit);
+                lasting_findings.push(unchanged_contest_errors(unit, unit_rules, correction));
                 report_hash = correction.of;
             }
         }
@@ -127,12 +123,6 @@ impl<T: Tables> View<'_, T> {
 
 /// Whether a leaf may have put a unit in doubt, or ended the doubt.
 pub(super) fn may_change_doubt(change: &UnitChange) -> bool {
-    let mut events = change.events.iter();
-    change.before.head != change.after.head
-        || events.any(|it| {
-            matches!(
-                it,
-                UnitEvent::Accepted | UnitEvent::Doubted | UnitEvent::Joined
-            )
-        })
+    let events = [UnitEvent::Accepted, UnitEvent::Doubted, UnitEvent::Joined];
+    change.before.head != change.after.head || events.iter().any(|it| change.events.contains(it))
 }

@@ -144,16 +144,9 @@ impl<T: Tables> View<'_, T> {
         let reported_count = total.map_or(0, |total| total.unit_count);
         let units = rows::AREA_UNIT_COUNTS.get(self.tables, &Area::from_kind(&unit.kind))?;
         let units = units.unwrap_or(0);
-        Ok(
-            if caucus::silent_while_neighbours_report(reported_count, units) {
-                alloc::vec![Finding::silent_while_neighbours_report(
-                    reported_count,
-                    units
-                )]
-            } else {
-                Vec::new()
-            },
-        )
+        let is_silent = caucus::silent_while_neighbours_report(reported_count, units);
+        let finding = || Finding::silent_while_neighbours_report(reported_count, units);
+        Ok(Vec::from_iter(is_silent.then(finding)))
     }
 
     fn findings_of_head(
@@ -320,16 +313,12 @@ impl<T: Tables> View<'_, T> {
             HeadOrigin::AdoptedRecount | HeadOrigin::ChangedCodelessCall => None,
             HeadOrigin::CellsCorrected => {
                 let report_leaf = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
-                let close = rows::FIRST_CLOSE
-                    .get(self.tables)?
-                    .filter(|close| report_leaf > Some(*close));
-                let leaf = report_leaf
-                    .map(|index| rows::parsed_leaf(self.tables, index))
-                    .transpose()?;
+                let close = self.first_close()?.filter(|it| report_leaf > Some(*it));
+                let leaf = report_leaf.map(|it| self.parsed_leaf(it)).transpose()?;
                 close.filter(|_| matches!(leaf.as_deref(), Some(Leaf::Submission(_))))
             }
-            HeadOrigin::Submitted | HeadOrigin::TakenByReview => rows::FIRST_CLOSE
-                .get(self.tables)?
+            HeadOrigin::Submitted | HeadOrigin::TakenByReview => self
+                .first_close()?
                 .filter(|close| row.figures_leaf > *close),
         })
     }

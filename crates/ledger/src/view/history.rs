@@ -78,14 +78,14 @@ impl<T: Tables> View<'_, T> {
                 .map(|it| self.sheet_with_added_groups(unit, it))
                 .transpose();
         };
-        let Decision::Take(taken_record) = review.decision else {
+        let Decision::Take(taken) = review.decision else {
             return Ok(None);
         };
-        let taken_record = rows::LEAF_BY_HASH.get(self.tables, &taken_record)?;
-        let taken_record = taken_record.map(|index| {
+        let taken = rows::LEAF_BY_HASH.get(self.tables, &taken)?;
+        let taken = taken.map(|index| {
             self.sheet_with_added_groups(unit, rows::leaf_figures(self.tables, index)?)
         });
-        taken_record.transpose()
+        taken.transpose()
     }
 
     /// The reason that a leaf states, if its type has one. `None` if the leaf does not exist yet, as in the preview of
@@ -204,9 +204,8 @@ impl<T: Tables> View<'_, T> {
 
     /// The units in which a report has replaced the figures of such a call by others.
     pub fn replaced_call_units(&self) -> Result<Vec<UnitId>, Fault> {
-        Ok(call_without_code::REPLACED_CALL_UNITS
-            .get(self.tables)?
-            .unwrap_or_default())
+        let units = call_without_code::REPLACED_CALL_UNITS.get(self.tables)?;
+        Ok(units.unwrap_or_default())
     }
 
     pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {

@@ -49,12 +49,8 @@ impl Scenario {
         let sdes: Vec<_> = self.doubtful_sheets.values().map(sdes).collect();
         let sheets = self.doubtful_sheets.values().zip(&sdes);
         let sheets = sheets.map(|((unit, sheet), sdes)| (unit, sdes, sheet));
-        Some(Ranking::of_contest(
-            (rules, roster),
-            &results,
-            &withdrawn,
-            sheets,
-        ))
+        let ranking = Ranking::of_contest((rules, roster), &results, &withdrawn, sheets);
+        Some(ranking)
     }
 
     pub fn winners(&self) -> Winners {
@@ -105,11 +101,8 @@ impl Scenario {
         let mut has_changed = false;
         for record in records_by_unit.values() {
             let sheet = record.sheet_if_correct(&self.whole_rules);
-            has_changed |= scenario.replace_sheet(
-                &record.unit,
-                record.current_sheet.as_ref(),
-                Some(&sheet),
-            )?;
+            let current = record.current_sheet.as_ref();
+            has_changed |= scenario.replace_sheet(&record.unit, current, Some(&sheet))?;
         }
         Ok(has_changed.then(|| scenario.ranking()).flatten())
     }
@@ -122,11 +115,8 @@ impl Scenario {
             let before = applied_edit.replaced_text.as_deref();
             if let Some(edit) = before.and_then(|it| Edit::new(subject, it)) {
                 // It fails only for the name of a precinct that has left the roster.
-                let _ = edit.apply(
-                    Arc::make_mut(&mut self.whole_rules),
-                    Arc::make_mut(&mut self.roster),
-                    &[],
-                );
+                let rules = Arc::make_mut(&mut self.whole_rules);
+                let _ = edit.apply(rules, Arc::make_mut(&mut self.roster), &[]);
             }
             let heading = self.rules.contest_heading();
             let part = heading.and_then(|it| self.whole_rules.contest_rules(it.id));

@@ -153,10 +153,8 @@ pub struct RecountView {
 
 impl UnitView {
     pub fn disputes_answered_by(&self, act: LeafIndex) -> impl Iterator<Item = LeafIndex> {
-        let answered_disputes = self
-            .disputes
-            .iter()
-            .filter(move |it| it.answer.is_some_and(|(answer_leaf, _)| answer_leaf == act));
+        let is_answered = move |it: &&DisputeView| it.answer.is_some_and(|(leaf, _)| leaf == act);
+        let answered_disputes = self.disputes.iter().filter(is_answered);
         answered_disputes.map(|it| it.leaf.index)
     }
 }
@@ -189,14 +187,10 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         let unit = removal.unit()?;
-        let removal_leaf = removal.leaf;
-        let merged_into = removal.merged_into;
-        let membership = match merged_into {
-            None => RosterStatus::Closed { by: removal_leaf },
-            Some(merged_into) => RosterStatus::Merged {
-                by: removal_leaf,
-                into: merged_into,
-            },
+        let by = removal.leaf;
+        let membership = match removal.merged_into {
+            None => RosterStatus::Closed { by },
+            Some(into) => RosterStatus::Merged { by, into },
         };
         self.unit_view(unit, membership).map(Some)
     }
