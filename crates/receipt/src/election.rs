@@ -103,10 +103,11 @@ impl Election {
 
     /// How many versions are in force. Of two bundles of one election, the newer one has more.
     pub fn versions_in_force(&self) -> usize {
-        self.versions
-            .iter()
-            .filter(|it| it.leaf_index.is_some())
-            .count()
+        self.in_force().count()
+    }
+
+    pub(crate) fn in_force(&self) -> impl DoubleEndedIterator<Item = &Version> {
+        self.versions.iter().filter(|it| it.leaf_index.is_some())
     }
 
     /// The newest version that is in force and that no recovery dropped.
@@ -115,26 +116,19 @@ impl Election {
             let mut versions = self.versions.iter();
             versions.any(|version| version.manifest.lost_versions.contains(hash))
         };
-        let in_force = |version: &&Version| version.leaf_index.is_some() && !is_lost(&version.hash);
-        self.versions
-            .iter()
-            .rfind(in_force)
-            .unwrap_or_else(|| self.first_version())
+        let latest = self.in_force().rfind(|version| !is_lost(&version.hash));
+        latest.unwrap_or_else(|| self.first_version())
     }
 
     /// The version in force for a checkpoint of this log and size: the last version of this log whose leaf is
     /// in the tree.
     pub fn version_in_force(&self, origin: &Origin, size: TreeSize) -> Option<&Version> {
         let is_in_tree = |version: &&Version| {
-            version.manifest.origin == *origin
-                && version
-                    .leaf_index
-                    .is_some_and(|leaf| leaf.get() < size.get())
+            let leaf = version.leaf_index;
+            version.manifest.origin == *origin && leaf.is_some_and(|it| it.get() < size.get())
         };
-        self.versions
-            .iter()
-            .filter(is_in_tree)
-            .max_by_key(|version| version.leaf_index)
+        let in_tree = self.versions.iter().filter(is_in_tree);
+        in_tree.max_by_key(|version| version.leaf_index)
     }
 
     /// The version in force at a leaf of the checkpoint's tree. The search starts at the checkpoint's own

@@ -145,7 +145,7 @@ impl Policy {
         let origin = signed.checkpoint().origin.key_name();
         let mut log_signed = self.logs.is_empty();
         let mut signed_by = BTreeSet::new();
-        let mut claimed_lines = Vec::new();
+        let mut claims = Vec::new();
         for line in signed.lines() {
             let log = self.logs.iter().find(|log| log.key.is_claimed_by(line));
             let witness = self.witnesses.iter().find(|it| it.key.is_claimed_by(line));
@@ -164,14 +164,12 @@ impl Policy {
             if signed.has_second_line_of(key) {
                 return false;
             }
-            claimed_lines.push((key, line));
+            claims.push((key, line));
         }
         // Counting is cheap, so it comes first: most checkpoints here do not have enough lines yet.
         log_signed
             && self.quorum_met(&signed_by)
-            && claimed_lines
-                .into_iter()
-                .all(|(key, line)| signs(key, line))
+            && claims.into_iter().all(|(key, line)| signs(key, line))
     }
 
     /// Whether these witnesses, by the policy's names, are a quorum.

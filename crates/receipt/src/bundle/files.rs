@@ -162,9 +162,8 @@ impl FileOfVersion<'_> {
             return Ok(Arc::clone(parsed));
         }
         let parsed = parse(self.text()?).map_err(|error| self.invalid(error.to_string()))?;
-        Ok(Arc::clone(
-            cache.entry(self.hash).or_insert_with(|| Arc::new(parsed)),
-        ))
+        let cached = cache.entry(self.hash).or_insert_with(|| Arc::new(parsed));
+        Ok(Arc::clone(cached))
     }
 
     fn invalid(&self, why: impl Into<String>) -> BundleError {
@@ -175,17 +174,12 @@ impl FileOfVersion<'_> {
         }
     }
 
-    fn check_count(
-        &self,
-        declared_count: u64,
-        actual: usize,
-        noun: &str,
-    ) -> Result<(), BundleError> {
-        if u64::try_from(actual) == Ok(declared_count) {
+    fn check_count(&self, declared: u64, actual: usize, noun: &str) -> Result<(), BundleError> {
+        if u64::try_from(actual) == Ok(declared) {
             return Ok(());
         }
         Err(self.invalid(format!(
-            "it has {actual} {noun}, the manifest says {declared_count}"
+            "it has {actual} {noun}, the manifest says {declared}"
         )))
     }
 }

@@ -127,13 +127,7 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
 /// Checks that the leaves of one log are consistent. A version comes after the one that it follows, no two
 /// versions have the same leaf, and no two versions in force follow the same one.
 fn check_consistent(election: &Election) -> Result<(), BundleError> {
-    let in_force = || {
-        election
-            .versions()
-            .iter()
-            .filter(|it| it.leaf_index.is_some())
-    };
-    for (position, version) in in_force().enumerate() {
+    for (position, version) in election.in_force().enumerate() {
         let previous = version.manifest.previous_hash;
         let previous = previous.and_then(|previous| election.version_of(&previous));
         match previous.map(|previous| previous.leaf_index) {
@@ -149,7 +143,7 @@ fn check_consistent(election: &Election) -> Result<(), BundleError> {
             }
             Some(_) | None => {}
         }
-        let later_versions = in_force().skip(position.saturating_add(1));
+        let later_versions = election.in_force().skip(position.saturating_add(1));
         for other in later_versions.filter(|other| other.manifest.origin == version.manifest.origin)
         {
             if other.leaf_index == version.leaf_index {

@@ -53,11 +53,8 @@ impl Policy {
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
         let nodes = node_group(manifest, manifest.final_quorum());
-        Some(Self::new(
-            manifest,
-            [nodes, outside_witnesses, root].into(),
-            FINAL,
-        ))
+        let groups = [nodes, outside_witnesses, root];
+        Some(Self::new(manifest, groups.into(), FINAL))
     }
 
     /// The policy file whose hash the manifest names as `policy final`.

@@ -209,14 +209,11 @@ impl LineChecker {
         if has_quorum {
             Check::passed(name, sentence)
         } else {
-            Check::failed(
-                name,
-                Reason::TooFewNodes {
-                    need: quorum,
-                    got: node_count,
-                },
-                sentence,
-            )
+            let reason = Reason::TooFewNodes {
+                need: quorum,
+                got: node_count,
+            };
+            Check::failed(name, reason, sentence)
         }
     }
 }

@@ -106,18 +106,12 @@ fn totals(rules: &ElectionRules, sheet: &Worksheet) -> Vec<String> {
         let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));
         format!("{} {total}", column.name)
     };
-    let sheet_wide_columns = rules.form().room_columns().iter();
-    let mut totals: Vec<String> = sheet_wide_columns
-        .map(|column| total(sheet, column))
-        .collect();
-    for (part, part_sheet) in rules
-        .contests_in_order()
-        .filter_map(|it| Some((it, sheet.of_contest(it)?)))
-    {
-        let contest = part
-            .contest_heading()
-            .map(|contest| format!("{}: ", contest.name));
-        let contest = contest.unwrap_or_default();
+    let room_columns = rules.form().room_columns().iter();
+    let mut totals: Vec<String> = room_columns.map(|column| total(sheet, column)).collect();
+    let parts = rules.contests_in_order();
+    for (part, part_sheet) in parts.filter_map(|it| Some((it, sheet.of_contest(it)?))) {
+        let heading = part.contest_heading();
+        let contest = heading.map_or_default(|it| format!("{}: ", it.name));
         let columns = part.form().group_columns().iter();
         totals.extend(columns.map(|column| format!("{contest}{}", total(&part_sheet, column))));
     }
