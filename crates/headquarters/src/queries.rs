@@ -177,10 +177,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The current time in Unix milliseconds. It is never earlier than the last command.
     pub fn now_ms(&self) -> Result<u64, Fault> {
-        Ok(self
-            .rows
-            .now
-            .max(self.rows.ledger().latest_command_time()?.get()))
+        let latest = self.rows.ledger().latest_command_time()?;
+        Ok(self.rows.now.max(latest.get()))
     }
 
     /// Whether a registrar has listed a card with this public key.
@@ -403,14 +401,12 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let places: BTreeMap<ItemId, usize> = queue.waiting_calls(Caller::Chair).zip(0..).collect();
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {
-            let calls_ahead = places.get(&call.id).copied();
+            let ahead = places.get(&call.id).copied();
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed_readings = call.readings.iter().filter(|one| one.note.is_some());
             let progress = CallProgress {
-                ahead: calls_ahead,
-                wait_seconds: calls_ahead
-                    .and_then(&wait_behind)
-                    .map(|wait| wait.as_secs()),
+                ahead,
+                wait_seconds: ahead.and_then(&wait_behind).map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
                 asked: call.chair_questions.clone(),

@@ -93,11 +93,7 @@ pub struct Messages {
 impl Messages {
     /// The messages that the chair of a precinct has not read yet.
     pub fn unread_by(&self, unit: &str) -> impl Iterator<Item = &SentMessage> {
-        let last_read = self
-            .last_read_by_unit
-            .get(unit)
-            .copied()
-            .unwrap_or_default();
+        let last_read = self.last_read_by_unit.get(unit).copied().unwrap_or(0);
         let sent_messages = self.sent.iter();
         sent_messages.filter(move |it| it.number > last_read && it.to.contains(unit))
     }
@@ -141,8 +137,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let precincts = roster.iter().flat_map(|it| it.real_units());
         let precincts: BTreeSet<&str> = precincts.map(|it| it.id.as_str()).collect();
         let mut views = Vec::new();
-        for sent_message in self.rows.all(MESSAGES)?.into_iter().rev() {
-            let Some((_, message)) = parse_note::<ChairMessage>(&sent_message.note) else {
+        for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
+            let Some((_, message)) = parse_note::<ChairMessage>(&sent.note) else {
                 continue;
             };
             if matches!(message.to, Addressees::Unit(_)) {
@@ -150,21 +146,16 @@ impl<T: Tables> Headquarters<'_, T> {
             }
             let mut read_count = 0_usize;
             // The test line has no chair.
-            let chairs = sent_message
-                .to
-                .iter()
-                .filter(|it| precincts.contains(it.as_str()));
+            let units = sent.to.iter();
+            let chairs = units.filter(|it| precincts.contains(it.as_str()));
             for unit in chairs.clone() {
-                let has_read = self.rows.chair(unit)?.read >= sent_message.number;
+                let has_read = self.rows.chair(unit)?.read >= sent.number;
                 read_count = read_count.saturating_add(usize::from(has_read));
             }
             views.push(MessageView {
-                number: sent_message.number,
-                at: sent_message.at,
-                by: self
-                    .rows
-                    .name_of(Some(sent_message.by))?
-                    .unwrap_or_default(),
+                number: sent.number,
+                at: sent.at,
+                by: self.rows.name_of(Some(sent.by))?.unwrap_or_default(),
                 to: message.to,
                 text: message.text,
                 chairs: chairs.count(),
@@ -193,10 +184,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let enrolment = enrolment.ok_or(Refusal::BadSignature)?.hash.to_hex();
         let to = self.rows.addressed_units(&message.to)?;
         let sent_messages = self.rows.all(MESSAGES)?;
-        if sent_messages
-            .iter()
-            .any(|sent_message| sent_message.note == note)
-        {
+        if sent_messages.iter().any(|it| it.note == note) {
             // The same message came again. Chairs must not get it twice.
             return Ok(DeskReply::DONE);
         }
@@ -226,9 +214,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             if !ledger.is_key_of_role(self.person.role.signs_as(), key)? {
                 continue;
             }
-            match CommandError::split_refusal(
-                self.rows.verify_signers(note, 1, |_| Ok(vec![key.clone()])),
-            )? {
+            let verified = self.rows.verify_signers(note, 1, |_| Ok(vec![key.clone()]));
+            match CommandError::split_refusal(verified)? {
                 Ok((message, _)) => return Ok((message, key.clone())),
                 Err(why) => refusal = why,
             }

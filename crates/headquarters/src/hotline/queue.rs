@@ -75,12 +75,8 @@ impl CallQueue {
                 queue.add_taken(item.id, lane, Duration::from_millis(holder.since));
             } else {
                 let waiting_since = Duration::from_millis(item.arrived_at);
-                queue.add_waiting(
-                    item.id,
-                    lane,
-                    waiting_since,
-                    Duration::from_millis(item.not_before),
-                );
+                let not_before = Duration::from_millis(item.not_before);
+                queue.add_waiting(item.id, lane, waiting_since, not_before);
             }
         }
         queue
@@ -91,13 +87,12 @@ impl CallQueue {
         &mut self,
         call: ItemId,
         lane: Caller,
-        waiting_since: Duration,
+        since: Duration,
         not_before: Duration,
     ) {
-        self.waiting.insert(call, (lane, (waiting_since, call)));
-        self.lane_mut(lane)
-            .calls
-            .insert((waiting_since, call), not_before);
+        let position = (since, call);
+        self.waiting.insert(call, (lane, position));
+        self.lane_mut(lane).calls.insert(position, not_before);
     }
 
     pub fn add_taken(&mut self, call: ItemId, lane: Caller, since: Duration) {
@@ -182,14 +177,9 @@ impl CallQueue {
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
-    fn time_left(
-        &self,
-        taken_call: &TakenCall,
-        at: Duration,
-        planned_length: Duration,
-    ) -> Duration {
-        let length = self.lane(taken_call.lane).average_length(planned_length);
-        length.saturating_sub(at.saturating_sub(taken_call.since))
+    fn time_left(&self, call: &TakenCall, at: Duration, planned_length: Duration) -> Duration {
+        let length = self.lane(call.lane).average_length(planned_length);
+        length.saturating_sub(at.saturating_sub(call.since))
     }
 
     fn lane(&self, lane: Caller) -> &LaneState {

@@ -62,17 +62,11 @@ pub fn simulate(
             && let Some(call) = waiting_calls.remove(&id)
         {
             active_calls.insert((now.saturating_add(call.length), id));
-            let wait = now.saturating_sub(call.at);
-            served_calls.push(ServedCall {
-                id,
-                call,
-                waited: wait,
-            });
+            let waited = now.saturating_sub(call.at);
+            served_calls.push(ServedCall { id, call, waited });
         }
-        for id in arrived_calls
-            .into_iter()
-            .filter(|id| waiting_calls.contains_key(id))
-        {
+        arrived_calls.retain(|id| waiting_calls.contains_key(id));
+        for id in arrived_calls {
             on_wait(&queue, id, now);
         }
     }

@@ -17,10 +17,11 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Gives the actor the next item of a queue. An actor who already works on an item gets that one.
     pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<DeskReply, CommandError> {
         let actor = &self.person;
-        if let Some(current) = self.rows.current_item(actor.number)? {
+        let number = actor.number;
+        if let Some(current) = self.rows.current_item(number)? {
             return Ok(DeskReply::with_item(current.id));
         }
-        if let Some(mut reserved_item) = self.rows.reserved_item(actor.number)? {
+        if let Some(mut reserved_item) = self.rows.reserved_item(number)? {
             return self.take_item(&mut reserved_item);
         }
         let items = self.rows.close_answered_and_list_open()?;
@@ -29,11 +30,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         let present = self.rows.present_people()?;
         let has_separate_entries = self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
         let has_settled_readings = self.rows.has_rule_level(RuleLevel::SETTLED_READINGS)?;
-        let may_take_from = |owner| owner == actor.number || !present.contains(&owner);
-        let can_take = |item: &Item| item.can_be_taken_by(actor.number, &present);
-        let left_to_others = self
-            .rows
-            .calls_left_to_others(actor.number, &items, &present)?;
+        let may_take_from = |owner| owner == number || !present.contains(&owner);
+        let can_take = |item: &Item| item.can_be_taken_by(number, &present);
+        let left_to_others = self.rows.calls_left_to_others(number, &items, &present)?;
         let is_eligible = |item: &&Item| {
             item.queue() == queue
                 && !left_to_others.contains(&item.id)
@@ -52,7 +51,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }
                     | ItemContent::Photo { .. }
-                    | ItemContent::Review { .. } => item.reading_of(actor.number).is_none(),
+                    | ItemContent::Review { .. } => item.reading_of(number).is_none(),
                 }
         };
         let next_id = match queue {
@@ -124,10 +123,8 @@ impl<T: Tables> Actor<'_, '_, T> {
             let content = ItemContent::Review { note, images };
             self.rows.new_item(content, Some(unit))?
         };
-        if let Some(other) = item
-            .present_holder(&present)
-            .filter(|holder| *holder != person_number)
-        {
+        let holder = item.present_holder(&present);
+        if let Some(other) = holder.filter(|holder| *holder != person_number) {
             return Err(self.rows.refusal_taken_by(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
@@ -143,10 +140,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                     earlier_images.extend_from_slice(own_item.content.images_mut());
                 }
                 for image in earlier_images {
-                    if images
-                        .iter()
-                        .all(|known_image| known_image.hash != image.hash)
-                    {
+                    if images.iter().all(|known| known.hash != image.hash) {
                         images.push(image);
                     }
                 }

@@ -69,20 +69,10 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The comments on a precinct, the oldest first.
     pub fn comments(&self, unit: &str) -> Result<Vec<CommentView>, Fault> {
         let comments = self.rows.get(COMMENTS, unit)?.unwrap_or_default();
-        let views = comments.into_iter().map(
-            |Comment {
-                 by: author,
-                 at,
-                 text,
-             }| {
-                let author = self.rows.name_of(Some(author))?.unwrap_or_default();
-                Ok(CommentView {
-                    by: author,
-                    at,
-                    text,
-                })
-            },
-        );
+        let views = comments.into_iter().map(|Comment { by, at, text }| {
+            let by = self.rows.name_of(Some(by))?.unwrap_or_default();
+            Ok(CommentView { by, at, text })
+        });
         views.collect()
     }
 

@@ -37,18 +37,9 @@ impl<T: Tables> Rows<'_, T> {
         Ok(item)
     }
 
-    pub(crate) fn mark_ended(
-        &mut self,
-        mut item: Item,
-        person: Option<PersonNumber>,
-        ending: Ending,
-    ) {
+    pub(crate) fn mark_ended(&mut self, mut item: Item, by: Option<PersonNumber>, how: Ending) {
         let at = self.now;
-        item.end = Some(EndRecord {
-            how: ending,
-            by: person,
-            at,
-        });
+        item.end = Some(EndRecord { how, by, at });
         self.put_ended_item(&item);
     }
 

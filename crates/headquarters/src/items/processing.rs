@@ -27,11 +27,8 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         check_cells(&cells)?;
-        let person_number = self.person.number;
-        item.typed = Some(TypedCells {
-            by: person_number,
-            cells,
-        });
+        let by = self.person.number;
+        item.typed = Some(TypedCells { by, cells });
         self.rows.put_item(&item);
         Ok(DeskReply::DONE)
     }
@@ -78,15 +75,11 @@ impl<T: Tables> Actor<'_, '_, T> {
             && self
                 .rows
                 .has_rule_level(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
-            && let Some(typed_entry) = sheet_item
-                .typed
-                .take_if(|typed_entry| typed_entry.by != person_number)
+            && let Some(typed_entry) = sheet_item.typed.take_if(|it| it.by != person_number)
         {
             sheet_item.begun_by = Some(typed_entry.by);
         }
-        sheet_item
-            .readings
-            .retain(|reading| reading.by != person_number);
+        sheet_item.readings.retain(|it| it.by != person_number);
         sheet_item.readings.push(Reading {
             by: person_number,
             figures,
@@ -204,12 +197,7 @@ impl<T: Tables> Rows<'_, T> {
         Ok(())
     }
 
-    fn end_and_count(
-        &mut self,
-        item: Item,
-        person_number: PersonNumber,
-        ending: Ending,
-    ) -> Result<(), Fault> {
+    fn end_and_count(&mut self, item: Item, by: PersonNumber, ending: Ending) -> Result<(), Fault> {
         let mut counts = self.item_counts()?;
         let worked_ms = item.worked_ms(self.now);
         if let Some(totals) = counts.ended_of_kind_mut(&item.content) {
@@ -217,18 +205,14 @@ impl<T: Tables> Rows<'_, T> {
             totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }
         self.put_item_counts(&counts);
-        self.mark_ended(item, Some(person_number), ending);
+        self.mark_ended(item, Some(by), ending);
         Ok(())
     }
 }
 
 pub(crate) fn check_cells(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
     let is_short = |text: &String| text.len() <= 100;
-    if cells.len() > MAX_CELLS
-        || !cells
-            .iter()
-            .all(|(name, cell)| is_short(name) && is_short(cell))
-    {
+    if cells.len() > MAX_CELLS || !cells.keys().chain(cells.values()).all(is_short) {
         let what = "more or longer figures than a sheet has";
         return Err(Refusal::malformed(what));
     }

@@ -136,10 +136,7 @@ impl<T: Tables> Rows<'_, T> {
         };
         let attests = unit_view.attests.iter().map(|attest| attest.leaf);
         let rivals = unit_view.other_records.iter().map(|rival| rival.leaf.index);
-        let current_leaf = unit_view
-            .head_source
-            .iter()
-            .map(|source| source.figures_leaf);
+        let current_leaf = unit_view.head_source.iter().map(|it| it.figures_leaf);
         let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(current_leaf).collect();
         let mut images: Vec<Image> = Vec::new();
         for index in leaves {

@@ -41,14 +41,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         item.for_supervisor = false;
         item.not_before = 0;
-        let now = self.rows.now;
-        self.rows.reserve_for(
-            &mut item,
-            Holder {
-                person: to,
-                since: now,
-            },
-        );
+        let since = self.rows.now;
+        let holder = Holder { person: to, since };
+        self.rows.reserve_for(&mut item, holder);
         Ok(DeskReply::DONE)
     }
 
@@ -88,10 +83,8 @@ impl<T: Tables> Actor<'_, '_, T> {
                 && matches!(person.role, Role::Operator | Role::Reviewer)
         });
         for queue in Queue::ALL.into_iter().filter(|queue| *queue != target) {
-            let mut in_queue = staff
-                .iter()
-                .filter(|it| it.assigned_queue() == queue)
-                .peekable();
+            let in_queue = staff.iter().filter(|it| it.assigned_queue() == queue);
+            let mut in_queue = in_queue.peekable();
             if in_queue.peek().is_some() && in_queue.all(|person| movers.contains(&person.number)) {
                 return Err(Refusal::EmptiesQueue { queue }.into());
             }

@@ -28,9 +28,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let has_limits = self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        let has_limits = self.rows.has_sign_in_limits()?;
         if has_limits {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -90,10 +88,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
-        {
+        if self.rows.has_sign_in_limits()? {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -147,7 +142,7 @@ impl<T: Tables> Rows<'_, T> {
         } else {
             request.key = None;
         }
-        let has_limits = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        let has_limits = self.has_sign_in_limits()?;
         request.source = request.source.filter(|_| has_limits);
         let mut waiting_count = 0_usize;
         let mut same_source = 0_usize;

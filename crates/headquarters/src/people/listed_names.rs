@@ -58,11 +58,8 @@ impl<T: Tables> Headquarters<'_, T> {
             let words_after_title = all_words.windows(2).filter_map(<[String]>::split_first);
             let words_after_title =
                 words_after_title.filter(|(title, _)| text::is_listed_word(title, TITLES));
-            name_parts.extend(
-                words
-                    .windows(2)
-                    .chain(words_after_title.map(|(_, name)| name)),
-            );
+            name_parts.extend(words.windows(2));
+            name_parts.extend(words_after_title.map(|(_, name)| name));
             name_parts.retain(|part| listed_names.iter().any(|name| is_part_of(part, name)));
             if name_parts.is_empty() && changes.is_some() {
                 let unlisted_marker: CachedValue = Arc::new(Unlisted);

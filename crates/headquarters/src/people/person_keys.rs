@@ -22,10 +22,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         vkey: String,
         endorsement: Option<String>,
     ) -> Result<DeskReply, CommandError> {
-        if self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
-        {
+        if self.rows.has_sign_in_limits()? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -40,10 +37,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         credential: String,
     ) -> Result<DeskReply, CommandError> {
-        if self
-            .rows
-            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
-        {
+        if self.rows.has_sign_in_limits()? {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();

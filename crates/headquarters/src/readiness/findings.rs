@@ -88,10 +88,7 @@ impl DoctorChecks {
 
     /// The findings that still count.
     pub fn current(&self, now: u64) -> Vec<Check> {
-        let current = self
-            .0
-            .values()
-            .filter(|stored_finding| is_current(stored_finding, now));
+        let current = self.0.values().filter(|it| is_current(it, now));
         current.cloned().collect()
     }
 }

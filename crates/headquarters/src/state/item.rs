@@ -474,9 +474,7 @@ impl Item {
     /// Whether a person who has already read the sheet must work on it again.
     fn must_revisit(&self, person: PersonNumber) -> bool {
         let is_last = self.readings.last().is_some_and(|last| last.by == person);
-        let is_completed = self
-            .reading_of(person)
-            .is_some_and(|own_reading| own_reading.is_completed);
+        let is_completed = self.reading_of(person).is_some_and(|it| it.is_completed);
         is_completed
             || self.note_to_sign(person).is_some()
             || !is_last && self.agreed_figures().is_none()
@@ -500,11 +498,7 @@ impl Item {
     /// write a report has signed it.
     pub fn note_to_sign(&self, person: PersonNumber) -> Option<&str> {
         let other = self.agreeing_reading(person)?;
-        let position = |reader| {
-            self.readings
-                .iter()
-                .position(|reading| reading.by == reader)
-        };
+        let position = |reader| self.readings.iter().position(|it| it.by == reader);
         let other_is_first = position(other.by) < position(person);
         let own_reading = self.reading_of(person)?;
         let uses_other_note = other_is_first || own_reading.note.is_none();

@@ -111,6 +111,10 @@ impl<'a, T: Tables> Rows<'a, T> {
         level.is_active(&self.overlay)
     }
 
+    pub(crate) fn has_sign_in_limits(&self) -> Result<bool, Fault> {
+        self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)
+    }
+
     pub(crate) fn into_changes(self) -> Changes {
         self.overlay.into_changes()
     }
@@ -163,9 +167,7 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// Whether a majority of the nodes has stored an image.
     pub(crate) fn is_image_stored(&self, image: &str) -> Result<bool, Fault> {
-        Ok(self
-            .get(IMAGES, image)?
-            .is_some_and(|known_image| known_image.stored))
+        Ok(self.get(IMAGES, image)?.is_some_and(|it| it.stored))
     }
 
     pub(crate) fn put_image(&mut self, image: &KnownImage) {

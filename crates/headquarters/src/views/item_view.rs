@@ -211,10 +211,8 @@ impl<T: Tables> Headquarters<'_, T> {
 
     /// The figures in which this person's reading differs from the other one.
     fn differences(&self, item: &Item, person: PersonNumber) -> Result<Vec<Difference>, Fault> {
-        let Some((own_reading, other)) = item
-            .reading_of(person)
-            .zip(item.closest_other_reading(person))
-        else {
+        let closest = item.closest_other_reading(person);
+        let Some((own_reading, other)) = item.reading_of(person).zip(closest) else {
             return Ok(Vec::new());
         };
         let other_reader = self.rows.name_of(Some(other.by))?.unwrap_or_default();
@@ -258,13 +256,9 @@ fn visible_cells(item: &Item, person: PersonNumber) -> Option<TypedCells> {
         typed_entry.by == person
             || is_call && own_reading.is_none() && item.reading_of(typed_entry.by).is_none()
     });
-    let typist = typed_entry
-        .as_ref()
-        .map_or(person, |typed_entry| typed_entry.by);
+    let typist = typed_entry.as_ref().map_or(person, |it| it.by);
     let read_figures = || own_reading.map(|own_reading| own_reading.figures.clone());
-    let cells = typed_entry
-        .map(|typed_entry| typed_entry.cells)
-        .or_else(read_figures);
+    let cells = typed_entry.map(|it| it.cells).or_else(read_figures);
     let mut cells = cells.unwrap_or_default();
     for (name, answer) in &item.answers {
         let cell = cells.entry(name.clone()).or_default();
