@@ -46,10 +46,8 @@ impl Runs {
 
 /// Serves the text of `encode` at `/metrics`.
 pub fn metrics_route(encode: impl Fn() -> String + Clone + Send + Sync + 'static) -> Router {
-    let headers = [(
-        header::CONTENT_TYPE,
-        "text/plain; version=0.0.4; charset=utf-8",
-    )];
+    let content_type = "text/plain; version=0.0.4; charset=utf-8";
+    let headers = [(header::CONTENT_TYPE, content_type)];
     Router::new().route("/metrics", get(async move || (headers, encode())))
 }
 

@@ -43,10 +43,8 @@ impl LogCopy {
             election,
             leaves,
         };
-        if let Some(own_bundle) = folder
-            .map(|it| it.join(BUNDLE_FOLDER))
-            .filter(|it| it.is_dir())
-        {
+        let own_bundle = folder.map(|it| it.join(BUNDLE_FOLDER));
+        if let Some(own_bundle) = own_bundle.filter(|it| it.is_dir()) {
             copy.add_bundle(&own_bundle)?;
         }
         Ok(copy)

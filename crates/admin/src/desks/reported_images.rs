@@ -42,9 +42,7 @@ pub async fn reported_images(
 
 /// The hashes, in base64, of the photographs that the reports among these leaves name.
 pub fn images_of(leaves: &[Vec<u8>]) -> BTreeSet<String> {
-    let notes = leaves
-        .iter()
-        .filter_map(|leaf| SignedNote::parse(leaf).ok());
+    let notes = leaves.iter().filter_map(|it| SignedNote::parse(it).ok());
     let evidence = notes.filter_map(|note| match Leaf::parse(&note) {
         Ok(Leaf::Submission(report)) => Some(report.figures.evidence),
         _ => None,

@@ -24,13 +24,11 @@ pub struct Card {
 
 impl Card {
     pub fn new(number: u32, name: String, role: Role, random: &mut impl Random) -> Self {
-        let mut code = [0; 10];
-        random.fill(&mut code);
         Self {
             number: PersonNumber(number),
             name,
             role,
-            code: VoucherCode::from_bytes(code),
+            code: VoucherCode::from_bytes(random.array()),
         }
     }
 

@@ -40,11 +40,8 @@ impl FromStr for WebSite {
 
 /// Parses a web address, which may lack its scheme.
 pub(super) fn parse_address(text: &str, default_scheme: &str) -> Option<Url> {
-    let scheme = if text.contains("://") {
-        ""
-    } else {
-        default_scheme
-    };
+    let has_scheme = text.contains("://");
+    let scheme = if has_scheme { "" } else { default_scheme };
     let address = Url::parse(&format!("{scheme}{text}")).ok();
     address.filter(|it| matches!(it.scheme(), "http" | "https"))
 }
@@ -126,10 +123,8 @@ impl Browser {
     async fn load_page(&self, site: &WebSite, machine: SocketAddr) -> Result<(), String> {
         let page = self.get(site, machine, "/report").await?;
         if let Some(served_genesis) = page.headers().get("tally-genesis")
-            && self
-                .genesis
-                .as_ref()
-                .is_some_and(|own_genesis| served_genesis != own_genesis)
+            && let Some(own_genesis) = &self.genesis
+            && served_genesis != own_genesis
         {
             return Err(crate::members::view::OTHER_ELECTION.to_owned());
         }

@@ -44,6 +44,7 @@ impl History {
         self.minutes
             .retain(|it| it.start <= start && start - it.start < CHART_MINUTES * 60);
         let old_minute = self.minutes.pop_back_if(|it| it.start == start);
+        let stopped_earlier = old_minute.map_or_default(|it| it.stopped_nodes);
         let answers = observation.answer_counts();
         let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
         let outage_ms =
@@ -52,11 +53,7 @@ impl History {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
             longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),
-            stopped_nodes: [
-                old_minute.map_or_default(|it| it.stopped_nodes),
-                stopped_nodes,
-            ]
-            .concat(),
+            stopped_nodes: [stopped_earlier, stopped_nodes].concat(),
         });
     }
 

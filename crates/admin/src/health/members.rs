@@ -21,13 +21,10 @@ pub(crate) struct Members {
 }
 
 impl Members {
-    pub(crate) fn new(
-        configured_addresses: Vec<NodeAddress>,
-        ca_pem: Vec<u8>,
-    ) -> Result<Self, Error> {
+    pub(crate) fn new(configured: Vec<NodeAddress>, ca_pem: Vec<u8>) -> Result<Self, Error> {
         Ok(Self {
-            connections: Connections::open(&configured_addresses, &ca_pem)?,
-            configured: configured_addresses,
+            connections: Connections::open(&configured, &ca_pem)?,
+            configured,
             ca_pem,
             names: BTreeMap::new(),
         })

@@ -162,9 +162,8 @@ fn newest_backup(folder: &Path) -> BackupState {
     let Ok(entries) = std::fs::read_dir(folder) else {
         return BackupState::Unreadable;
     };
-    let backups = entries
-        .flatten()
-        .filter(|it| it.path().extension() == Some("tar".as_ref()));
+    let files = entries.flatten();
+    let backups = files.filter(|it| it.path().extension() == Some("tar".as_ref()));
     let mtimes = backups.filter_map(|it| it.metadata().ok()?.modified().ok());
     let mtimes = mtimes.filter_map(|time| time.duration_since(UNIX_EPOCH).ok());
     let now = SystemClock::start().unix().get();

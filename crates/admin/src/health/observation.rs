@@ -125,11 +125,8 @@ impl Observation {
     }
 
     pub(crate) fn contacts(&self) -> Vec<Contact<'_>> {
-        contact::list_with_earlier_ids(&self.view, |address| {
-            self.last_id_by_address
-                .get(address.as_str())
-                .map(String::as_str)
-        })
+        let ids = &self.last_id_by_address;
+        contact::list_with_earlier_ids(&self.view, |it| ids.get(it.as_str()).map(String::as_str))
     }
 
     /// The nodes that have sent both their status and their activity.

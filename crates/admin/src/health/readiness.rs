@@ -46,10 +46,8 @@ impl ReadinessCheck<'_> {
     ) -> CliResult<Readiness> {
         let mut own_checks = vec![cluster::check_nodes(checkup, view)];
         own_checks.extend(cluster::check_phones(&checkup.checks, self.page_hosts));
-        let with_log = || {
-            view.distinct_responding()
-                .filter(|it| it.status.tree_size > 0)
-        };
+        let responding = || view.distinct_responding();
+        let with_log = || responding().filter(|it| it.status.tree_size > 0);
         let Some(node) = view.leader().ok().or_else(|| with_log().next()) else {
             return Ok(unchecked_checklist().with_checks(own_checks));
         };

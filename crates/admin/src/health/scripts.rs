@@ -76,10 +76,7 @@ pub(super) async fn compare_sites(
     } else if must_serve_our_scripts(&view_before)
         && must_serve_our_scripts(&View::fetch(connections).await)
     {
-        let sentences = found.iter().map(|(server, difference)| {
-            let (_, sentence) = difference.judge(server, true);
-            sentence
-        });
+        let sentences = found.iter().map(|(server, it)| it.judge(server, true).1);
         Comparison::Differs(sentences.collect::<Vec<_>>().join("; "))
     } else {
         Comparison::Unknown("the canary and the nodes do not all run one version".to_owned())

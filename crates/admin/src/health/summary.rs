@@ -121,11 +121,8 @@ impl Badge {
 impl fmt::Display for Health {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{}", self.verdict)?;
-        let rehearsal = if self.is_rehearsal {
-            " (rehearsal)"
-        } else {
-            ""
-        };
+        let rehearsal = self.is_rehearsal.then_some(" (rehearsal)");
+        let rehearsal = rehearsal.unwrap_or_default();
         writeln!(f, "\n{}{rehearsal} · {}", self.title, self.time)?;
         writeln!(f, "{}", self.leader)?;
         for node in &self.nodes {

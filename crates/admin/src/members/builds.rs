@@ -102,11 +102,9 @@ fn silent_voters(view: &View) -> Vec<String> {
     let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
     // The lists of all nodes count, so that no single node can leave a voter out.
     let members = view.statuses().flat_map(|it| &it.members);
-    let unreachable_voters = members.filter(|member| member.voter && !responds(member.ordinal));
-    let unreachable_voters: BTreeMap<u64, &String> = unreachable_voters
-        .map(|it| (it.ordinal, &it.name))
-        .collect();
-    unreachable_voters.into_values().cloned().collect()
+    let silent = members.filter(|member| member.voter && !responds(member.ordinal));
+    let names: BTreeMap<u64, &String> = silent.map(|it| (it.ordinal, &it.name)).collect();
+    names.into_values().cloned().collect()
 }
 
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {

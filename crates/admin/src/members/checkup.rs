@@ -31,10 +31,8 @@ pub fn restartable_nodes(view: &View) -> Vec<String> {
     let keeps_majority = |member: &&Member| {
         caught_up_count.saturating_sub(usize::from(is_caught_up(member))) > total / 2
     };
-    let mut stoppable: Vec<_> = voters()
-        .filter(was_contacted)
-        .filter(keeps_majority)
-        .collect();
+    let contacted = voters().filter(was_contacted);
+    let mut stoppable: Vec<_> = contacted.filter(keeps_majority).collect();
     if let Some(voter_health) = Voters::of(view) {
         stoppable.retain(|member| !voter_health.is_endangered_by(VoterLoss::Stop, &member.name));
     }

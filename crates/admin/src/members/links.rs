@@ -47,16 +47,13 @@ fn connection_faults(view: &View) -> Vec<String> {
 /// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
 pub(super) fn largest_linked_set<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
     let set_from = |first: &&'n str| {
-        let mut linked_nodes = vec![*first];
+        let mut linked = vec![*first];
         for node in nodes.iter().filter(|node| *node != first) {
-            if !linked_nodes
-                .iter()
-                .any(|other| is_broken(view, node, other))
-            {
-                linked_nodes.push(node);
+            if !linked.iter().any(|other| is_broken(view, node, other)) {
+                linked.push(node);
             }
         }
-        linked_nodes
+        linked
     };
     let sets = nodes.iter().rev().map(set_from);
     sets.max_by_key(Vec::len).unwrap_or_default()

@@ -160,9 +160,8 @@ impl View {
         };
         let leader = leaders.max_by_key(|node| (follower_count(node), node.status.term));
         leader.ok_or_else(|| {
-            let failures = self
-                .silent_addresses()
-                .map(|(at, why)| (at.clone(), why.clone()));
+            let silent = self.silent_addresses();
+            let failures = silent.map(|(at, why)| (at.clone(), why.clone()));
             Error::NoLeader(failures.collect())
         })
     }

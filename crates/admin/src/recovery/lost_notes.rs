@@ -116,13 +116,9 @@ impl SurvivingData {
         let genesis = Some(*election.genesis());
         let waiting = waiting.filter(|it| it.leaf.header().is_some_and(|it| it.genesis == genesis));
         let mut note_hashes = HashSet::new();
-        let all = ranked_notes
-            .into_iter()
-            .map(|(_, note)| note)
-            .chain(waiting);
-        Ok(all
-            .filter(|it| note_hashes.insert(it.note.leaf_hash()))
-            .collect())
+        let ranked = ranked_notes.into_iter().map(|(_, note)| note);
+        let is_first = |it: &ParsedNote| note_hashes.insert(it.note.leaf_hash());
+        Ok(ranked.chain(waiting).filter(is_first).collect())
     }
 }
 
@@ -152,11 +148,8 @@ impl<'p> OtherLog<'p> {
             let advice = "`tally log verify --from DIR` names the cause";
             return Err(CliError::invalid(what).advise(advice));
         };
-        let cosigned_at = endorsement
-            .cosigners
-            .into_iter()
-            .map(|(_, time)| time)
-            .min();
+        let cosigners = endorsement.cosigners.into_iter();
+        let cosigned_at = cosigners.map(|(_, time)| time).min();
         Ok(Self {
             folder,
             leaves,

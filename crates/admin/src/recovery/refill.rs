@@ -63,11 +63,11 @@ impl Refill {
         let connections = client.connections();
         let nodes = 0..connections.addresses().count();
         let logs = futures::future::join_all(nodes.map(|node| fetch_log(connections, node)));
-        let log = logs.await.into_iter().flatten().max_by_key(Vec::len);
+        let longest_log = logs.await.into_iter().flatten().max_by_key(Vec::len);
         let was_certified = fetch_certification(connections).await? == Certification::Certified;
         Ok(Self {
             client,
-            longest_log: log,
+            longest_log,
             was_certified,
         })
     }
@@ -416,11 +416,10 @@ fn would_block(lost_act: &Leaf, new_note: &ParsedNote, election: &Election) -> b
     };
     if let Leaf::Hold(hold) = lost_act {
         let roster = election.latest_version().roster();
+        let unit = roster.unit(&report.unit);
         let is_covered = match &hold.scope {
             Scope::All => true,
-            Scope::County(id) => roster
-                .unit(&report.unit)
-                .is_some_and(|it| roster.is_in_county(it, id)),
+            Scope::County(id) => unit.is_some_and(|it| roster.is_in_county(it, id)),
             Scope::Unit(id) => report.unit == *id,
         };
         return is_covered && !is_canary(&new_note.leaf, election);

@@ -69,13 +69,9 @@ impl Inventory {
             format!("root {}", b64::encode_hash(&self.root)),
             format!("level {}", self.level),
         ];
-        for ListedFile {
-            path,
-            byte_count: bytes,
-            hash,
-        } in &self.files
-        {
-            lines.push(format!("file {bytes} {} {path}", b64::encode_hash(hash)));
+        for file in &self.files {
+            let hash = b64::encode_hash(&file.hash);
+            lines.push(format!("file {} {hash} {}", file.byte_count, file.path));
         }
         let text = lines.join("\n") + "\n";
         let checksum = b64::encode_hash(&sha256(text.as_bytes()));

@@ -107,12 +107,9 @@ pub(super) fn remove_leftovers(folder: &Path) {
             .strip_prefix('.')
             .and_then(|it| it.strip_suffix(UNFINISHED));
         if let Some(name) = name.filter(|it| is_backup_name(it)) {
+            let file = folder.join(name);
             // This fails while another run still writes the file.
-            drop(Unfinished::begin_file(
-                &folder.join(name),
-                &[],
-                Access::Owner,
-            ));
+            drop(Unfinished::begin_file(&file, &[], Access::Owner));
         }
     }
 }

@@ -37,10 +37,8 @@ impl VerifiedBackup {
     /// Writes the files that were verified into the hidden folder of [`file_io::write_folder`].
     pub fn unpack(&self, temporary_folder: &Path) -> CliResult<()> {
         for item in &self.inventory.files {
-            file_io::write_inside(
-                &temporary_folder.join(&item.path),
-                self.folder.read(&item.path)?,
-            )?;
+            let bytes = self.folder.read(&item.path)?;
+            file_io::write_inside(&temporary_folder.join(&item.path), bytes)?;
         }
         Ok(())
     }

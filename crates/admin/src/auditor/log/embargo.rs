@@ -19,10 +19,8 @@ pub(super) const NO_PROOF_TEXT: &str = "cannot be shown to be one log";
 
 /// The largest checkpoint in the folder, with or without its leaves.
 pub(super) fn newest_checkpoint(archive: &Archive) -> Result<Option<SignedCheckpoint>, FileError> {
-    let saved_checkpoint = archive.folder().checkpoint_in(FILE)?;
-    let checkpoints = saved_checkpoint
-        .into_iter()
-        .chain(archive.checkpoint().cloned());
+    let saved = archive.folder().checkpoint_in(FILE)?;
+    let checkpoints = saved.into_iter().chain(archive.checkpoint().cloned());
     Ok(checkpoints.max_by_key(|signed| signed.checkpoint().size))
 }
 
@@ -56,15 +54,11 @@ pub(super) async fn compare(
     sources: &[LogLocation],
 ) -> Result<(), ArchiveError> {
     let mut checkpoints = [our_checkpoint.checkpoint(), their_checkpoint.checkpoint()];
-    let origins = checkpoints.map(|it| it.origin.clone());
+    let [ours, theirs] = checkpoints.map(|it| it.origin.clone());
     checkpoints.sort_by_key(|it| it.size);
     let [old, new] = checkpoints;
     if old.origin != new.origin {
-        let [our_checkpoint, their_checkpoint] = origins;
-        return Err(ArchiveError::Recovered {
-            ours: our_checkpoint,
-            theirs: their_checkpoint,
-        });
+        return Err(ArchiveError::Recovered { ours, theirs });
     }
     let fork = |own_root| {
         ArchiveError::Forked(Box::new(Fork {
@@ -107,20 +101,16 @@ async fn proven_root(source: &LogLocation, old: &Checkpoint, new: &Checkpoint) -
     // proof for one leaf less begins with the nodes that make up the root: two leaves, then their left siblings.
     let size = Some(old.size.get()).filter(|size| size.is_power_of_two() && *size > 2)?;
     let smaller_size = TreeSize::new(size.saturating_sub(1));
-    let proof = source
-        .consistency_proof(smaller_size, new.size)
-        .await
-        .ok()?;
+    let answer = source.consistency_proof(smaller_size, new.size).await;
+    let proof = answer.ok()?;
     let levels = usize::try_from(size.ilog2()).ok()?;
     let ([left, right, siblings @ ..], upper_hashes) =
         proof.hashes.split_at_checked(levels.checked_add(1)?)?
     else {
         return None;
     };
-    let siblings = siblings.iter();
-    let root = siblings.fold(node_hash(left, right), |subtree, it| {
-        node_hash(it, &subtree)
-    });
+    let join = |subtree: Hash, sibling: &Hash| node_hash(sibling, &subtree);
+    let root = siblings.iter().fold(node_hash(left, right), join);
     let hashes = upper_hashes.to_vec();
     old_root_of(&ConsistencyProof { hashes }, &root).ok()
 }

@@ -32,19 +32,13 @@ pub(super) fn examine_in_order<E: From<FileError> + Send>(
             .map(|file| examine_file(file, folder, tree, keys))
             .collect()
     };
-    let mut examined_notes = examine(batches.next());
-    while !examined_notes.is_empty() {
+    let mut examined = examine(batches.next());
+    while !examined.is_empty() {
         let batch = batches.next();
-        let (result, next) = rayon::join(
-            || {
-                examined_notes
-                    .into_iter()
-                    .try_for_each(|leaves| apply(leaves?))
-            },
-            || examine(batch),
-        );
+        let apply_examined = || examined.into_iter().try_for_each(|leaves| apply(leaves?));
+        let (result, next) = rayon::join(apply_examined, || examine(batch));
         result?;
-        examined_notes = next;
+        examined = next;
     }
     Ok(())
 }

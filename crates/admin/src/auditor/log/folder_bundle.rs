@@ -84,22 +84,17 @@ fn read_signed_tree(
 fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
     let mut copy = bundle.clone();
     let mut by_leaf_hash = BTreeMap::new();
-    for bundled_manifest in &mut copy.manifests {
-        by_leaf_hash.insert(
-            *bundled_manifest.note.leaf_hash().as_hash(),
-            bundled_manifest,
-        );
+    for bundled in &mut copy.manifests {
+        by_leaf_hash.insert(*bundled.note.leaf_hash().as_hash(), bundled);
     }
     for index in 0..tree.size().get() {
         if by_leaf_hash.is_empty() {
             break;
         }
-        if let Some(bundled_manifest) = tree
-            .leaf_hash(index)
-            .and_then(|leaf| by_leaf_hash.remove(&leaf))
-        {
-            bundled_manifest.leaf_index = Some(LeafIndex::new(index));
-            bundled_manifest.receipt = None;
+        let hash = tree.leaf_hash(index);
+        if let Some(bundled) = hash.and_then(|it| by_leaf_hash.remove(&it)) {
+            bundled.leaf_index = Some(LeafIndex::new(index));
+            bundled.receipt = None;
         }
     }
     copy
@@ -140,10 +135,7 @@ fn receipts(
     tree: &HashTree,
 ) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
     let mut parsed = Vec::new();
-    for (name, bytes) in files
-        .iter()
-        .filter(|(name, _)| name.ends_with(RECEIPT_SUFFIX))
-    {
+    for (name, bytes) in files.iter().filter(|(it, _)| it.ends_with(RECEIPT_SUFFIX)) {
         let receipt = UnverifiedReceipt::parse(bytes)
             .map_err(|error| bundle_file_error(name, error.to_string()))?;
         let checkpoint = receipt.checkpoint().checkpoint();

@@ -167,18 +167,16 @@ impl Monitor {
 
     /// Checks that the released leaves are those that were cosigned during the embargo.
     fn compare_with_embargoed(&self) -> CliResult<Option<Event>> {
-        let saved_checkpoint = self.archive.folder().checkpoint_in(embargo::FILE)?;
-        let (Some(saved_checkpoint), Some(archive_checkpoint)) =
-            (saved_checkpoint, self.archive.checkpoint())
-        else {
+        let saved = self.archive.folder().checkpoint_in(embargo::FILE)?;
+        let (Some(saved), Some(archived)) = (saved, self.archive.checkpoint()) else {
             return Ok(None);
         };
         let source = embargo::FILE.to_owned();
-        let size = saved_checkpoint.checkpoint().size.get();
-        if size > archive_checkpoint.checkpoint().size.get() {
+        let size = saved.checkpoint().size.get();
+        if size > archived.checkpoint().size.get() {
             return Ok((!self.is_embargoed).then_some(Event::LeavesMissing { source, size }));
         }
-        let error = self.archive.compare(&saved_checkpoint).err();
+        let error = self.archive.compare(&saved).err();
         error.map(|it| self.error_event(source, it)).transpose()
     }
 
@@ -264,13 +262,8 @@ impl Monitor {
             return Ok(Some(Event::LeavesMissing { source, size }));
         }
         let result = if size > self.archive.tree().size().get() {
-            embargo::compare(
-                self.archive.folder(),
-                &our_checkpoint,
-                &signed,
-                &self.watched.sources,
-            )
-            .await
+            let folder = self.archive.folder();
+            embargo::compare(folder, &our_checkpoint, &signed, &self.watched.sources).await
         } else {
             self.archive.compare(&signed)
         };

@@ -175,12 +175,12 @@ impl WebSource {
         // People paste the address of the archive's page, as their browser shows it.
         let page = address.split(['?', '#']).next().unwrap_or(address);
         let folder = page.trim_end_matches("/index.html");
-        let base = folder.trim_end_matches('/').to_owned();
-        if !base.starts_with("http://") && !base.starts_with("https://") {
+        let base_url = folder.trim_end_matches('/').to_owned();
+        if !base_url.starts_with("http://") && !base_url.starts_with("https://") {
             return Err(WebSourceError::Address(address.to_owned()));
         }
         let setup_error = |source| WebSourceError::SetUp {
-            address: base.clone(),
+            address: base_url.clone(),
             source,
         };
         let mut builder = reqwest::Client::builder()
@@ -193,10 +193,7 @@ impl WebSource {
             builder = builder.tls_certs_only([certificate]);
         }
         let client = builder.build().map_err(setup_error)?;
-        Ok(WebSource {
-            base_url: base,
-            client,
-        })
+        Ok(WebSource { base_url, client })
     }
 
     /// A file; none if the server does not have it. Many hosts then send their start page.

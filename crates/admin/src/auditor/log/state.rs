@@ -222,11 +222,10 @@ impl Tables for State<'_> {
             Table::TreeNode => Ok(node_key(key)
                 .and_then(|(level, index)| self.tree.node(level, index).ok())
                 .map(|hash| hash.as_bytes().to_vec().into())),
-            Table::LeafDigest => Ok(self
-                .digest
-                .as_ref()
-                .filter(|(stored_key, _)| stored_key == key)
-                .map(|(_, digest)| digest.clone())),
+            Table::LeafDigest => {
+                let stored = self.digest.as_ref().filter(|(it, _)| it == key);
+                Ok(stored.map(|(_, digest)| digest.clone()))
+            }
             _ => self.memory.read(table, key),
         }
     }

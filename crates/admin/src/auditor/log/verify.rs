@@ -238,12 +238,8 @@ pub fn verify_checkpoint(
     let final_policy = version.final_policy();
     let final_check = final_policy.map(|policy| policy.evaluate(signed));
     let failing_checks = final_check.iter().flat_map(|it| &it.failing_lines);
-    if let Some(line) = receipt_check
-        .failing_lines
-        .iter()
-        .chain(failing_checks)
-        .next()
-    {
+    let mut failing_lines = receipt_check.failing_lines.iter().chain(failing_checks);
+    if let Some(line) = failing_lines.next() {
         let what = format!("the signature of `{}` does not verify", line.name);
         return Err(invalid(what));
     }
@@ -321,10 +317,8 @@ fn check_manifest_positions(
     tree: &HashTree,
 ) -> Result<(), VerifyError> {
     for version in election.versions() {
-        let Some(leaf) = version
-            .leaf_index()
-            .filter(|leaf| leaf.get() < tree.size().get())
-        else {
+        let index = version.leaf_index();
+        let Some(leaf) = index.filter(|leaf| leaf.get() < tree.size().get()) else {
             continue;
         };
         let mut notes = bundle.manifests.iter().map(|bundled| &bundled.note);

@@ -66,9 +66,8 @@ pub(super) fn check_waits(observation: &Observation, diagnosis: &mut Diagnosis) 
 
 pub(super) fn check_stall(observation: &Observation, diagnosis: &mut Diagnosis) {
     let ready_nodes = observation.activities().filter(|(status, _)| status.ready);
-    let longest = ready_nodes
-        .map(|(_, it)| it)
-        .max_by_key(|it| it.stalled_seconds);
+    let activities = ready_nodes.map(|(_, it)| it);
+    let longest = activities.max_by_key(|it| it.stalled_seconds);
     if let Some(activity) = longest.filter(|it| it.stalled_seconds > limits::NO_REPORT_SECONDS) {
         let missing = activity.precincts.saturating_sub(activity.reported);
         let missing = counted(missing, "precinct");

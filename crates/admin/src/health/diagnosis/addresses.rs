@@ -42,9 +42,8 @@ pub(super) fn diagnose(observation: &Observation, diagnosis: &mut Diagnosis) -> 
 pub(super) fn check_expiry(observation: &Observation, diagnosis: &mut Diagnosis) {
     for site_probe in observation.external.card_and_results_sites() {
         for machine in machines(site_probe) {
-            let remaining = machine
-                .certificate_expiry
-                .map(|it| it.saturating_sub(observation.now));
+            let expiry = machine.certificate_expiry;
+            let remaining = expiry.map(|it| it.saturating_sub(observation.now));
             if let Some(remaining @ ..limits::MIN_VALIDITY_SECONDS) = remaining {
                 let site = &site_probe.site;
                 let machine = machine_name(machine, machine.node.as_deref());
@@ -73,10 +72,10 @@ fn row(
             .row(name, "leads to no machine");
     }
     let total = machines(site_probe).count();
-    let mut up_count = 0;
+    let mut up = 0;
     for machine in machines(site_probe) {
         let Some(fault) = &machine.fault else {
-            up_count += 1;
+            up += 1;
             continue;
         };
         // A proxy can fail while the node that has last answered through it works.
@@ -85,17 +84,15 @@ fn row(
         let message = format!("{subject} does not open on {machine}: {fault}");
         diagnosis.add(checks::PAGE_DOWN, message);
     }
-    match up_count {
+    match up {
         0 => State::Failed
             .badge("Does not open")
             .row(name, "no machine serves the page"),
         1 if total == 1 => Badge::GOOD.row(name, "answers"),
-        _ if up_count == total => {
-            Badge::GOOD.row(name, format!("{up_count} of {total} machines answer"))
-        }
+        _ if up == total => Badge::GOOD.row(name, format!("{up} of {total} machines answer")),
         _ => State::Warning
             .badge("Partly down")
-            .row(name, format!("answers on {up_count} of {total} machines")),
+            .row(name, format!("answers on {up} of {total} machines")),
     }
 }
 

@@ -88,13 +88,9 @@ fn check_versions(view: &View, scope: &str, diagnosis: &mut Diagnosis) {
         let installed_build = &status.installed_build;
         let is_frozen =
             !status.allowed_builds.is_empty() && !status.allowed_builds.contains(installed_build);
-        let build = if is_frozen {
-            "the frozen build"
-        } else {
-            "build"
-        };
+        let frozen = if is_frozen { "the frozen " } else { "" };
         let message = format!(
-            "{} runs {build} {}; {installed_build} is installed",
+            "{} runs {frozen}build {}; {installed_build} is installed",
             status.node, status.version
         );
         diagnosis.add(checks::UPGRADE_WAITS, message);

@@ -3,7 +3,7 @@
 use assets::runbooks::limits;
 
 use super::Diagnosis;
-use crate::health::checks::{self, CheckName, Impact};
+use crate::health::checks::{self, CheckName, Impact, LOG_LOST, SCRIPTS_CHANGED, TOTALS_DIFFER};
 use crate::health::observation::{
     BackupState, Comparison, Comparisons, ExternalChecks, Observation,
 };
@@ -27,14 +27,9 @@ pub(super) fn comparison_rows(comparisons: &Comparisons, diagnosis: &mut Diagnos
     let scripts = comparisons.scripts.as_ref();
     let totals = comparisons.totals.as_ref();
     [
-        row("The log's entries", log, checks::LOG_LOST, "Lost"),
-        row(
-            "Pages' scripts",
-            scripts,
-            checks::SCRIPTS_CHANGED,
-            "Changed",
-        ),
-        row("Published totals", totals, checks::TOTALS_DIFFER, "Differ"),
+        row("The log's entries", log, LOG_LOST, "Lost"),
+        row("Pages' scripts", scripts, SCRIPTS_CHANGED, "Changed"),
+        row("Published totals", totals, TOTALS_DIFFER, "Differ"),
     ]
 }
 

@@ -92,12 +92,8 @@ impl AlertCheck {
         let now = SystemClock::start().unix().get();
         let sender = self.sender.as_deref();
         if !self.sends_test {
-            return Ok(check_codes(
-                &self.read_back_codes,
-                &node.genesis,
-                sender,
-                now,
-            ));
+            let codes = &self.read_back_codes;
+            return Ok(check_codes(codes, &node.genesis, sender, now));
         }
         let alert = test_alert(node, sender, now);
         alertmanager.post("api/v2/alerts", &[alert]).await?;

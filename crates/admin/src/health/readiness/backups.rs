@@ -115,14 +115,12 @@ pub(super) async fn check_metrics(prometheus: &ApiClient, node: &NodeStatus) -> 
 fn age_if_recent(name: &str, saved_at: u64, now: u64) -> Result<String, String> {
     let age = age_in_words(now.abs_diff(saved_at));
     if is_ahead(saved_at, now) {
-        return Err(format!(
-            "{name} is dated {age} ahead of this machine's clock"
-        ));
+        let why = format!("{name} is dated {age} ahead of this machine's clock");
+        return Err(why);
     }
     if now.saturating_sub(saved_at) > limits::BACKUP_AGE_SECONDS {
-        return Err(format!(
-            "{name} is {age} old; one of the last hour is needed"
-        ));
+        let why = format!("{name} is {age} old; one of the last hour is needed");
+        return Err(why);
     }
     Ok(age)
 }
@@ -145,13 +143,8 @@ fn newest_backup(
             && inventory.origin.as_str() == node.origin;
         same_log.then_some((file, inventory))
     });
-    Ok(backups.max_by_key(|(_, it)| {
-        (
-            !is_ahead(it.taken_at.get(), now),
-            it.taken_at,
-            it.leaf_count,
-        )
-    }))
+    let is_past = |it: &Inventory| !is_ahead(it.taken_at.get(), now);
+    Ok(backups.max_by_key(|(_, it)| (is_past(it), it.taken_at, it.leaf_count)))
 }
 
 /// The size of the node's log, if it begins with the backup. The node is asked again, because its log may have grown.
