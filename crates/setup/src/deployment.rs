@@ -109,17 +109,14 @@ impl Deployment {
     /// The host of the machine with this id; `None` if its folder is unfinished.
     pub(crate) fn read_host(&self, id: &str) -> CliResult<Option<String>> {
         let dir = self.machine_folder(id);
-        let marker = dir
-            .has(MARKER_FILE)
-            .then(|| dir.read_toml::<MachineMarker>(MARKER_FILE));
+        let read = || dir.read_toml::<MachineMarker>(MARKER_FILE);
+        let marker = dir.has(MARKER_FILE).then(read);
         Ok(marker.transpose()?.map(|it| it.host))
     }
 
     pub(crate) fn page_hosts(&self) -> Vec<String> {
-        self.page_addresses
-            .iter()
-            .filter_map(|it| host_of(it))
-            .collect()
+        let addresses = self.page_addresses.iter();
+        addresses.filter_map(|it| host_of(it)).collect()
     }
 
     /// Why these machines cannot be installed through `ssh`.
@@ -136,11 +133,8 @@ impl Deployment {
     pub(crate) fn port_fault(&self) -> Option<String> {
         let has_port =
             |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
-        let address = self
-            .page_addresses
-            .iter()
-            .chain(&self.readers_address)
-            .find(has_port)?;
+        let mut addresses = self.page_addresses.iter().chain(&self.readers_address);
+        let address = addresses.find(has_port)?;
         Some(format!("{address} has a port, and setup opens only 443"))
     }
 

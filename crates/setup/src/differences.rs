@@ -10,10 +10,8 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
         lines.push("takes effect only after two admins activate it".to_owned());
     }
     if let Some(prefix) = &after.recovered_prefix {
-        lines.push(format!(
-            "recovers {} at {} leaves",
-            prefix.origin, prefix.size
-        ));
+        let origin = &prefix.origin;
+        lines.push(format!("recovers {origin} at {} leaves", prefix.size));
     }
     diff_fields(before, after, &mut lines);
     lines.extend(diff_lists(&before.keys, &after.keys, describe_person));
@@ -51,10 +49,8 @@ fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
         ("roster", before.roster, after.roster),
     ] {
         if old.hash != new.hash {
-            lines.push(format!(
-                "{what}: another file, {} lines become {}",
-                old.count, new.count
-            ));
+            let counts = format!("{} lines become {}", old.count, new.count);
+            lines.push(format!("{what}: another file, {counts}"));
         }
     }
     if before.rules_hash != after.rules_hash {

@@ -44,10 +44,8 @@ impl Folder {
 
     /// Creates the folder for its owner alone, unless it exists.
     pub fn create(&self) -> CliResult<()> {
-        let created = fs::DirBuilder::new()
-            .recursive(true)
-            .mode(0o700)
-            .create(&self.0);
+        let mut builder = fs::DirBuilder::new();
+        let created = builder.recursive(true).mode(0o700).create(&self.0);
         created.or_unwritable(&self.0)
     }
 
@@ -117,9 +115,8 @@ impl Folder {
     pub fn names_in(&self, name: &str) -> Vec<String> {
         let entries = fs::read_dir(self.path(name)).into_iter().flatten();
         let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-        let mut names: Vec<String> = names
-            .filter(|it| !it.ends_with(whole::UNFINISHED))
-            .collect();
+        let mut names: Vec<String> = names.collect();
+        names.retain(|it| !it.ends_with(whole::UNFINISHED));
         names.sort();
         names
     }
@@ -144,10 +141,7 @@ impl Folder {
     ) -> CliResult<()> {
         let marker = format!("{DONE_FOLDER}/{step}");
         let hash = tlog::sha256(inputs.as_bytes()).to_hex();
-        if self
-            .read(&marker)
-            .is_ok_and(|saved_hash| saved_hash == hash)
-        {
+        if self.read(&marker).is_ok_and(|saved| saved == hash) {
             return Ok(());
         }
         self.mark_step_undone(step)?;

@@ -121,6 +121,7 @@ pub fn assemble(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<KeyedElection, Error> {
+    let witnesses = plan.witnesses.iter();
     let parts = ManifestParts {
         election: plan.election.clone(),
         origin: plan.origin.clone(),
@@ -129,11 +130,7 @@ pub fn assemble(
         people: public_keys(&keys.people),
         nodes: keys.nodes.iter().map(NodeKeys::manifest_line).collect(),
         spares: Vec::new(),
-        witnesses: plan
-            .witnesses
-            .iter()
-            .map(|it| it.manifest_line.clone())
-            .collect(),
+        witnesses: witnesses.map(|it| it.manifest_line.clone()).collect(),
         opens: plan.opens,
         closes: plan.closes,
         roster: plan.roster.clone(),
@@ -185,9 +182,8 @@ fn make_people(
     }
     let mut names = names.clone();
     if plan.rules.has_embargo() {
-        names
-            .entry(Role::Reader)
-            .or_insert_with(|| vec!["reader-1".to_owned()]);
+        let one_reader = || vec!["reader-1".to_owned()];
+        names.entry(Role::Reader).or_insert_with(one_reader);
     } else {
         names.remove(&Role::Reader);
     }
@@ -213,25 +209,15 @@ pub fn make_unit_keys(
             let name = key_name(&format!("{election}/{}/{slot}", unit.id))?;
             Ok::<_, Error>(SignerKey::from_seed(name, random.card_seed()))
         };
-        let key_a = key(Slot::A)?;
-        let key_b = key(Slot::B)?;
-        let key_s = key(Slot::S)?;
-        let vouchers = (0..vouchers_per_unit)
-            .map(|_| {
-                let mut bytes = [0; 10];
-                random.fill(&mut bytes);
-                VoucherCode::from_bytes(bytes)
-            })
-            .collect();
-        units.insert(
-            unit.id.clone(),
-            UnitKeys {
-                chair: key_a,
-                spare: key_b,
-                secretary: key_s,
-                vouchers,
-            },
-        );
+        let keys = UnitKeys {
+            chair: key(Slot::A)?,
+            spare: key(Slot::B)?,
+            secretary: key(Slot::S)?,
+            vouchers: (0..vouchers_per_unit)
+                .map(|_| VoucherCode::from_bytes(random.array()))
+                .collect(),
+        };
+        units.insert(unit.id.clone(), keys);
     }
     Ok(units)
 }

@@ -41,15 +41,12 @@ impl WitnessPlan {
         let [id, url, key] = text.split(' ').collect::<Vec<_>>()[..] else {
             return None;
         };
-        let line = WitnessLine {
+        let manifest_line = WitnessLine {
             id: NodeId::parse(id)?,
             key: VerifierKey::parse(key).ok()?,
         };
         let url = url.to_owned();
-        Some(Self {
-            manifest_line: line,
-            url,
-        })
+        Some(Self { manifest_line, url })
     }
 }
 

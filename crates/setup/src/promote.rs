@@ -27,35 +27,31 @@ pub fn person_names(manifest: &Manifest) -> NamesByRole {
 }
 
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
-pub fn shared_with_rehearsal(rehearsal: &[Version], live_election: &KeyedElection) -> Vec<String> {
-    let mut shared_items = BTreeSet::new();
-    let live_roll = Roll::parse(&live_election.files.roll).unwrap_or_default();
-    let live_manifest = &live_election.parsed_manifest;
+pub fn shared_with_rehearsal(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> {
+    let mut shared = BTreeSet::new();
+    let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
+    let live_manifest = &live.parsed_manifest;
     let live_keys = public_keys(live_manifest, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
         if manifest.header.election == live_manifest.header.election {
-            shared_items.insert(format!(
-                "the name of the election, {}",
-                live_election.plan.election
-            ));
+            shared.insert(format!("the name of the election, {}", live.plan.election));
         }
         if manifest.origin == live_manifest.origin {
-            shared_items.insert(format!("the name of the log, {}", live_manifest.origin));
+            shared.insert(format!("the name of the log, {}", live_manifest.origin));
         }
-        if manifest.header.id == live_manifest.header.id || *version.hash() == live_election.genesis
-        {
-            shared_items.insert("the manifest itself".to_owned());
+        if manifest.header.id == live_manifest.header.id || *version.hash() == live.genesis {
+            shared.insert("the manifest itself".to_owned());
         }
         let old_keys = public_keys(manifest, version.roll());
         let old_keys: BTreeSet<String> = old_keys.into_iter().map(|(key, _)| key).collect();
         let keys = live_keys.iter().filter(|(key, _)| old_keys.contains(key));
-        shared_items.extend(keys.map(|(_, name)| format!("the key of {name}")));
+        shared.extend(keys.map(|(_, name)| format!("the key of {name}")));
         let old_vouchers: BTreeSet<_> = version.roll().vouchers().collect();
         let vouchers = live_roll.vouchers().filter(|it| old_vouchers.contains(it));
-        shared_items.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
+        shared.extend(vouchers.map(|(unit, _)| format!("a voucher of {unit}")));
     }
-    shared_items.into_iter().collect()
+    shared.into_iter().collect()
 }
 
 /// The bytes of each public key of a version, in base64 with its type, and the key's name.
@@ -106,7 +102,7 @@ mod tests {
     fn every_key_and_voucher_that_would_be_carried_over_is_named() {
         let rehearsal = test_election("dry-run", ElectionKind::Rehearsal, 7);
         let opened = Election::open(&rehearsal.bundle, rehearsal.fingerprint).unwrap();
-        let shared_items = shared_with_rehearsal(
+        let shared = shared_with_rehearsal(
             opened.versions(),
             &test_election("night", ElectionKind::Live, 7),
         );
@@ -117,8 +113,8 @@ mod tests {
             "a voucher of P-0002",
         ] {
             assert!(
-                shared_items.iter().any(|line| line == expected),
-                "{expected}: {shared_items:?}"
+                shared.iter().any(|line| line == expected),
+                "{expected}: {shared:?}"
             );
         }
         let other = test_election("night", ElectionKind::Live, 8);

@@ -56,9 +56,8 @@ pub fn recovery_version<L: AsRef<[u8]>>(
     let text = previous.text();
     let size = frontier.size();
     let is_lost = |version: &&receipt::Version| {
-        let is_after_leaves = version
-            .leaf_index()
-            .is_some_and(|leaf| leaf.get() >= size.get());
+        let index = version.leaf_index();
+        let is_after_leaves = index.is_some_and(|leaf| leaf.get() >= size.get());
         is_after_leaves && version.manifest().origin == previous.origin
     };
     let lost_versions = election.versions().iter().filter(is_lost);
@@ -100,12 +99,11 @@ pub fn write_unsigned(folder: &Path, manifest: &Manifest, policies: &[String; 2]
 
 /// The keys that a version lists if it continues these leaves. `previous` is the last version among them.
 pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
-    let enrolments = leaves
-        .iter()
-        .filter_map(|leaf| match Leaf::parse_entry(leaf.as_ref()) {
-            Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
-            Ok(_) | Err(_) => None,
-        });
+    let entries = leaves.iter().map(|leaf| Leaf::parse_entry(leaf.as_ref()));
+    let enrolments = entries.filter_map(|entry| match entry {
+        Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
+        Ok(_) | Err(_) => None,
+    });
     apply_enrolments(previous.keys.clone(), enrolments.collect())
 }
 

@@ -59,10 +59,8 @@ pub fn write(
     let unfinished = Unfinished::begin_empty_folder(folder, Access::Everyone)?;
     let temporary_folder = unfinished.path();
     write_files(&election.files, &election.genesis, temporary_folder)?;
-    write_file(
-        &temporary_folder.join("manifest.note"),
-        election.manifest_note.bytes(),
-    )?;
+    let note = election.manifest_note.bytes();
+    write_file(&temporary_folder.join("manifest.note"), note)?;
     bundle::write_folder(&election.bundle, &temporary_folder.join("bundle"))?;
     write_people(election, temporary_folder)?;
     write_chairs(&election.units, temporary_folder)?;
@@ -74,10 +72,8 @@ pub fn write(
             whole::replace_if_changed(&config, text.as_bytes())?;
         }
     }
-    write_file(
-        &temporary_folder.join("tally.env"),
-        env_file_text(election, folder),
-    )?;
+    let environment = env_file_text(election, folder);
+    write_file(&temporary_folder.join("tally.env"), environment)?;
     unfinished.finish()?;
     let config = |node: &NodePlan| folder.join(format!("nodes/{}/node.toml", node.id));
     Ok(WrittenPaths {
@@ -138,11 +134,9 @@ fn write_nodes(
     now: UnixSeconds,
 ) -> Result<Vec<PathBuf>, WriteError> {
     let ca = CertificateAuthority::new(&election.plan.election, now)?;
-    write_file(
-        &folder.join("ca.crt"),
-        &ca.certificate_and_key().certificate,
-    )?;
-    write_secret_file(&folder.join("ca.key"), &ca.certificate_and_key().key)?;
+    let pair = ca.certificate_and_key();
+    write_file(&folder.join("ca.crt"), &pair.certificate)?;
+    write_secret_file(&folder.join("ca.key"), &pair.key)?;
     let nodes = &election.plan.nodes;
     let addresses = nodes.iter().map(|it| format!("https://{}", it.api_address));
     let addresses = addresses.collect::<Vec<_>>().join("\n");
@@ -196,10 +190,8 @@ pub fn write_node(
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(
-        &folder.join("ca.crt"),
-        &cluster.ca.certificate_and_key().certificate,
-    )?;
+    let ca = cluster.ca.certificate_and_key();
+    write_file(&folder.join("ca.crt"), &ca.certificate)?;
     let config = folder.join("node.toml");
     let text = node_config(plan, cluster.genesis, cluster.witnesses);
     write_file(&config, text)?;
@@ -208,21 +200,14 @@ pub fn write_node(
 
 /// The configuration of a node whose keys and certificates are in the same folder.
 pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -> String {
-    let NodePlan {
-        id,
-        api_address: api,
-        ..
-    } = plan;
+    let id = &plan.id;
+    let api = plan.api_address;
     let peers = plan.peer_address;
     let operations = plan.operations_address;
     let fingerprint = b64::encode_hash(genesis);
     let mut tables = String::new();
-    for WitnessPlan {
-        manifest_line: line,
-        url,
-    } in witnesses
-    {
-        let id = &line.id;
+    for WitnessPlan { manifest_line, url } in witnesses {
+        let id = &manifest_line.id;
         // Writing to a string cannot fail.
         let _ = write!(tables, "\n[[witnesses]]\nid = \"{id}\"\nurl = \"{url}\"\n");
     }

@@ -119,10 +119,8 @@ impl<N: Narrator> Installer<'_, N> {
         let folder = self.folder();
         let node = shell::quote_word(id);
         let enter_folder = format!("cd /var/lib/tally/{node}/images 2>/dev/null || exit 0");
-        let listing = run(
-            ssh,
-            &format!("{enter_folder}; find . -type f -printf '%f %s\\n'"),
-        )?;
+        let script = format!("{enter_folder}; find . -type f -printf '%f %s\\n'");
+        let listing = run(ssh, &script)?;
         let listing = String::from_utf8_lossy(&listing);
         let images = listing.lines().filter_map(|line| {
             let (name, size) = line.split_once(' ')?;

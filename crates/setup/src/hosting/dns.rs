@@ -86,7 +86,7 @@ impl DnsName {
 pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_on_cards = |name: &DnsName| card_hosts.iter().any(|it| it.is_same_machine(name));
     let is_unused = |it: &&PageServer<'_>| it.ipv6_addresses.is_some() && !is_on_cards(it.name);
-    let mut unused_servers = servers.iter().filter(is_unused);
+    let mut unused = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
     for (index, card_host) in card_hosts.iter().enumerate() {
         let server = servers.iter().find(|it| card_host.is_same_machine(it.name));
@@ -106,9 +106,7 @@ pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>
                 continue;
             }
         };
-        let target = unused_servers
-            .next()
-            .map_or("ANOTHER-NODE", |it| &it.name.text);
+        let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
         let name = &card_host.text;
         let mut fault = format!(
             "{name} {fault}; set this record in the DNS: {name} CNAME {target}; then run setup at once, because phones refuse the name until that machine has its certificate"
@@ -124,25 +122,20 @@ pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>
 /// The records of the public name that must change. A name that leads to no node belongs to a cache.
 pub(super) fn public_name_faults(public: &DnsName, servers: &[PageServer<'_>]) -> Vec<String> {
     let name = &public.text;
-    let nodes = servers
-        .iter()
-        .filter_map(|it| Some((it, it.name.only_ipv4()?)));
+    let servers = servers.iter();
+    let nodes = servers.filter_map(|it| Some((it, it.name.only_ipv4()?)));
     if !public.ipv4.is_empty() && nodes.clone().all(|(_, it)| !public.ipv4.contains(&it)) {
         return Vec::new();
     }
-    let live_nodes =
-        nodes.filter_map(|(node, address)| Some((node, address, node.ipv6_addresses?)));
+    let live = nodes.filter_map(|(node, address)| Some((node, address, node.ipv6_addresses?)));
     let is_live = |address: &IpAddr| {
-        live_nodes
-            .clone()
+        live.clone()
             .any(|(_, ipv4, ipv6)| *address == ipv4 || ipv6.iter().any(|it| address == it))
     };
     let surplus = public.addresses().filter(|it| !is_live(it)).map(|address| {
         format!("{name} leads to {address}, where no node's machine answers; unless one returns soon, delete that record in the DNS")
     });
-    let missing = live_nodes
-        .clone()
-        .filter(|(_, it, _)| !public.ipv4.contains(it));
+    let missing = live.clone().filter(|(_, it, _)| !public.ipv4.contains(it));
     let missing = missing.map(|(node, address, _)| {
         let host = &node.name.text;
         format!("{name} does not lead to {host}; add this record to the DNS: {name} A {address}")

@@ -103,19 +103,15 @@ impl<N: Narrator> Installer<'_, N> {
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut *servers {
             let duplicate = names.iter().find(|it| it.is_same_machine(&server.dns_name));
-            let duplicate = duplicate.map(|it| {
-                format!(
-                    "{} leads to the same machine as {}; correct its A record",
-                    server.dns_name.text, it.text
-                )
+            let name = &server.dns_name.text;
+            let duplicate = duplicate.map(|DnsName { text, .. }| {
+                format!("{name} leads to the same machine as {text}; correct its A record")
             });
             let fault = server.dns_name.host_name_fault().or(duplicate);
             server.faults.extend(fault);
             names.push(server.dns_name.clone());
-            let prober = server
-                .faults
-                .is_empty()
-                .then(|| self.inspect(server, package, &arguments));
+            let is_sound = server.faults.is_empty();
+            let prober = is_sound.then(|| self.inspect(server, package, &arguments));
             probers.push(prober.flatten());
         }
         ports::check(servers, probers, Phase::BeforeInstall)
@@ -227,10 +223,8 @@ impl Inspection {
             let server = servers.find(|it| it.dns_name.addresses().any(|it| it == machine.ip()));
             let refusal = server.and_then(|it| it.ssh()?.run(CA_REFUSAL_SCRIPT).ok());
             if let Some(refusal) = refusal.filter(|it| !it.is_empty()) {
-                fault.extend([
-                    "; its certificate for this name was refused: ",
-                    String::from_utf8_lossy(&refusal).trim(),
-                ]);
+                fault += "; its certificate for this name was refused: ";
+                fault += String::from_utf8_lossy(&refusal).trim();
             }
             faults.push(fault);
         }

@@ -140,13 +140,9 @@ impl<N: Narrator> Installer<'_, N> {
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.dns_name.text.as_str()).collect();
         let word_if = |is_set: bool, word: &str| if is_set { word } else { "" }.to_owned();
-        let page = |index: usize| {
-            deployment
-                .page_addresses
-                .get(index)
-                .cloned()
-                .unwrap_or_default()
-        };
+        let pages = &deployment.page_addresses;
+        let page = |index: usize| pages.get(index).cloned().unwrap_or_default();
+        let readers = deployment.readers_address.clone().unwrap_or_default();
         let names = certificate_names(server, &inspection.card_hosts).join(" ");
         let variables = [
             ("FINGERPRINT", self.fingerprint().to_string()),
@@ -154,10 +150,7 @@ impl<N: Narrator> Installer<'_, N> {
             ("NODES", self.node_addresses()?.join(",")),
             ("MACHINES", hosts.join(" ")),
             ("SOURCES", self.source_addresses(inspection).join(" ")),
-            (
-                "READERS",
-                deployment.readers_address.clone().unwrap_or_default(),
-            ),
+            ("READERS", readers),
             ("PAGES", page(0)),
             ("SECOND_PAGES", page(1)),
             ("ID", server.node_id.clone().unwrap_or_default()),
@@ -184,10 +177,8 @@ impl<N: Narrator> Installer<'_, N> {
         let mut networks = self.hosting.desk_networks.clone();
         if !networks.is_empty() {
             // Any machine may later run the canary, which reads headquarters' queues.
-            let addresses = inspection
-                .servers
-                .iter()
-                .filter_map(|it| it.dns_name.only_ipv4());
+            let servers = inspection.servers.iter();
+            let addresses = servers.filter_map(|it| it.dns_name.only_ipv4());
             networks.extend(addresses.map(|it| it.to_string()));
             networks.extend(self.source_addresses(inspection));
         }

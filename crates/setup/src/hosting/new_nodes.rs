@@ -82,22 +82,17 @@ impl<N: Narrator> Installer<'_, N> {
 
     /// Whether this node has keys, and has not taken part yet.
     fn is_waiting(&self, manifest: &Manifest, id: &str) -> bool {
-        let lines = manifest.nodes.iter().chain(&manifest.spares);
-        let known_nodes = self.hosting.nodes.iter().chain(&self.hosting.installed);
-        let mut ids = lines
-            .map(|it| it.id.as_str())
-            .chain(known_nodes.map(String::as_str));
-        !ids.any(|it| it == id)
+        let mut lines = manifest.nodes.iter().chain(&manifest.spares);
+        let mut known_nodes = self.hosting.nodes.iter().chain(&self.hosting.installed);
+        !lines.any(|it| it.id.as_str() == id) && !known_nodes.any(|it| it == id)
     }
 
     /// The lines of `machines.txt` for the version in force. A replacement by a spare leaves the file as it was.
     fn machine_lines(&self, manifest: &Manifest, lost_node: Option<&str>) -> CliResult<String> {
         let line = |keyword: &str, node: &NodeLine| {
             let NodeLine { ordinal, id, .. } = node;
-            format!(
-                "{keyword} {ordinal} {id} {} {}",
-                node.log_key, node.cosigner
-            )
+            let cosigner = &node.cosigner;
+            format!("{keyword} {ordinal} {id} {} {cosigner}", node.log_key)
         };
         let is_kept = |node: &&NodeLine| Some(node.id.as_str()) != lost_node;
         let nodes = manifest.nodes.iter().filter(is_kept);
@@ -195,9 +190,8 @@ fn ordinal_of(id: &str) -> Option<u64> {
 
 /// A node that does not answer may be lost, or may have more than the copy. Only the organiser knows which.
 fn unasked_nodes_warning(view: &View) -> Option<String> {
-    let nodes = view
-        .silent_addresses()
-        .map(|(at, why)| format!("{at}: {why}"));
+    let silent = view.silent_addresses();
+    let nodes = silent.map(|(at, why)| format!("{at}: {why}"));
     let nodes = nodes.reduce(|all, next| format!("{all}; {next}"))?;
     Some(format!(
         "not checked whether these nodes have more than the copy: {nodes}. If one of them still has its disk, \

@@ -34,10 +34,8 @@ impl<N: Narrator> Installer<'_, N> {
             for id in self.nodes_to_stop(&listing, &old_ids) {
                 self.narrator
                     .say(&format!("stopping the old node {id} on {host}"));
-                let script = format!(
-                    "systemctl disable --now tally-node@{}",
-                    shell::quote_word(id)
-                );
+                let instance = shell::quote_word(id);
+                let script = format!("systemctl disable --now tally-node@{instance}");
                 match ssh.run(&script) {
                     Ok(_) => sentences.push(format!(
                         "The old node {id} on {host} is stopped, and does not start again."
@@ -62,12 +60,9 @@ impl<N: Narrator> Installer<'_, N> {
         } else {
             CliError::new(Exit::Failed, "not all old nodes were stopped").why_each(failures)
         };
+        let unreachable = unreachable_hosts.iter();
         Err(failure
-            .why_each(
-                unreachable_hosts
-                    .iter()
-                    .map(|(host, why)| format!("{host}: {why}")),
-            )
+            .why_each(unreachable.map(|(host, why)| format!("{host}: {why}")))
             .advise("fix that, and run setup with --stop-old-nodes again"))
     }
 

@@ -61,9 +61,7 @@ impl Server {
     pub(super) fn is_new(&self) -> bool {
         let id = self.node_id.as_ref();
         let lacks_node = |it: &MachineFacts| id.is_some_and(|id| !it.installed_nodes.contains(id));
-        self.has_other_election
-            || self
-                .facts()
-                .is_some_and(|it| !it.has_firewall || lacks_node(it))
+        let is_bare = |it: &MachineFacts| !it.has_firewall || lacks_node(it);
+        self.has_other_election || self.facts().is_some_and(is_bare)
     }
 }

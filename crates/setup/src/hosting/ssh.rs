@@ -58,9 +58,8 @@ impl Ssh {
     pub(super) fn run(&self, script: &str) -> Result<Vec<u8>, SshError> {
         let mut answer = wait_for(self.start(&format!("printf '{ANSWER_MARK}'\n{script}"))?)?;
         let mut windows = answer.windows(ANSWER_MARK.len());
-        let mark_offset = windows.position(|it| it == ANSWER_MARK.as_bytes());
-        let mark_offset =
-            mark_offset.ok_or_else(|| SshError::Command("it gave no answer".to_owned()))?;
+        let found = windows.position(|it| it == ANSWER_MARK.as_bytes());
+        let mark_offset = found.ok_or_else(|| SshError::Command("it gave no answer".to_owned()))?;
         Ok(answer.split_off(mark_offset.saturating_add(ANSWER_MARK.len())))
     }
 

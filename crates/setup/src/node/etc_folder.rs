@@ -91,14 +91,9 @@ impl EtcFolder {
 
     /// Replaces files when all new ones are written, so that a full disk does not part a key from its certificate.
     pub(super) fn replace(&self, files: &[(PathBuf, String)]) -> CliResult<()> {
-        let unfinished_files = files
-            .iter()
-            .map(|(path, text)| self.begin(path, text.as_bytes()));
-        for (file, (path, _)) in unfinished_files
-            .collect::<CliResult<Vec<_>>>()?
-            .into_iter()
-            .zip(files)
-        {
+        let begin = |(path, text): &(PathBuf, String)| self.begin(path, text.as_bytes());
+        let unfinished_files = files.iter().map(begin).collect::<CliResult<Vec<_>>>()?;
+        for (file, (path, _)) in unfinished_files.into_iter().zip(files) {
             file.replace().map_err(|error| cannot_write(path, &error))?;
         }
         Ok(())

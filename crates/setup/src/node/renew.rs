@@ -31,7 +31,7 @@ pub fn renew_certificates(
     let file = folder.join("node.toml");
     let settings = file_io::read_text(&file)?.parse().or_unreadable(&file)?;
     let node = InstalledNode { folder, settings };
-    let mut accepted_files = Vec::new();
+    let mut accepted = Vec::new();
     for (certificate, key, table) in FILE_PAIRS {
         let certificate = from.join(certificate);
         let key = from.join(key);
@@ -57,19 +57,17 @@ pub fn renew_certificates(
                 .advise(format!("{remedy}; nothing was changed"))
         })?;
         for (field, text) in ["certificate", "key"].into_iter().zip(texts) {
-            accepted_files.push((node.folder.join(node.field(table, field)?), text));
+            accepted.push((node.folder.join(node.field(table, field)?), text));
         }
     }
-    if accepted_files.is_empty() {
+    if accepted.is_empty() {
         let what = format!("there is no certificate with a key in `{}`", from.display());
         return Err(CliError::usage(what).advise(
             "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
         ));
     }
-    etc.replace(&accepted_files)?;
-    let paths = accepted_files
-        .iter()
-        .map(|(path, _)| path.display().to_string());
+    etc.replace(&accepted)?;
+    let paths = accepted.iter().map(|(path, _)| path.display().to_string());
     Ok(paths.collect())
 }
 
@@ -102,10 +100,8 @@ impl InstalledNode {
         if table == "peers" {
             return chain.accepted_by(&ca, &peer_host(id.as_str()), now);
         }
-        let advertised_address = self.field("api", "advertise").unwrap_or_default();
-        let (host, _) = advertised_address
-            .rsplit_once(':')
-            .unwrap_or((advertised_address, ""));
+        let address = self.field("api", "advertise").unwrap_or_default();
+        let (host, _) = address.rsplit_once(':').unwrap_or((address, ""));
         chain.accepted_by_tools_or_browsers(&ca, host.trim_matches(['[', ']']), now)
     }
 }

@@ -67,10 +67,8 @@ impl<'p> PracticeNodes<'p> {
     }
 
     pub fn manifest_lines(&self) -> Vec<NodeLine> {
-        self.nodes
-            .iter()
-            .map(|(_, keys)| keys.manifest_line())
-            .collect()
+        let nodes = self.nodes.iter();
+        nodes.map(|(_, keys)| keys.manifest_line()).collect()
     }
 
     /// As many of the authority's keys as its threshold requires.
@@ -105,21 +103,14 @@ impl<'p> PracticeNodes<'p> {
         let Some(old) = &self.environment else {
             return Ok(None);
         };
-        let nodes: Vec<_> = self
-            .nodes
-            .iter()
-            .map(|(plan, _)| plan.api_address.to_string())
-            .collect();
-        let nodes = nodes.join(",");
-        let bundle = shell::quote_path(
-            std::path::absolute(output_folder.join("bundle")).or_unwritable(output_folder)?,
-        );
+        let addresses = self.nodes.iter().map(|(it, _)| it.api_address.to_string());
+        let nodes = addresses.collect::<Vec<_>>().join(",");
+        let path = std::path::absolute(output_folder.join("bundle"));
+        let bundle = shell::quote_path(path.or_unwritable(output_folder)?);
         let text = format!("{old}\nexport TALLY_NODES={nodes}\nexport TALLY_BUNDLE={bundle}\n");
         let file = self.development.join("tally.env");
-        let unfinished_file = Unfinished::begin_file(&file, text.as_bytes(), Access::Everyone);
-        unfinished_file
-            .map(Some)
-            .map_err(file_io::write_error_for(&file))
+        let begun = Unfinished::begin_file(&file, text.as_bytes(), Access::Everyone);
+        begun.map(Some).map_err(file_io::write_error_for(&file))
     }
 
     fn write_nodes(&self, folder: &Path, election: &Election) -> CliResult<()> {
@@ -218,15 +209,9 @@ pub async fn run_recovery_nodes(
     narrator.say(&format!(
         "the new nodes run in the background; `{stop}` stops them"
     ));
+    let has_silent_node = |view: View| view.silent_addresses().next().is_some();
     let find_stopped = async || match folders.iter().find(|it| !is_node_running(it)) {
-        None if View::fetch(connections)
-            .await
-            .silent_addresses()
-            .next()
-            .is_some() =>
-        {
-            Err(())
-        }
+        None if has_silent_node(View::fetch(connections).await) => Err(()),
         stopped => Ok(stopped.cloned()),
     };
     // The recovery itself names the nodes that run and do not answer.
