@@ -163,8 +163,7 @@ impl Chairs<'_> {
             return Ok(None);
         };
         let keys = self.keys_of(step.unit)?;
-        let is_secretary = matches!(step.action, Action::SecondEntry(_));
-        let key = if is_secretary {
+        let key = if matches!(step.action, Action::SecondEntry(_)) {
             &keys.secretary
         } else {
             &keys.chair
@@ -194,14 +193,9 @@ impl Chairs<'_> {
         };
         let now = self.clock.unix();
         let chair_key = &self.keys_of(step.unit)?.chair;
-        let signed_request = chair_request(
-            self.client.election(),
-            step.unit,
-            request_kind,
-            now,
-            chair_key,
-        )
-        .or_fail(Exit::Failed, STOPPED)?;
+        let election = self.client.election();
+        let signed_request = chair_request(election, step.unit, request_kind, now, chair_key)
+            .or_fail(Exit::Failed, STOPPED)?;
         let attempt = async || {
             self.headquarters.ask(None, &signed_request).await?;
             for picture in &pictures {

@@ -70,14 +70,11 @@ impl Drill {
             .and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path))
             .advise("give a folder that `tally drill plan` wrote")?;
         if saved_plan.fingerprint != election.to_string() {
-            let plan_fingerprint = saved_plan.fingerprint;
-            return Err(
-                CliError::usage("the drill was planned for another election")
-                    .why(format!(
-                        "its fingerprint is {plan_fingerprint}, and the bundle's is {election}"
-                    ))
-                    .advise("source the `tally.env` of that rehearsal, or make a new plan"),
-            );
+            let planned = saved_plan.fingerprint;
+            let why = format!("its fingerprint is {planned}, and the bundle's is {election}");
+            let failure = CliError::usage("the drill was planned for another election").why(why);
+            let advice = "source the `tally.env` of that rehearsal, or make a new plan";
+            return Err(failure.advise(advice));
         }
         let folder = Folder::at(folder);
         Ok(Self { folder, saved_plan })
@@ -103,14 +100,9 @@ impl Drill {
             };
             let unit = &unit_plan.unit;
             let blotted_cell = unit_plan.blotted_cell();
-            let pages = photograph(
-                election,
-                Some(unit),
-                &unit_plan.paper,
-                blotted_cell,
-                degrees,
-            )
-            .or_fail(Exit::Failed, "cannot draw a photograph")?;
+            let paper = &unit_plan.paper;
+            let pages = photograph(election, Some(unit), paper, blotted_cell, degrees)
+                .or_fail(Exit::Failed, "cannot draw a photograph")?;
             for (number, page) in (1..).zip(pages) {
                 let name = format!("photographs/{}.{number}.jpg", unit.id);
                 self.folder.write(&name, page)?;
@@ -127,11 +119,8 @@ impl Drill {
     }
 
     pub(crate) fn id_seed(&self) -> u64 {
-        Random::fork(
-            self.saved_plan.plan.seed,
-            &self.saved_plan.leaves.to_string(),
-        )
-        .next_u64()
+        let SavedPlan { plan, leaves, .. } = &self.saved_plan;
+        Random::fork(plan.seed, &leaves.to_string()).next_u64()
     }
 
     /// The outbox that all chairs of the drill share.

@@ -110,20 +110,15 @@ impl Handouts<'_> {
     }
 
     fn answer_key(&self) -> Vec<Block> {
-        let rows = self
-            .drill
-            .saved_plan
-            .plan
-            .units
-            .iter()
-            .filter_map(|unit_plan| {
-                Some([
-                    format_clock(Duration::from_millis(unit_plan.at_ms)),
-                    unit_label(self.roster, &unit_plan.unit),
-                    unit_plan.unit.id.to_string(),
-                    unit_plan.mistake?.to_string(),
-                ])
-            });
+        let units = self.drill.saved_plan.plan.units.iter();
+        let rows = units.filter_map(|unit_plan| {
+            Some([
+                format_clock(Duration::from_millis(unit_plan.at_ms)),
+                unit_label(self.roster, &unit_plan.unit),
+                unit_plan.unit.id.to_string(),
+                unit_plan.mistake?.to_string(),
+            ])
+        });
         let rows: Vec<_> = rows.collect();
         if rows.is_empty() {
             return Vec::new();
@@ -174,12 +169,9 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
     let line = |column: &caucus::Column, row: Option<&GroupId>| {
         Block::Paragraph(format!("{}: {}", column.name, sheet.number(column.id, row)))
     };
-    let form = rules.form();
-    let mut blocks: Vec<Block> = form
-        .room_columns()
-        .iter()
-        .map(|it| line(it, None))
-        .collect();
+
+    let room_columns = rules.form().room_columns().iter();
+    let mut blocks: Vec<Block> = room_columns.map(|it| line(it, None)).collect();
     for part in rules.contests_in_order() {
         let contest = part.contest_heading();
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));

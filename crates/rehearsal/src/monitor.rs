@@ -38,10 +38,8 @@ impl DrillMonitor<'_> {
         let mut last_event = None;
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
-            let unreachable: Vec<String> = view
-                .silent_addresses()
-                .map(|(at, _)| at.to_string())
-                .collect();
+            let silent = view.silent_addresses();
+            let unreachable: Vec<String> = silent.map(|(at, _)| at.to_string()).collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
             let now = self.writer.now();
             let event = Event::Nodes {
@@ -69,10 +67,8 @@ impl DrillMonitor<'_> {
         unreachable: &[String],
         time: std::ops::Range<Duration>,
     ) -> Option<String> {
-        let saved_plan = &self.drill.saved_plan;
-        let (off_time, on_time) = saved_plan
-            .outage
-            .then(|| saved_plan.plan.planned_outage())?;
+        let saved = &self.drill.saved_plan;
+        let (off_time, on_time) = saved.outage.then(|| saved.plan.planned_outage())?;
         if time.contains(&off_time) {
             let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable_nodes(view)) {
@@ -99,10 +95,10 @@ impl DrillMonitor<'_> {
             format_clock(length),
             100 * steps_done / self.steps.len().max(1)
         )];
-        let overdue_count = self
+        let due_count = self
             .steps
-            .partition_point(|step| step.at + SLOW_STEP_TIME < now)
-            .saturating_sub(steps_done);
+            .partition_point(|it| it.at + SLOW_STEP_TIME < now);
+        let overdue_count = due_count.saturating_sub(steps_done);
         parts.extend((overdue_count > 0).then(|| format!("{overdue_count} without an answer")));
         if let Ok(Ok(desk)) =
             tokio::time::timeout(POLL_INTERVAL, self.chairs.headquarters.desk(None)).await

@@ -51,9 +51,8 @@ impl PlanSettings {
         let rules = &log.rules()?;
         let roster = &log.roster()?;
         let [a, b, c, d, ..] = SystemRandom.id();
-        let seed = self
-            .seed
-            .unwrap_or_else(|| u32::from_le_bytes([a, b, c, d]).into());
+        let random_seed = u64::from(u32::from_le_bytes([a, b, c, d]));
+        let seed = self.seed.unwrap_or(random_seed);
         let codes = &playable_units(narrator, log, roster, &self.chair_keys_folder)?;
         let sheets = self.units.sheets(narrator, seed, rules, roster, codes)?;
         let saved_plan = SavedPlan {

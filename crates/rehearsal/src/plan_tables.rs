@@ -23,10 +23,8 @@ const MAX_PROBLEMS: usize = 10;
 pub fn read_players(file: &Path, warn: Warn) -> CliResult<Vec<Player>> {
     let kinds = [Chair, Surname, Name, Phone];
     read_rows(file, "players", &kinds, warn, |table, columns| {
-        table
-            .rows()
-            .map(|row| player_in(table, columns, row))
-            .collect()
+        let player = |row| player_in(table, columns, row);
+        table.rows().map(player).collect()
     })
     .advise("write the headings `Name` and `Phone`, and a row for each player")
 }
@@ -58,10 +56,8 @@ fn player_in(table: &Table, columns: &Columns, row: Row<'_>) -> Result<Player, S
 pub fn read_precincts(file: &Path, roster: &Roster, warn: Warn) -> CliResult<BTreeSet<UnitId>> {
     // Bare ids come first: in a table, an id such as `precinct-1` on the first line would be taken for a heading.
     let text = file_io::read_text(file).unwrap_or_default();
-    let ids: Option<BTreeSet<_>> = text
-        .split_whitespace()
-        .map(|word| id_in(roster, word))
-        .collect();
+    let words = text.split_whitespace();
+    let ids: Option<BTreeSet<_>> = words.map(|word| id_in(roster, word)).collect();
     if let Some(ids) = ids.filter(|ids| !ids.is_empty()) {
         return Ok(ids);
     }
@@ -107,11 +103,8 @@ pub fn read_sheets(
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {
         let first = it.lines.first()?;
-        let extra_lines = it.lines.len() - 1;
-        Some(format!(
-            "line {first}, and {extra_lines} like it: {}",
-            it.why
-        ))
+        let others = it.lines.len() - 1;
+        Some(format!("line {first}, and {others} like it: {}", it.why))
     });
     for problem in truncate_list(columns.chain(lines).collect()) {
         warn(&format!("`{}`: {problem}", file.display()));

@@ -94,14 +94,8 @@ impl<'d> DrillRun<'d> {
         let skipped_steps = self.journal.left_out_units();
         let mut keys = BTreeMap::new();
         let mut left_out = Vec::new();
-        for id in self
-            .drill
-            .saved_plan
-            .plan
-            .units
-            .iter()
-            .map(|it| &it.unit.id)
-        {
+        for unit_plan in &self.drill.saved_plan.plan.units {
+            let id = &unit_plan.unit.id;
             let cards = read_unit_keys(self.keys_folder, id).advise(KEYS_ADVICE)?;
             let should_play = if self.journal.0.is_empty() {
                 log.view.head(id)?.is_none()
@@ -177,10 +171,8 @@ impl<'d> DrillRun<'d> {
             steps_done: Cell::new(pace.finished_steps.len()),
         };
         let playing = async {
-            send_all(narrator, &monitor, &pace).await.advise(format!(
-                "`{}` continues the drill",
-                drill.command_line("run")
-            ))?;
+            let advice = format!("`{}` continues the drill", drill.command_line("run"));
+            send_all(narrator, &monitor, &pace).await.advise(advice)?;
             if !is_at_once {
                 let length = drill.saved_plan.plan.duration();
                 tokio::time::sleep(length.saturating_sub(writer.now())).await;

@@ -37,13 +37,8 @@ impl VerifiedLog<'_> {
     pub(crate) fn reported_by_others(&self, drill: &Drill) -> Result<BTreeSet<UnitId>, Fault> {
         let seed = drill.id_seed();
         let own_id = |step| SubmissionId::from_bytes(id_source(seed, step).id());
-        let own_ids: BTreeSet<_> = drill
-            .saved_plan
-            .plan
-            .steps()
-            .into_iter()
-            .map(own_id)
-            .collect();
+        let steps = drill.saved_plan.plan.steps();
+        let own_ids: BTreeSet<_> = steps.into_iter().map(own_id).collect();
         let mut units = BTreeSet::new();
         for index in drill.saved_plan.leaves..self.view.tree_size()?.get() {
             let entry = self.view.leaf(LeafIndex::new(index))?.unwrap_or_default();

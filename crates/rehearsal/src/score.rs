@@ -55,10 +55,8 @@ impl ScoreInputs {
         }
         let receipts = log.check_receipts(&self.outbox)?;
         if receipts.verified + receipts.problems.len() < journal.receipt_count() {
-            let what = format!(
-                "receipts are missing in {}",
-                drill.folder.quoted_path("outbox")
-            );
+            let outbox = drill.folder.quoted_path("outbox");
+            let what = format!("receipts are missing in {outbox}");
             return Err(CliError::new(Exit::CannotVerify, what)
                 .advise("score in the folder in which the drill ran"));
         }

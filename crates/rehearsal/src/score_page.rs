@@ -192,15 +192,12 @@ impl ScorePage<'_> {
             let why = it.refusal.as_ref()?;
             Some(format!("the {action} of {unit} was refused: {why}"))
         });
-        let unflagged_units = self.score.unflagged_contradictions.iter();
-        let unflagged_units =
-            unflagged_units.map(|id| label_of(roster, id) + " broke the rules and was not flagged");
+        let unflagged = self.score.unflagged_contradictions.iter();
+        let unflagged =
+            unflagged.map(|id| label_of(roster, id) + " broke the rules and was not flagged");
+        let refusals: Vec<String> = refusals.collect();
         let mut sentences = Vec::new();
-        for faults in [
-            &receipts.problems,
-            &refusals.collect(),
-            &unflagged_units.collect(),
-        ] {
+        for faults in [&receipts.problems, &refusals, &unflagged.collect()] {
             if !faults.is_empty() {
                 sentences.push(format!("FAULT: {}.", first_few(faults)));
             }
@@ -267,9 +264,8 @@ impl ScorePage<'_> {
             let leaders = compare_leaders(&score.current_leaders, &score.true_leaders);
             return format!("In these precincts {leaders}.");
         }
-        let wrong_contests = contests
-            .iter()
-            .filter(|it| it.true_leaders != it.current_leaders);
+        let all = contests.iter();
+        let wrong_contests = all.filter(|it| it.true_leaders != it.current_leaders);
         let wrong_contests = wrong_contests.map(|it| {
             let leaders = compare_leaders(&it.current_leaders, &it.true_leaders);
             format!("{}: {leaders}", it.contest_name)

@@ -97,11 +97,9 @@ impl Node {
     ) -> CliResult<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
         // A user's changes to the file last until the addresses change.
-        folder.run_if_changed(
-            "settings",
-            &format!("{} {readers}", plan.api_address),
-            || folder.write("node.toml", node_toml(rehearsal, readers, plan)),
-        )?;
+        let write = || folder.write("node.toml", node_toml(rehearsal, readers, plan));
+        let inputs = format!("{} {readers}", plan.api_address);
+        folder.run_if_changed("settings", &inputs, write)?;
         let [first, second, _] = rehearsal.settings.ports.proxy_addresses();
         folder.write("nodes.txt", format!("http://{first}\nhttp://{second}\n"))?;
         let what = format!("cannot start `{}`", program.display());

@@ -65,9 +65,6 @@ impl Ports {
 
 /// Where a node serves its pages without TLS.
 pub(super) fn pages_address(node: &NodePlan) -> SocketAddr {
-    (
-        node.api_address.ip(),
-        node.api_address.port().saturating_add(4),
-    )
-        .into()
+    let api = node.api_address;
+    (api.ip(), api.port().saturating_add(4)).into()
 }
