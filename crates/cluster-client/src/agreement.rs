@@ -94,13 +94,9 @@ impl<T> Poll<T> {
         address: NodeAddress,
         answer: Result<IdentifiedAnswer<T>, NodeFailure>,
     ) -> Option<&T> {
-        let first_of_node = |new: IdentifiedAnswer<T>| match self
-            .answers
-            .iter()
-            .find(|(_, it)| it.node == new.node)
-        {
-            Some((other, _)) => Err(NodeFailure::SameNodeAs(other.clone())),
-            None => Ok(new),
+        let first_of_node = |new: IdentifiedAnswer<T>| {
+            let same_node = self.answers.iter().find(|(_, it)| it.node == new.node);
+            same_node.map_or(Ok(new), |(at, _)| Err(NodeFailure::SameNodeAs(at.clone())))
         };
         match answer.and_then(first_of_node) {
             Ok(answer) => {
@@ -192,12 +188,9 @@ impl<T: Comparable> Poll<T> {
         let agrees = |(it, content): &(&IdentifiedAnswer<T>, &T::Content)| {
             *content == last_content && it.voters == last.voters && it.voters.contains(&it.node)
         };
-        let agreeing_count = answers.filter(agrees).count();
+        let agreeing = answers.filter(agrees).count();
         let voters = last.voters.len();
-        (agreeing_count > 1 && agreeing_count > voters / 2).then_some(Agreement::Majority {
-            agreeing: agreeing_count,
-            voters,
-        })
+        (agreeing > 1 && agreeing > voters / 2).then_some(Agreement::Majority { agreeing, voters })
     }
 
     fn difference(&self, contents: &[T::Content]) -> Option<Agreement> {

@@ -251,10 +251,9 @@ pub async fn with_manifest_receipts(
 
 /// The nodes' receipts for a manifest version, found by the hash of its text.
 async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
+    let hash = text_hash.as_bytes().to_vec().into();
     let request = v1::GetReceiptRequest {
-        leaf: Some(v1::get_receipt_request::Leaf::TextHash(
-            text_hash.as_bytes().to_vec().into(),
-        )),
+        leaf: Some(v1::get_receipt_request::Leaf::TextHash(hash)),
         level: v1::Level::Receipt.into(),
     };
     let answers = connections.ask_all(RECEIPT_TIMEOUT, &request);

@@ -86,10 +86,8 @@ pub fn from_json(bytes: &[u8]) -> Result<UnverifiedReceipt, FormError> {
     if json.inclusion.len() > MAX_PROOF_HASHES {
         return Err(invalid("more hashes than a proof can have"));
     }
-    let hashes = json
-        .inclusion
-        .iter()
-        .map(|hash| b64::decode_hash(hash))
+    let decoded = json.inclusion.iter().map(|hash| b64::decode_hash(hash));
+    let hashes = decoded
         .collect::<Option<_>>()
         .ok_or_else(|| invalid("`inclusion` is a list of hashes in base64"))?;
     let entry = b64::decode(&json.entry).ok_or_else(|| invalid("`entry` is not base64"))?;

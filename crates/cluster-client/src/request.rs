@@ -185,12 +185,8 @@ fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
     let checks = status.checks.iter_mut();
     let checks = checks.flat_map(|it| [&mut it.name, &mut it.node, &mut it.sentence]);
     let sentences = status.problems.iter_mut().chain(&mut status.warnings);
-    let texts = fields
-        .into_iter()
-        .chain(members)
-        .chain(checks)
-        .chain(sentences);
-    for text in texts.chain(&mut status.allowed_builds) {
+    let texts = fields.into_iter().chain(members).chain(checks);
+    for text in texts.chain(sentences).chain(&mut status.allowed_builds) {
         *text = cause::sanitise(text);
     }
     status

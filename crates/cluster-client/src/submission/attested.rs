@@ -99,17 +99,13 @@ impl AttestedSheet {
         // `check` needs numbers, so unreadable cells are 0 there. They become empty again below.
         let numbers = |row: &Row<Cell>| -> RawRow {
             let cells = row.iter();
-            cells
-                .map(|(column, cell)| (column.clone(), cell.or_zero()))
-                .collect()
+            cells.map(|(id, it)| (id.clone(), it.or_zero())).collect()
         };
         let rows = self.groups.iter();
         let raw = RawWorksheet {
             unit: self.unit.clone(),
             room: numbers(&self.room),
-            groups: rows
-                .map(|(group, row)| (group.clone(), numbers(row)))
-                .collect(),
+            groups: rows.map(|(id, row)| (id.clone(), numbers(row))).collect(),
             ties: ties.flatten().collect(),
         };
         let worksheet = raw.check(unit, rules)?;

@@ -203,11 +203,8 @@ impl Connections {
 
     /// The same connections, whose reads wait this long for nodes that run but cannot answer yet.
     #[must_use]
-    pub fn with_patience(self, time_limit: Duration) -> Connections {
-        Connections {
-            patience: time_limit,
-            ..self
-        }
+    pub fn with_patience(self, patience: Duration) -> Connections {
+        Connections { patience, ..self }
     }
 
     /// The same connections, which refuse the nodes of any other election than this one.

@@ -59,11 +59,9 @@ fn with_request_id(status: &tonic::Status) -> String {
 
 /// The pause that a busy node asks for in `grpc-retry-pushback-ms`.
 fn requested_pause(status: &tonic::Status) -> Duration {
-    status
-        .metadata()
-        .get("grpc-retry-pushback-ms")
-        .and_then(|value| value.to_str().ok()?.parse().ok())
-        .map_or(BUSY_PAUSE, Duration::from_millis)
+    let header = status.metadata().get("grpc-retry-pushback-ms");
+    let milliseconds = header.and_then(|value| value.to_str().ok()?.parse().ok());
+    milliseconds.map_or(BUSY_PAUSE, Duration::from_millis)
 }
 
 /// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
@@ -80,10 +78,8 @@ impl From<v1::Refusal> for NodeRefusal {
 
 /// Whether most nodes run but cannot answer yet. That is so just after the leader has died, and on a busy machine.
 pub(super) fn may_answer_soon(failures: &[(NodeAddress, NodeFailure)]) -> bool {
-    let transient_failures = failures
-        .iter()
-        .filter(|(_, failure)| failure.is_transient());
-    transient_failures.count() > failures.len() / 2
+    let transient = failures.iter().filter(|(_, it)| it.is_transient());
+    transient.count() > failures.len() / 2
 }
 
 #[cfg(test)]
