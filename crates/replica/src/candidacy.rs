@@ -132,10 +132,8 @@ fn pause_after_vote(config: &ReplicaConfig, flush: Duration, failed_rounds: u32)
     let max_leader_silence =
         config.quorum_loss_probe_interval.unwrap_or_default() + config.election_max;
     let disk_pause = flush.saturating_mul(2) + flush.saturating_mul(4).min(max_leader_silence);
-    let backoff_factor = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
-    let backoff = config
-        .election_min
-        .saturating_mul(backoff_factor.min(MAX_BACKOFF));
+    let factor = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
+    let backoff = config.election_min.saturating_mul(factor.min(MAX_BACKOFF));
     (disk_pause + backoff).min(config.vote_deadline)
 }
 

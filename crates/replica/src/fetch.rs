@@ -61,7 +61,10 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
                 tracing::info!(from = ordinal, index = last.index, "a snapshot was fetched");
                 return Ok(Some(ordinal));
             }
-            Err(FetchFailure::Peer(why)) => log_refusal(ordinal, &node, &why),
+            Err(FetchFailure::Peer(why)) => {
+                let address = &node.peer_address;
+                tracing::warn!(peer = ordinal, address, why, "no snapshot from this member");
+            }
             Err(FetchFailure::Local(error)) => return Err(error),
         }
     }
@@ -89,19 +92,11 @@ pub fn last_stored_index<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Er
     Ok(last.unwrap_or(0))
 }
 
-fn log_refusal(peer: u64, node: &PeerNode, why: &str) {
-    let address = &node.peer_address;
-    tracing::warn!(peer, address, why, "no snapshot from this member");
-}
-
 /// The last entry that the log has dropped, if the state lacks it.
 pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Option<LogId>, Error> {
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let last_purged = bounds
-        .purged_log_id
-        .map(wire::log_id_from_bytes)
-        .transpose();
-    let last_purged = last_purged.map_err(Error::fatal)?;
+    let last_purged = bounds.purged_log_id.map(wire::log_id_from_bytes);
+    let last_purged = last_purged.transpose().map_err(Error::fatal)?;
     let last_applied = applied_index(state)?;
     Ok(last_purged.filter(|last_purged| last_applied < Some(last_purged.index)))
 }
@@ -147,9 +142,8 @@ async fn fetch<L: Log, S: State>(
     let last = received.header;
     let image = received.image;
     let fatal = |error| FetchFailure::Local(Error::fatal(error));
-    truncate_conflicting(config, log, last)
-        .await
-        .map_err(fatal)?;
+    let truncating = truncate_conflicting(config, log, last);
+    truncating.await.map_err(fatal)?;
     let state = Arc::clone(state);
     let installing = config.executor.run(move || state.install(image));
     installing.await.map_err(fatal)?;

@@ -215,12 +215,7 @@ impl<S: State> Inbound<S> {
             return Ok(request);
         }
         let agrees = self.raft.with_raft_state(move |state| {
-            let is_own = |it: &LogId| {
-                state
-                    .log_ids
-                    .get(it.index)
-                    .is_none_or(|own_log_id| own_log_id == *it)
-            };
+            let is_own = |id: &LogId| state.log_ids.get(id.index).is_none_or(|own| own == *id);
             older.iter().all(is_own)
         });
         let agrees = agrees.await.map_err(|_| RefusedMessage::Stopped)?;
@@ -304,10 +299,9 @@ fn check_payload(payload: &Payload) -> Result<(), RefusedMessage> {
             Err(Invalid("a command that is too large"))
         }
         Payload::Blank | Payload::Normal(_) => Ok(()),
-        Payload::Membership(membership) => match membership::find_problem(membership) {
-            None => Ok(()),
-            Some(problem) => Err(Invalid(problem)),
-        },
+        Payload::Membership(membership) => {
+            membership::find_problem(membership).map_or(Ok(()), |problem| Err(Invalid(problem)))
+        }
     }
 }
 

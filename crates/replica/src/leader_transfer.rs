@@ -98,13 +98,8 @@ impl<S: State> Replica<S> {
             let matched_index = status.matched_indexes.get(&voter).copied().flatten()?;
             let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
             let is_trusted = self.inner.watchdog.last_deposed() != Some(voter);
-            let has_fast_disk = self.has_fast_disk(&links, voter);
-            let rank = (
-                is_trusted,
-                has_fast_disk,
-                matched_index,
-                Reverse(silence_ms),
-            );
+            let is_fast = self.has_fast_disk(&links, voter);
+            let rank = (is_trusted, is_fast, matched_index, Reverse(silence_ms));
             (u128::from(silence_ms) <= max_wait).then_some((rank, voter))
         });
         ranked_voters.max().map(|(_, voter)| voter)

@@ -134,9 +134,8 @@ impl<S: State> Replica<S> {
                 || (watchdog.has_test_passed.load(Relaxed) && !has_waiting_leaves);
             last_checkpoint = checkpoint;
             last_applied = applied;
-            let is_waiting = watchdog
-                .has_unanswered_report
-                .fetch_and(!has_progress, Relaxed);
+            let unanswered = &watchdog.has_unanswered_report;
+            let is_waiting = unanswered.fetch_and(!has_progress, Relaxed);
             let mut complaint = *watchdog.complaint.lock();
             if has_progress {
                 complaint.end_wait();

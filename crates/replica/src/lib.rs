@@ -446,12 +446,9 @@ async fn open_disk<L: Log, S: State, T: Transport>(
     });
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;
-    let applied_index = durable.log_index;
+    let applied = durable.log_index;
     let last = bounds.last.map(|last| last.index);
-    config.observer.on_event(&Event::Started {
-        applied: applied_index,
-        last,
-    });
+    config.observer.on_event(&Event::Started { applied, last });
     Ok(DurableWatermark::new(durable, last))
 }
 

@@ -274,9 +274,8 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             .map_err(|error| self.snapshot_error(&error, start.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
             let to = self.follower.ordinal;
-            self.follower
-                .acknowledged
-                .record_ack(to, vote.leader_id, last);
+            let acknowledged = &self.follower.acknowledged;
+            acknowledged.record_ack(to, vote.leader_id, last);
         }
         Ok(SnapshotResponse::new(answer))
     }

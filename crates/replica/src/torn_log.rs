@@ -106,11 +106,9 @@ async fn end_of_leaders_log<S: State, T: Transport>(
         let leader_node = {
             let metrics = metrics.borrow_watched();
             let members = metrics.membership_config.membership();
-            metrics
-                .current_leader
-                .filter(|leader| *leader != config.ordinal)
-                .and_then(|leader| members.get_node(&leader).cloned())
-                .map(|node| (metrics.vote, node))
+            let leader = metrics.current_leader.filter(|it| *it != config.ordinal);
+            let node = leader.and_then(|leader| members.get_node(&leader).cloned());
+            node.map(|node| (metrics.vote, node))
         };
         let Some((vote, node)) = leader_node else {
             metrics.changed().await.ok()?;

@@ -35,11 +35,8 @@ impl DataDir {
     /// Locks the directory for this process, and creates it (mode 0700) if it does not exist.
     pub fn lock(root: &Path) -> Result<Self, Error> {
         if !files::is_directory(root)? {
-            DirBuilder::new()
-                .recursive(true)
-                .mode(0o700)
-                .create(root)
-                .map_err(|error| Error::file("create", root, error))?;
+            let created = DirBuilder::new().recursive(true).mode(0o700).create(root);
+            created.map_err(|error| Error::file("create", root, error))?;
         }
         let path = root.join("lock");
         let mut lock = OpenOptions::new()

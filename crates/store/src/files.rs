@@ -129,9 +129,8 @@ pub fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), Error> {
 
 /// Makes the bytes of a file, or the names in a directory, durable.
 pub(crate) fn fsync(path: &Path) -> Result<(), Error> {
-    File::open(path)
-        .and_then(|file| file.sync_all())
-        .map_err(|error| Error::file("fsync", path, error))
+    let synced = File::open(path).and_then(|file| file.sync_all());
+    synced.map_err(|error| Error::file("fsync", path, error))
 }
 
 /// Makes every file of a directory durable, then the directory. Database directories have no folders inside.

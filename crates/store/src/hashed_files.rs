@@ -86,11 +86,9 @@ impl HashedFiles {
         if old_len != offset || new_len > size {
             return Ok(TransferState::Partial(old_len));
         }
-        let mut file = OpenOptions::new()
-            .append(true)
-            .create(true)
-            .open(&part_file)
-            .map_err(write_error)?;
+        let mut options = OpenOptions::new();
+        options.append(true).create(true);
+        let mut file = options.open(&part_file).map_err(write_error)?;
         file.write_all(bytes).map_err(write_error)?;
         drop(file);
         if new_len < size {

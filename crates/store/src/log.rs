@@ -305,11 +305,8 @@ impl LogDb {
             }
             if read_end == ReadEnd::EndOfRange {
                 let used_bytes: usize = entries.iter().map(|entry| entry.payload.len()).sum();
-                cache::extend_in_budget(
-                    &mut entries,
-                    plan.cached,
-                    max_bytes.saturating_sub(used_bytes),
-                );
+                let budget = max_bytes.saturating_sub(used_bytes);
+                cache::extend_in_budget(&mut entries, plan.cached, budget);
             }
             return Ok(entries);
         }
@@ -338,9 +335,8 @@ impl LogDb {
 
     /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
     pub fn request_log_mark_write(&self) {
-        self.shared
-            .is_log_mark_requested
-            .store(true, Ordering::Relaxed);
+        let is_requested = &self.shared.is_log_mark_requested;
+        is_requested.store(true, Ordering::Relaxed);
     }
 
     pub fn stop_reason(&self) -> Option<String> {

@@ -160,10 +160,9 @@ impl DataDir {
         make_directory(&parent)?;
         // One above the highest number, so that numbers are not used again if an operator has moved folders away.
         let existing = files::list(&parent)?;
-        let numbers = existing
-            .iter()
-            .filter_map(|path| parse_number(path.file_name()?.to_str()?));
-        let next = numbers.max().unwrap_or_default().saturating_add(1);
+        let names = existing.iter().filter_map(|it| it.file_name()?.to_str());
+        let highest = names.filter_map(parse_number).max();
+        let next = highest.unwrap_or_default().saturating_add(1);
         let target = parent.join(next.to_string());
         make_directory(&target)?;
         let pointer = self.current_state_file();

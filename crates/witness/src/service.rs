@@ -58,10 +58,8 @@ impl WitnessService {
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_cosigned_at());
-        match policy
-            .witness
-            .decide_cosigning(last.as_ref(), &request, now)
-        {
+        let witness = &policy.witness;
+        match witness.decide_cosigning(last.as_ref(), &request, now) {
             WitnessDecision::Decline(decline) => WitnessReply::Declined(decline),
             WitnessDecision::Cosign {
                 checkpoint, time, ..

@@ -105,17 +105,14 @@ impl Interceptor for PeerGuard {
 }
 
 fn header<'a>(metadata: &'a MetadataMap, name: &'static str) -> Result<&'a str, Status> {
-    metadata
-        .get(name)
-        .and_then(|value| value.to_str().ok())
-        .ok_or_else(|| Status::unauthenticated(format!("no `{name}` in the call's metadata")))
+    let value = metadata.get(name).and_then(|value| value.to_str().ok());
+    value.ok_or_else(|| Status::unauthenticated(format!("no `{name}` in the call's metadata")))
 }
 
 fn read_ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Status> {
     let value = header(metadata, name)?;
-    value
-        .parse()
-        .map_err(|_| Status::unauthenticated(format!("`{name}` is no ordinal: `{value}`")))
+    let invalid = |_| Status::unauthenticated(format!("`{name}` is no ordinal: `{value}`"));
+    value.parse().map_err(invalid)
 }
 
 /// Accepts a caller whose certificate, checked against the peers' CA by TLS, names

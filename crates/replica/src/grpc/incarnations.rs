@@ -88,9 +88,8 @@ pub(super) fn from_metadata(metadata: &MetadataMap) -> Option<&str> {
 
 /// An incarnation as metadata. An invalid one is sent as an empty text, which matches no directory.
 pub(super) fn to_metadata(incarnation: &str) -> MetadataValue<Ascii> {
-    incarnation
-        .parse()
-        .unwrap_or_else(|_| MetadataValue::from_static(""))
+    let empty = |_| MetadataValue::from_static("");
+    incarnation.parse().unwrap_or_else(empty)
 }
 
 /// Logs each wrong directory once.

@@ -320,9 +320,8 @@ impl GrpcPeer {
         &self,
         answer: Result<tonic::Response<T>, Status>,
     ) -> Result<T, PeerFailure> {
-        self.channels
-            .check_answer(self.ordinal, &self.node, answer)
-            .map_err(|status| peer_failure(&status))
+        let answer = self.channels.check_answer(self.ordinal, &self.node, answer);
+        answer.map_err(|status| peer_failure(&status))
     }
 }
 

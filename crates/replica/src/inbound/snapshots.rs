@@ -42,9 +42,8 @@ impl<S: State> Inbound<S> {
             let received = snapshot::receive(state, self.blocking, frames, check).await?;
             self.install(received, guard).await
         };
-        timeout(self.snapshot_deadline, install)
-            .await
-            .unwrap_or(Err(Invalid("a snapshot that took too long")))
+        let result = timeout(self.snapshot_deadline, install).await;
+        result.unwrap_or(Err(Invalid("a snapshot that took too long")))
     }
 
     /// Gives a snapshot to consensus. An installation that has begun continues if the call is
@@ -96,9 +95,8 @@ impl<S: State> Inbound<S> {
             return Err(Invalid("this node called itself"));
         }
         let build = self.snapshot_covering(request.reach);
-        let snapshot = timeout(self.snapshot_deadline, build)
-            .await
-            .unwrap_or(Err(RefusedMessage::SnapshotNotApplied))?;
+        let built = timeout(self.snapshot_deadline, build).await;
+        let snapshot = built.unwrap_or(Err(RefusedMessage::SnapshotNotApplied))?;
         let header = snapshot::header(None, &snapshot.meta);
         let image = snapshot.snapshot;
         let failure = snapshot::ErrorSlot::default();

@@ -34,23 +34,19 @@ impl LinkMap {
             let opponents = map.linked_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
-        Self {
-            deposed_leader: deposed_node,
-            ..map
-        }
+        map.deposed_leader = deposed_node;
+        map
     }
 
     fn linked_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
-        let counted_voters = self.voters().filter(|it| is_counted(*it));
-        let mut linked_voters: BTreeSet<u64> =
-            counted_voters.filter(|it| self.can_vote(*it)).collect();
-        while let Some(weak_node) = linked_voters.iter().copied().find(|node| {
-            !self
-                .is_majority(|voter| linked_voters.contains(&voter) && self.is_linked(*node, voter))
+        let voters = self.voters().filter(|it| is_counted(*it));
+        let mut linked: BTreeSet<u64> = voters.filter(|it| self.can_vote(*it)).collect();
+        while let Some(weak_node) = linked.iter().copied().find(|node| {
+            !self.is_majority(|voter| linked.contains(&voter) && self.is_linked(*node, voter))
         }) {
-            linked_voters.remove(&weak_node);
+            linked.remove(&weak_node);
         }
-        linked_voters
+        linked
     }
 
     pub fn probes_fail(&self, from: u64, to: u64) -> bool {
@@ -95,9 +91,8 @@ impl LinkMap {
 
     /// Whether a report waits at any node.
     pub(crate) fn has_waiting_submission(&self) -> bool {
-        self.reports
-            .values()
-            .any(|it| it.watchdog.has_waiting_report)
+        let mut reports = self.reports.values();
+        reports.any(|it| it.watchdog.has_waiting_report)
     }
 
     fn watchdog(&self, node: u64) -> WatchdogStatus {
@@ -106,19 +101,16 @@ impl LinkMap {
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
     pub(crate) fn flush_time(&self, node: u64) -> Duration {
-        self.link_report(node)
-            .map_or(Duration::ZERO, |it| it.flush_time)
+        self.link_report(node).map_or_default(|it| it.flush_time)
     }
 
     /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
     pub(crate) fn can_vote(&self, node: u64) -> bool {
-        let is_reported_unable = || {
-            self.reports
-                .values()
-                .any(|it| it.unable_to_vote.contains(&node))
-        };
-        self.link_report(node)
-            .map_or_else(|| !is_reported_unable(), LinkReport::can_vote)
+        let mut reports = self.reports.values();
+        match self.link_report(node) {
+            Some(report) => report.can_vote(),
+            None => !reports.any(|it| it.unable_to_vote.contains(&node)),
+        }
     }
 
     pub(crate) fn has_torn_log(&self, node: u64) -> bool {

@@ -99,12 +99,8 @@ impl TableCache {
     ) -> Result<Option<Value>, NotCached> {
         let tables = self.tables.read();
         let cached_table = unchanged_since(&tables, as_of, table)?;
-        Ok(cached_table
-            .by_key
-            .as_ref()
-            .ok_or(NotCached)?
-            .get(key)
-            .cloned())
+        let rows = cached_table.by_key.as_ref().ok_or(NotCached)?;
+        Ok(rows.get(key).cloned())
     }
 
     /// Visits the rows whose keys begin with `prefix`, ascending, after `as_of` commits, if they are few.
@@ -275,11 +271,8 @@ fn apply_changes(tables: &mut CachedTables, changes: &Changes, commit: u64) {
 /// Removes the largest tables until the others fit. The units' statuses go late, because every results page reads all.
 /// The roster's tables go last, because the kept roster is valid only while they are cached.
 fn evict_to(tables: &mut CachedTables, max_bytes: usize) {
-    while tables
-        .values()
-        .map(|cached_table| cached_table.bytes)
-        .sum::<usize>()
-        > max_bytes
+    let total_bytes = |tables: &CachedTables| tables.values().map(|it| it.bytes).sum::<usize>();
+    while total_bytes(tables) > max_bytes
         && let Some((&largest, _)) = tables.iter().max_by_key(|(table, cached_table)| {
             let is_roster = Table::OF_ROSTER.contains(table);
             (!is_roster, **table != Table::UnitStatus, cached_table.bytes)

@@ -31,10 +31,8 @@ impl RocksLog {
             let _ = sender.send(result);
         });
         queue(&self.database, on_done);
-        let result = receiver
-            .await
-            .map_err(|_| io::Error::other("the log writer ended without an answer"))?;
-        Ok(result?)
+        let ended = |_| io::Error::other("the log writer ended without an answer");
+        Ok(receiver.await.map_err(ended)??)
     }
 }
 

@@ -64,12 +64,9 @@ impl RocksState {
         tables.push(REPLICA_TABLE);
         let store = StateStore::open(directory, &tables)?;
         let images_dir = directory.snapshots_folder()?;
-        if let Ok(stale) = fs::read_dir(&images_dir) {
-            for entry in stale.flatten() {
-                // An image that cannot be deleted only takes space, because a new one gets another
-                // name.
-                let _ = fs::remove_dir_all(entry.path());
-            }
+        for entry in fs::read_dir(&images_dir).into_iter().flatten().flatten() {
+            // An image that cannot be deleted only takes space, because a new one gets another name.
+            let _ = fs::remove_dir_all(entry.path());
         }
         let cache = TableCache::default();
         cache.load(&store.current())?;

@@ -35,13 +35,10 @@ pub(super) type Batch<'a> = Vec<&'a Row>;
 
 impl WriteBuffer {
     /// Adds a commit. Returns the number of rows that now wait.
-    pub(super) fn add(&self, Changes { mut rows }: Changes, applied_label: Bytes) -> usize {
+    pub(super) fn add(&self, Changes { mut rows }: Changes, applied: Bytes) -> usize {
         rows.sort_by(|one, other| (one.table, &one.key).cmp(&(other.table, &other.key)));
         let mut pending = self.commits.write();
-        Arc::make_mut(&mut pending.0).push(Arc::new(Commit {
-            rows,
-            applied: applied_label,
-        }));
+        Arc::make_mut(&mut pending.0).push(Arc::new(Commit { rows, applied }));
         pending.0.iter().map(|commit| commit.rows.len()).sum()
     }
 

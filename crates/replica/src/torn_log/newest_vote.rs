@@ -112,9 +112,8 @@ fn has_enough_answers(membership: &Membership, ordinal: u64, missing: &BTreeSet<
 async fn last_membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membership> {
     let applied = state_machine::last_applied(state)?;
     let mut membership = applied.last_membership.membership().clone();
-    let mut next = applied
-        .last_log_id
-        .map_or(0, |last| last.index.saturating_add(1));
+    let last_applied = applied.last_log_id;
+    let mut next = last_applied.map_or(0, |last| last.index.saturating_add(1));
     loop {
         let records = log.read(next..u64::MAX, READ_BYTES).await?;
         let Some(last) = records.last() else {

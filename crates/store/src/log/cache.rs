@@ -74,17 +74,15 @@ impl LogCache {
     }
 
     pub(super) fn first_index(&self) -> u64 {
-        self.purged
-            .as_ref()
-            .map_or(0, |purged| purged.position.index.saturating_add(1))
+        let purged = self.purged.as_ref();
+        purged.map_or(0, |it| it.position.index.saturating_add(1))
     }
 
     /// Every index below this one is durable and will stay. Entries that a queued truncation will
     /// remove do not count.
     pub(super) fn flushed_end(&self) -> u64 {
-        self.truncations
-            .iter()
-            .fold(self.written_end, |end, cut| end.min(*cut))
+        let cuts = self.truncations.iter().copied();
+        cuts.fold(self.written_end, u64::min)
     }
 
     /// The ends, and the index of the last entry if its term must be read from the disk.
@@ -133,11 +131,8 @@ impl LogCache {
     /// Checks that a purge up to `last_position` agrees with the entries. If it named another entry than the
     /// log has there, the entries that remain would not follow it.
     pub(super) fn check_purge(&self, last_position: Position) -> Result<(), Error> {
-        let cached_entry = self
-            .cached
-            .iter()
-            .find(|entry| entry.index == last_position.index);
-        match cached_entry {
+        let mut cached = self.cached.iter();
+        match cached.find(|entry| entry.index == last_position.index) {
             Some(entry) if entry.term != last_position.term => Err(Error::misuse(format!(
                 "a purge up to entry {} of term {} meets an entry of term {}",
                 last_position.index, last_position.term, entry.term
@@ -229,11 +224,7 @@ impl LogCache {
             } else {
                 0..0
             },
-            cached: if start < end {
-                cached_entries
-            } else {
-                Vec::new()
-            },
+            cached: cached_entries,
             removal_count: self.removal_count,
         }
     }

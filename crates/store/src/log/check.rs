@@ -64,11 +64,9 @@ pub(super) fn open(
     let mut mark = LogMark::new(identity, boot);
     mark.position = stored_bounds.last_position();
     mark.change_count = disk.change_count();
-    let was_torn = old_mark.is_some_and(|old| old.tail_state == TailState::TornTail);
-    mark.tail_state = if was_torn {
-        TailState::TornTail
-    } else {
-        tail_state
+    mark.tail_state = match old_mark {
+        Some(old) if old.tail_state == TailState::TornTail => TailState::TornTail,
+        Some(_) | None => tail_state,
     };
     // Opening has replayed the write-ahead log into table files and synced them. So all of this is
     // durable, and the mark may cover it.
@@ -113,9 +111,8 @@ fn open_database(
     };
     let damage = match wal::check_condition(&path)? {
         WalCondition::LostChange(change) => {
-            return Err(damage_error(&format!(
-                "change {change} is missing, which had been flushed"
-            )));
+            let what = format!("change {change} is missing, which had been flushed");
+            return Err(damage_error(&what));
         }
         WalCondition::Torn => damage_error("writes are missing before later ones"),
         WalCondition::Intact => match open(false, TornTailPolicy::Strict) {
@@ -195,15 +192,10 @@ fn entry_problem(
     if term < before {
         return Some(format!("entry {index} has term {term} after term {before}"));
     }
-    match mark.and_then(|mark| mark.position) {
-        Some(mark_position) if mark_position.index == index && mark_position.term != term => {
-            Some(format!(
-                "entry {index} has term {term}, but was durable with term {}",
-                mark_position.term
-            ))
-        }
-        Some(_) | None => None,
-    }
+    let marked = mark?.position?;
+    let durable_term = marked.term;
+    (marked.index == index && durable_term != term)
+        .then(|| format!("entry {index} has term {term}, but was durable with term {durable_term}"))
 }
 
 /// Checks that the log is at least as long as its mark says.
@@ -224,21 +216,16 @@ fn check_against_mark(
     let end = stored_bounds.last_position().map(|position| position.index);
     let marked_index = mark.position.map(|position| position.index);
     if end < marked_index {
-        let end = end.map_or_else(
-            || "is empty".to_owned(),
-            |end| format!("ends at entry {end}"),
-        );
+        let end = end.map_or_else(|| "is empty".to_owned(), |it| format!("ends at entry {it}"));
         let marked_index = marked_index.unwrap_or_default();
-        return Err(disk.damaged(&format!(
-            "it {end}, but had durably reached entry {marked_index}"
-        )));
+        let what = format!("it {end}, but had durably reached entry {marked_index}");
+        return Err(disk.damaged(&what));
     }
-    if disk.change_count() < mark.change_count {
-        let actual = disk.change_count();
-        let marked_sequence = mark.change_count;
-        return Err(disk.damaged(&format!(
-            "it has {actual} changes, but had durably made {marked_sequence}"
-        )));
+    let actual = disk.change_count();
+    let marked = mark.change_count;
+    if actual < marked {
+        let what = format!("it has {actual} changes, but had durably made {marked}");
+        return Err(disk.damaged(&what));
     }
     Ok(())
 }

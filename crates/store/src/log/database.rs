@@ -66,9 +66,8 @@ impl LogDatabase {
         };
         let tables = tables.iter().map(|it| it.name.trim_start_matches('/'));
         let mut needed_files = ["CURRENT", "MANIFEST-*", "*.log"].into_iter().chain(tables);
-        needed_files
-            .find(|it| !exists(it))
-            .map(|it| format!("log/{it}"))
+        let missing = needed_files.find(|it| !exists(it))?;
+        Some(format!("log/{missing}"))
     }
 
     /// RocksDB's count of changes, which never decreases unless changes were lost.
@@ -130,9 +129,8 @@ impl LogDatabase {
         let mut iterator = self.database.raw_iterator_cf_opt(family, read_options);
         iterator.seek_to_first();
         while let Some((key, value)) = iterator.item() {
-            let Some(index) = codec::index(key) else {
-                return Err(self.damaged("a key that is not an index"));
-            };
+            let index =
+                codec::index(key).ok_or_else(|| self.damaged("a key that is not an index"))?;
             let entry = codec::decode(index, value).ok_or_else(|| self.checksum_error(index))?;
             if !visit(entry) {
                 break;
@@ -148,13 +146,10 @@ impl LogDatabase {
         let mut metas = BTreeMap::new();
         let mut iterator = self.database.raw_iterator_cf(self.family(META)?);
         iterator.seek([META_KEY_PREFIX]);
-        while let Some((key, value)) = iterator.item() {
-            let Some(name) = key.strip_prefix(&[META_KEY_PREFIX]) else {
-                break;
-            };
-            let Ok(name) = std::str::from_utf8(name) else {
-                return Err(self.damaged("a name that is not text"));
-            };
+        while let Some((key, value)) = iterator.item()
+            && let Some(name) = key.strip_prefix(&[META_KEY_PREFIX])
+        {
+            let name = str::from_utf8(name).map_err(|_| self.damaged("a name that is not text"))?;
             metas.insert(name.to_owned(), Bytes::copy_from_slice(value));
             iterator.next();
         }
@@ -163,13 +158,9 @@ impl LogDatabase {
     }
 
     pub(super) fn purge_point(&self) -> Result<Option<PurgePoint>, Error> {
-        let Some(value) = self.internal_value(PURGED)? else {
-            return Ok(None);
-        };
         let damage_error = || self.damaged("an unreadable purged position");
-        codec::decode_purged(&value)
-            .map(Some)
-            .ok_or_else(damage_error)
+        let decode = |value: Vec<u8>| codec::decode_purged(&value).ok_or_else(damage_error);
+        self.internal_value(PURGED)?.map(decode).transpose()
     }
 
     /// The text of the identity that the database was created for.
@@ -279,14 +270,12 @@ impl LogDatabase {
     }
 
     fn internal_value(&self, key: &[u8]) -> Result<Option<Vec<u8>>, Error> {
-        self.database
-            .get_cf(self.family(META)?, key)
-            .map_err(|error| self.read_error(error))
+        let row = self.database.get_cf(self.family(META)?, key);
+        row.map_err(|error| self.read_error(error))
     }
 
     fn family(&self, name: &str) -> Result<&ColumnFamily, Error> {
-        self.database
-            .cf_handle(name)
-            .ok_or_else(|| self.damaged(&format!("table `{name}` is missing")))
+        let family = self.database.cf_handle(name);
+        family.ok_or_else(|| self.damaged(&format!("table `{name}` is missing")))
     }
 }

@@ -177,13 +177,10 @@ impl WalReader {
             return;
         };
         let previous_change = header.first_change.saturating_sub(1);
+        let has_changes = header.change_count > 0;
         let watermark = header.watermark.unwrap_or(WalWatermark {
             last_at_open: 0,
-            flushed: if header.change_count == 0 {
-                0
-            } else {
-                previous_change
-            },
+            flushed: if has_changes { previous_change } else { 0 },
         });
         let complete_to = match self.complete_to {
             Some(complete_to) => complete_to,

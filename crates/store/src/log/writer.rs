@@ -237,11 +237,7 @@ impl Writer {
         let Some(end) = truncations.map(|it| it.removed_indexes.start).min() else {
             return Ok(());
         };
-        if self
-            .mark
-            .position
-            .is_some_and(|mark_position| mark_position.index >= end)
-        {
+        if self.mark.position.is_some_and(|it| it.index >= end) {
             self.mark.position = self.position_before(end)?;
             self.mark.save(&self.log_mark_file)?;
         }
@@ -271,10 +267,9 @@ impl Writer {
         {
             return Ok(Some(purged));
         }
-        match self.disk.entry(index)? {
-            Some(entry) => Ok(Some(entry.position())),
-            None => Err(self.disk.missing_entry_error(index)),
-        }
+        let entry = self.disk.entry(index)?;
+        let entry = entry.ok_or_else(|| self.disk.missing_entry_error(index))?;
+        Ok(Some(entry.position()))
     }
 
     /// Stops the log. After a failed fsync the kernel treats the pages as clean, so a retry would
@@ -287,10 +282,8 @@ impl Writer {
         self.observer.on_stopped(&reason);
         let mut first_error = Some(error);
         for request in group.into_iter().chain(queued_requests) {
-            let error = first_error
-                .take()
-                .unwrap_or_else(|| Error::stopped(&reason));
-            (request.on_done)(Err(error));
+            let error = first_error.take();
+            (request.on_done)(Err(error.unwrap_or_else(|| Error::stopped(&reason))));
         }
     }
 }

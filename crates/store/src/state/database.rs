@@ -185,9 +185,8 @@ impl StateDb {
         let written = self.database.put(ERASED_FILE, []);
         written.map_err(|error| self.error_for("write", error))?;
         let names = self.tables.iter().copied().chain([DEFAULT_TABLE]);
-        let tables: Vec<_> = names
-            .filter_map(|name| self.database.cf_handle(name))
-            .collect();
+        let family = |name| self.database.cf_handle(name);
+        let tables: Vec<_> = names.filter_map(family).collect();
         rewrite(&self.database, self.path(), &tables, REBUILD_ADVICE)
     }
 
@@ -231,9 +230,8 @@ impl StateDb {
             .map_err(|error| self.error_for("checkpoint", error))?;
         let mut listed_files = Vec::new();
         for file in files::list(path)? {
-            let bytes = fs::metadata(&file)
-                .map_err(|error| Error::file("measure", &file, error))?
-                .len();
+            let measure_error = |error| Error::file("measure", &file, error);
+            let bytes = fs::metadata(&file).map_err(measure_error)?.len();
             if let Some(name) = file.file_name().and_then(|name| name.to_str()) {
                 listed_files.push(CopiedFile {
                     name: name.to_owned(),
@@ -262,15 +260,13 @@ impl StateDb {
             iterator.next();
         }
         // An iterator ends in the same way after an error. Only its status shows the difference.
-        iterator
-            .status()
-            .map_err(|error| self.error_for("read", error))
+        let status = iterator.status();
+        status.map_err(|error| self.error_for("read", error))
     }
 
     fn family(&self, table: &str) -> Result<&ColumnFamily, Error> {
-        self.database
-            .cf_handle(table)
-            .ok_or_else(|| Error::misuse(format!("the state has no table `{table}`")))
+        let family = self.database.cf_handle(table);
+        family.ok_or_else(|| Error::misuse(format!("the state has no table `{table}`")))
     }
 
     fn error_for(&self, verb: &str, error: rocksdb::Error) -> Error {
@@ -288,10 +284,8 @@ fn refuse_unknown_tables(
     options: &Options,
 ) -> Result<(), Error> {
     let stored_tables = DB::list_cf(options, path).map_err(|error| open_error(path, error))?;
-    let unknown = stored_tables
-        .iter()
-        .find(|name| *name != DEFAULT_TABLE && !tables.contains(&name.as_str()));
-    match unknown {
+    let is_unknown = |name: &&String| *name != DEFAULT_TABLE && !tables.contains(&name.as_str());
+    match stored_tables.iter().find(is_unknown) {
         Some(unknown) => Err(Error::other_version(format!(
             "state `{}` has a table `{unknown}` unknown here",
             path.display()
