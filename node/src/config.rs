@@ -212,9 +212,8 @@ impl TryFrom<String> for CalendarDay {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        results::Day::parse(&text)
-            .map(Self)
-            .ok_or("a day is written as `2020-02-03`")
+        let day = results::Day::parse(&text).ok_or("a day is written as `2020-02-03`");
+        day.map(Self)
     }
 }
 
@@ -404,9 +403,8 @@ impl TryFrom<String> for Fingerprint {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        tlog::b64::decode_hash(&text)
-            .map(Self)
-            .ok_or("a fingerprint is 32 bytes in base64, 44 characters")
+        let hash = tlog::b64::decode_hash(&text).map(Self);
+        hash.ok_or("a fingerprint is 32 bytes in base64, 44 characters")
     }
 }
 

@@ -369,9 +369,8 @@ impl Admission {
     }
 
     pub(crate) fn stream_count(&self) -> usize {
-        self.limits
-            .watchers
-            .saturating_sub(self.streams.free_count())
+        let watchers = self.limits.watchers;
+        watchers.saturating_sub(self.streams.free_count())
     }
 
     /// Rejects all notes from now on.

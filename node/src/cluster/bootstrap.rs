@@ -109,10 +109,9 @@ impl InitialMembers {
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
         let mut level = RuleLevel::NEWEST;
         for (ordinal, node) in peers {
-            let response = core
-                .peer_calls
-                .request_agreement(*ordinal, node, hash, is_founded)
-                .await;
+            let calls = &core.peer_calls;
+            let request = calls.request_agreement(*ordinal, node, hash, is_founded);
+            let response = request.await;
             level = level.min(response.map_err(|why| {
                 Status::failed_precondition(format!(
                     "the cluster was not founded because node {ordinal} does not agree: {why}"

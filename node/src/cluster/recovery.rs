@@ -73,12 +73,10 @@ pub(crate) fn check(
     let manifest = version.manifest().clone();
     whoami::check_manifest_entry(&core.whoami, &core.disk.public_keys, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
-    let note = bundle
-        .manifests
-        .iter()
-        .find(|bundled_manifest| bundled_manifest.note.text_hash() == *version.hash())
-        .map(|bundled_manifest| bundled_manifest.note.bytes().to_vec())
-        .ok_or_else(|| Status::invalid_argument("the recovering version is not in the bundle"))?;
+    let mut notes = bundle.manifests.iter().map(|it| &it.note);
+    let note = notes.find(|note| note.text_hash() == *version.hash());
+    let missing = || Status::invalid_argument("the recovering version is not in the bundle");
+    let note = note.ok_or_else(missing)?.bytes().to_vec();
     let amendments = bundle.lost_amendments(&election).into_iter();
     Ok(RecoveryPlan {
         amendments: amendments.map(|it| it.entry().to_vec()).collect(),
@@ -173,7 +171,5 @@ impl RecoveryPlan {
 /// If another node leads, this node applies the leaf a moment later.
 async fn wait_applied(core: &Core, size: TreeSize) {
     let mut applied = core.replica.applied_watch();
-    let _closed = applied
-        .wait_for(|applied| applied.tree_size >= size.get())
-        .await;
+    let _closed = applied.wait_for(|it| it.tree_size >= size.get()).await;
 }

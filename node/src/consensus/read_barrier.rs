@@ -18,14 +18,11 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
         let requested_at = core.uptime();
-        match timeout(TIMEOUT, catch_up(core)).await {
-            Ok(result) => {
-                result.inspect(|()| core.observations().record_state_current(requested_at))
-            }
-            Err(_elapsed) => Err(replica::Error::Unavailable {
-                what: "no leader confirmed the state within a second",
-            }),
-        }
+        let result = timeout(TIMEOUT, catch_up(core)).await;
+        let what = "no leader confirmed the state within a second";
+        result.unwrap_or(Err(replica::Error::Unavailable { what }))?;
+        core.observations().record_state_current(requested_at);
+        Ok(())
     })
 }
 
@@ -36,10 +33,8 @@ async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
             core.observations()
                 .record_leader_commit(index, core.uptime());
             let mut applied = core.replica.applied_watch();
-            let wait_result = applied
-                .wait_for(|progress| progress.log_index >= Some(index))
-                .await;
-            wait_result
+            let wait = applied.wait_for(|it| it.log_index >= Some(index));
+            wait.await
                 .map(drop)
                 .map_err(|_ended| replica::Error::Fatal {
                     what: "consensus has ended".to_owned(),

@@ -39,10 +39,8 @@ pub(crate) async fn run(core: Arc<Core>) {
         if slowness.is_some() {
             paused_until = core.uptime().saturating_add(SLOW_PAUSE);
         }
-        if let Some(why) = reason_not_to_lead(&core)
-            .or(slowness)
-            .filter(|_| core.is_leader())
-        {
+        let reason = reason_not_to_lead(&core).or(slowness);
+        if let Some(why) = reason.filter(|_| core.is_leader()) {
             let result = core.replica.transfer_leadership().await;
             match &result {
                 Ok(()) => tracing::warn!("{why}; leadership was handed over"),
@@ -63,13 +61,11 @@ pub(crate) async fn run(core: Arc<Core>) {
 fn has_only_slow_links(core: &Core) -> Option<bool> {
     let links = core.replica.links();
     let voters = core.replica.read_status(|it| it.members.voters.clone());
-    let others = voters
-        .iter()
-        .filter(|it| **it != core.whoami.ordinal && links.has_link_report(**it));
+    let is_other = |it: &&u64| **it != core.whoami.ordinal && links.has_link_report(**it);
+    let others = voters.iter().filter(is_other);
     let is_slow = |voter: &u64| {
-        core.replica
-            .round_trip(*voter)
-            .is_none_or(|it| it >= SLOW_ROUND_TRIP)
+        let round_trip = core.replica.round_trip(*voter);
+        round_trip.is_none_or(|it| it >= SLOW_ROUND_TRIP)
     };
     let is_majority = others.clone().count() > voters.len() / 2;
     let are_slow = others.into_iter().all(is_slow);

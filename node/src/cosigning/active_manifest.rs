@@ -131,9 +131,7 @@ impl ActiveManifest {
         let cosigners = self.receipt_policy.witnesses();
         let is_known = |line: &&SignatureLine| {
             logs.iter().any(|log| log.key.is_claimed_by(line))
-                || cosigners
-                    .iter()
-                    .any(|cosigner| cosigner.key.is_claimed_by(line))
+                || cosigners.iter().any(|it| it.key.is_claimed_by(line))
         };
         let mut lines = signed.lines().iter().filter(is_known).cloned();
         let Some(first) = lines.next() else {

@@ -61,9 +61,8 @@ impl CheckpointLevel {
     }
 
     fn from_byte(byte: u8) -> Option<Self> {
-        [Self::Majority, Self::Witnessable, Self::Final]
-            .into_iter()
-            .find(|level| level.byte() == byte)
+        let levels = [Self::Majority, Self::Witnessable, Self::Final];
+        levels.into_iter().find(|level| level.byte() == byte)
     }
 }
 
@@ -228,10 +227,9 @@ impl Checkpoints {
 
     /// The size of the newest checkpoint; zero before the first.
     pub(crate) fn newest_size(&self) -> TreeSize {
-        self.newest
-            .borrow()
-            .as_ref()
-            .map_or(TreeSize::ZERO, |newest| newest.checkpoint().size)
+        let newest = self.newest.borrow();
+        let size = newest.as_ref().map(|newest| newest.checkpoint().size);
+        size.unwrap_or(TreeSize::ZERO)
     }
 
     /// The first published checkpoint whose tree contains this leaf.
@@ -251,11 +249,10 @@ impl Checkpoints {
         let store = self.store.lock();
         let first_size = match level {
             ReceiptLevel::Receipt => store.size_covering(leaf),
-            ReceiptLevel::Final => store
-                .final_sizes
-                .range(leaf.min_tree_size()..)
-                .next()
-                .copied(),
+            ReceiptLevel::Final => {
+                let mut covering = store.final_sizes.range(leaf.min_tree_size()..);
+                covering.next().copied()
+            }
         };
         let Some((size, position)) =
             first_size.and_then(|size| store.positions.get_key_value(&size))
@@ -331,9 +328,7 @@ impl RecordFile {
         let mut content = Vec::new();
         while let Some(record) = next_record(&mut reader, length.saturating_sub(end), &mut content)?
         {
-            end = end
-                .saturating_add(HEADER_BYTES)
-                .saturating_add(record.length);
+            end = end.saturating_add(HEADER_BYTES.saturating_add(record.length));
             records.push((record, end));
         }
         for (record, end) in records {
@@ -387,18 +382,16 @@ impl RecordFile {
     }
 
     fn newest(&self) -> io::Result<Option<SignedCheckpoint>> {
-        self.positions
-            .last_key_value()
-            .map_or(Ok(None), |(size, _)| self.read(*size))
+        let last = self.positions.last_key_value();
+        last.map_or(Ok(None), |(size, _)| self.read(*size))
     }
 
     fn read(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         let Some(position) = self.positions.get(&size) else {
             return Ok(None);
         };
-        SignedCheckpoint::parse(&self.bytes(*position)?)
-            .map(Some)
-            .map_err(io::Error::other)
+        let signed = SignedCheckpoint::parse(&self.bytes(*position)?);
+        signed.map(Some).map_err(io::Error::other)
     }
 
     /// A checkpoint's bytes, if they still have their record's sum.

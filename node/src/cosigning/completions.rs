@@ -51,10 +51,8 @@ impl CompletionTracker {
     /// Whether a node has completed a checkpoint of at least this size.
     pub(crate) fn has_completed(&self, node: &str, size: TreeSize) -> bool {
         let state = self.0.lock();
-        state
-            .completed_sizes
-            .get(node)
-            .is_some_and(|signed| *signed >= size)
+        let signed = state.completed_sizes.get(node);
+        signed.is_some_and(|signed| *signed >= size)
     }
 
     pub(crate) fn record_forward(&self, node: u64, now: Duration) {

@@ -132,8 +132,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 Some(last)
             }
         };
-        let stored_stop = stop.read_checksummed()?;
-        let stored_stop = stored_stop.as_deref().map(CosigningStop::parse);
+        let stop_text = stop.read_checksummed()?;
         Ok(Self {
             key,
             origin,
@@ -143,7 +142,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 line: None,
                 flush_start: None,
                 signed_at: None,
-                stopped: stored_stop,
+                stopped: stop_text.as_deref().map(CosigningStop::parse),
             }),
         })
     }
@@ -175,10 +174,10 @@ impl<F: ChecksummedFile> Cosigner<F> {
                 Ok(None)
             }
         };
-        let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
+        let at_signed_size = last.map_or(Ok(None), |last| own_root(last.size))?;
         let own_roots = OwnRoots {
             at_requested_size: own_root(tree.size)?,
-            at_signed_size: at_last,
+            at_signed_size,
         };
         match gate::decide_cosigning(last.as_ref(), &tree, &own_roots, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
@@ -215,8 +214,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         let mut memory = self.memory.lock();
         let is_weaker =
             |current: &CosigningStop| current.kind.is_resumable() && !stop.kind.is_resumable();
-        let is_new = memory.stopped.as_ref().is_none_or(is_weaker);
-        if !is_new {
+        if !memory.stopped.as_ref().is_none_or(is_weaker) {
             return Ok(false);
         }
         memory.stopped = Some(stop);
@@ -238,12 +236,8 @@ impl<F: ChecksummedFile> Cosigner<F> {
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
         files.stop.remove_checksummed()?;
         // A new reason that came during the removal stays. Its caller waits to write it.
-        let removed = self
-            .memory
-            .lock()
-            .stopped
-            .take_if(|current| current == lifted_stop);
-        Ok(removed.is_some())
+        let mut memory = self.memory.lock();
+        Ok(memory.stopped.take_if(|it| it == lifted_stop).is_some())
     }
 
     pub fn stop_reason(&self) -> Option<CosigningStop> {

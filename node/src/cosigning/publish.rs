@@ -139,9 +139,7 @@ impl Transfers {
                         now
                     };
                     if newest.is_some() && now < send_at {
-                        next_send_at = Some(
-                            next_send_at.map_or(send_at, |next_send_at| next_send_at.min(send_at)),
-                        );
+                        next_send_at = Some(next_send_at.unwrap_or(send_at).min(send_at));
                         continue;
                     }
                 }

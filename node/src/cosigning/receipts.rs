@@ -44,9 +44,8 @@ pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocat
     if !is_complete || read_barrier::wait(core).await.is_err() {
         return Ok(LeafLocation::NotOnThisNode);
     }
-    Ok(read()
-        .await?
-        .map_or(LeafLocation::NotInLog, LeafLocation::At))
+    let index = read().await?;
+    Ok(index.map_or(LeafLocation::NotInLog, LeafLocation::At))
 }
 
 /// The receipt of a leaf, if this node can build it now. It uses the first published checkpoint that covers the leaf at

@@ -94,7 +94,6 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
 
 /// Whether an exchange has compared the whole state, not only the part that follows from the leaves.
 fn covers_whole_state(matches: &DigestMatches) -> bool {
-    matches
-        .keys()
-        .any(|it| matches!(it, DigestPosition::SideState(_)))
+    let mut positions = matches.keys();
+    positions.any(|it| matches!(it, DigestPosition::SideState(_)))
 }

@@ -54,9 +54,7 @@ impl SnapshotCheck {
         })?;
         let database = state.database();
         if current.ptr_eq(&Arc::downgrade(&database)) {
-            database
-                .set_check_passed()
-                .map_err(|error| error.to_string())?;
+            database.set_check_passed().map_err(|it| it.to_string())?;
         }
         *last_checked = current;
         Ok(())

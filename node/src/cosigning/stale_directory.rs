@@ -54,10 +54,8 @@ impl PeerRecords {
         let newest_first = std::iter::successors(checkpoint_below(u64::MAX), |it| {
             checkpoint_below(it.checkpoint().size.get())
         });
-        if let Some(signed) = newest_first
-            .take(MAX_SEARCHED)
-            .find(|it| it.line_of(key).is_some())
-        {
+        let mut searched = newest_first.take(MAX_SEARCHED);
+        if let Some(signed) = searched.find(|it| it.line_of(key).is_some()) {
             self.record_signed(peer, &signed);
         }
     }

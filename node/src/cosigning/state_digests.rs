@@ -35,9 +35,7 @@ pub(crate) fn at_positions(
     positions: Vec<StatePosition>,
 ) -> Result<Vec<Digests>, Fault> {
     let positions = positions.into_iter().take(MAX_POSITIONS);
-    positions
-        .map(|position| digests_at(core, tables, position))
-        .collect()
+    positions.map(|it| digests_at(core, tables, it)).collect()
 }
 
 pub(crate) fn position(digests: &Digests) -> StatePosition {

@@ -108,9 +108,7 @@ fn find_contradiction<T: Tables>(
         return Ok(None);
     };
     let nodes = active.node_keys().into_iter();
-    let keys: Vec<_> = nodes
-        .flat_map(|node| [node.log_key, node.cosigner])
-        .collect();
+    let keys: Vec<_> = nodes.flat_map(|it| [it.log_key, it.cosigner]).collect();
     let prefix = TreePrefix { root, proof };
     Ok(Contradiction::across_sizes(&keys, head, prefix, &larger))
 }

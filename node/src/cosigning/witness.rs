@@ -201,9 +201,8 @@ impl WitnessClient {
             waiting_seconds: wait_time.unwrap_or_default().as_secs(),
             conflict: self.suspects_split_view,
         };
-        core.observations()
-            .witnesses
-            .insert(self.id.clone(), witness);
+        let id = self.id.clone();
+        core.observations().witnesses.insert(id, witness);
         let metrics = &core.metrics;
         metrics.witness_lag.set(&self.id, lag);
         let since = core.unix_seconds_at(since);

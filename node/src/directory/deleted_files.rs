@@ -29,10 +29,8 @@ pub(crate) async fn watch(core: Arc<Core>) {
 }
 
 fn missing_file(disk: &Disk) -> Option<String> {
-    let admission_file = disk.membership.is_admitted().then_some("admitted");
-    let mut names = ["identity", "cosigner.state"]
-        .into_iter()
-        .chain(admission_file);
+    let admitted = disk.membership.is_admitted().then_some("admitted");
+    let mut names = ["identity", "cosigner.state"].into_iter().chain(admitted);
     let is_missing =
         |name: &&str| matches!(disk.directory.root().join(name).try_exists(), Ok(false));
     let small_file = names.find(is_missing).map(str::to_owned);

@@ -108,9 +108,8 @@ pub(crate) fn open_disk(
         file,
         source,
     })?;
-    let images = HashedFiles::open(&directory, "images")?;
     Ok(Disk {
-        images,
+        images: HashedFiles::open(&directory, "images")?,
         directory,
         membership,
         log_replaced,
@@ -222,10 +221,9 @@ pub(crate) async fn check_with_members(
     let calls = peers
         .map(async |(peer, node)| Some((peer, fetch_gossip(peer, node, transport, now).await?)));
     let answers: Vec<_> = join_all(calls).await.into_iter().flatten().collect();
-    let mut levels = answers
-        .iter()
-        .map(|(peer, answer)| (*peer, answer.rule_level));
-    levels.try_for_each(|(peer, level)| check_release(peer, RuleLevel::new(level)))?;
+    for (peer, answer) in &answers {
+        check_release(*peer, RuleLevel::new(answer.rule_level))?;
+    }
     let mut unconfirmed_error = None;
     for (peer, answer) in &answers {
         match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {

@@ -32,9 +32,7 @@ pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<Contest
 
 fn find_contest(rules: Option<&ElectionRules>, query: &str) -> Result<Option<ContestId>, Problem> {
     let contest_rules = rules.into_iter().flat_map(ElectionRules::contests_in_order);
-    let mut ids = contest_rules
-        .filter_map(|it| it.contest_heading())
-        .map(|contest| contest.id);
+    let mut ids = contest_rules.filter_map(|it| Some(it.contest_heading()?.id));
     if query.is_empty() {
         return Ok(ids.next());
     }

@@ -21,7 +21,7 @@ use receipt::leaf::{Decision, Enrol, Gate, Role, Scope, TotalsRef, YesNo};
 use results::{Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
-use super::early_reports;
+use super::{early_reports, summary};
 use crate::{Core, ReadError, ReadPriority};
 use preview_details::PreviewDetails;
 use warnings::WarningList;
@@ -185,11 +185,7 @@ fn plan_acts<T: Tables>(
                 reported: exception.reported,
             });
             let decided_by = view.gate(&exception.scope)?.leaf;
-            let is_seen = || {
-                decided_by.map_or(Ok(true), |decided_by| {
-                    view.signers_have_seen(&leaf, decided_by)
-                })
-            };
+            let is_seen = || decided_by.map_or(Ok(true), |it| view.signers_have_seen(&leaf, it));
             if query.with_exceptions && (query.is_unsigned || is_seen()?) {
                 extra_scopes.push(exception.scope);
             }
@@ -253,10 +249,8 @@ fn preview<T: Tables>(
                 totals::add_contests(effect, Visibility::Everything, &view, &after)?;
             } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
                 let summaries = Summary::of_contests(&after, visibility)?;
-                let summaries = summaries
-                    .iter()
-                    .map(|it| super::summary::encode(&after, it));
-                effect.summaries = summaries.collect::<Result<_, _>>()?;
+                let encoded = summaries.iter().map(|it| summary::encode(&after, it));
+                effect.summaries = encoded.collect::<Result<_, _>>()?;
             }
         }
         Preview::Refused(refusal) => {
@@ -303,9 +297,6 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         .map(|it| results::precinct_summaries(view, it));
     let units = units.transpose()?.unwrap_or_default();
     let summary = Summary::from_precincts(view, Visibility::Released, &units)?;
-    let reported = units
-        .iter()
-        .filter(|it| it.standing != Standing::NotReported);
     let count_with = |standing| to_u64(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
@@ -314,7 +305,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     };
     let state = NightState {
         units: to_u64(units.len()),
-        reported: to_u64(reported.count()),
+        reported: to_u64(units.len()).saturating_sub(count_with(Standing::NotReported)),
         verified: count_with(Standing::Confirmed),
         published: summary
             .as_ref()

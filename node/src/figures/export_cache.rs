@@ -121,9 +121,8 @@ pub(crate) async fn file(
         let bytes = format.write_checked(&source.publication);
         bytes.map(CompressedBytes::new)
     });
-    let written = write_task
-        .await
-        .map_err(|_panicked| ReadError::Interrupted)?;
+    let interrupted = |_panicked| ReadError::Interrupted;
+    let written = write_task.await.map_err(interrupted)?;
     let file = written.map_err(|fault| report_failure(core, format, &fault))?;
     let file = file.map_err(|_| Problem::internal(WRITE_FAILED))?;
     export_set.files.lock().insert(format, file.clone());
@@ -170,17 +169,12 @@ pub(crate) async fn feed_page(
 
 fn report_failure(core: &Core, format: Download, fault: &DownloadFault) -> Problem {
     core.metrics.exports_failed.increment(format.as_str());
-    let (location, cell) = match fault {
+    let (place, cell) = match fault {
         DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
         DownloadFault::Press(_) => (None, None),
     };
-    tracing::error!(
-        format = format.as_str(),
-        place = location,
-        cell,
-        error = %fault,
-        "an export failed its check and is not offered"
-    );
+    let format = format.as_str();
+    tracing::error!(format, place, cell, error = %fault, "an export failed its check and is not offered");
     let message = format!("the file failed its check and is not offered: {fault}");
     Problem::internal(message).with_code(tonic::Code::DataLoss)
 }

@@ -141,9 +141,8 @@ fn encode_area(
     let rules = summary.rules();
     let (id, name, ranking) = match &outlook.area {
         OutlookArea::Statewide => {
-            let name = rules
-                .contest_heading()
-                .map_or_else(|| rules.title(), |it| &it.name);
+            let heading = rules.contest_heading();
+            let name = heading.map_or_else(|| rules.title(), |it| &it.name);
             ("state".to_owned(), name.to_owned(), summary.ranking())
         }
         OutlookArea::District(district) => (
@@ -170,11 +169,8 @@ fn encode_area(
         }
     });
     let rivals = outlook.rivals.iter().map(|it| encode_rival(it, decimals));
-    let tied: Vec<String> = outlook
-        .tied_leaders()
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let tied_leaders = outlook.tied_leaders();
+    let tied: Vec<String> = tied_leaders.iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         headline: ranking.map_or_default(|it| it.headline_text()),

@@ -59,10 +59,8 @@ impl Progress {
         let (Some(active), None) = (active, view.first_close()?) else {
             return Ok(0);
         };
-        let opening_hours = (
-            active.manifest.opens_at.get(),
-            active.manifest.closes_at.get(),
-        );
+        let manifest = &active.manifest;
+        let opening_hours = (manifest.opens_at.get(), manifest.closes_at.get());
         let now = core.clock.seconds().get();
         Ok(self.observe_stall(&mut core.observations().last_progress, opening_hours, now))
     }

@@ -70,9 +70,8 @@ pub(crate) fn encode_sheet(
             rows.push(row(Some(id), form.group_columns()));
         }
         let contest_columns = contest_rules.per_contest_columns();
-        let contest_row = contest_rules
-            .contest_heading()
-            .filter(|_| has_contests && !contest_columns.is_empty());
+        let heading = contest_rules.contest_heading();
+        let contest_row = heading.filter(|_| has_contests && !contest_columns.is_empty());
         rows.extend(contest_row.map(|contest| row(Some(&contest.id.row_id()), contest_columns)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.

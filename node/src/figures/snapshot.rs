@@ -98,9 +98,8 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
         };
         let district = night.roster.district_of(&night.rules, unit_summary.unit);
         let district = district.map(DistrictId::as_str);
-        let own_areas = areas
-            .iter_mut()
-            .filter(|area| area.id == night.roster.area_of(unit_summary.unit));
+        let area_id = night.roster.area_of(unit_summary.unit);
+        let own_areas = areas.iter_mut().filter(|area| area.id == area_id);
         let districts = snapshot.districts.iter_mut();
         for area in own_areas.chain(districts.filter(|area| Some(area.id.as_str()) == district)) {
             area.units_held += under_review;

@@ -32,9 +32,7 @@ pub(crate) async fn read(
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_low_priority(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
-        trace
-            .map(|trace| restrict(trace, view, &read_access))
-            .transpose()
+        trace.map(|it| restrict(it, view, &read_access)).transpose()
     })
     .await
 }
@@ -134,9 +132,8 @@ fn build<T: Tables>(
         trace.disputes.push(encode_dispute(view, dispute)?);
     }
     let recounts = unit_view.recounts.iter();
-    trace.counted_again = recounts
-        .map(|recount| encode_recount(recount, &unit_view, valuation))
-        .collect();
+    let encoded = recounts.map(|recount| encode_recount(recount, &unit_view, valuation));
+    trace.counted_again = encoded.collect();
     let trail = view.recent_trail(id, LeafIndex::new(size.get()), MAX_TRAIL)?;
     let skip_count = trail.len().saturating_sub(MAX_TRAIL);
     for change in trail.iter().skip(skip_count) {

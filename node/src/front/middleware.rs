@@ -137,9 +137,7 @@ async fn call_service(
     let answer = next.run(request);
     let mut response = match policy.response_timeout {
         None => answer.await,
-        Some(limit) => timeout(limit, answer)
-            .await
-            .map_err(|_elapsed| CallError::TimedOut)?,
+        Some(limit) => timeout(limit, answer).await.or(Err(CallError::TimedOut))?,
     };
     if access.as_ref().is_some_and(|it| it.predates_embargo(core)) {
         // The answer may have embargoed figures. This reason makes the caller try again.

@@ -92,9 +92,8 @@ impl Reputation {
         let before = tables.failures.peek(&(source, key));
         let recent = before.filter(|before| is_recent(Some(&before.last), SUSPECT_PERIOD, now));
         let count = recent.map_or(0, |before| before.count).saturating_add(1);
-        tables
-            .failures
-            .put((source, key), Failures { count, last: now });
+        let failures = Failures { count, last: now };
+        tables.failures.put((source, key), failures);
     }
 
     /// Records an authentic note, with the key that it named, if any.

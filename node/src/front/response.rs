@@ -127,10 +127,8 @@ pub(crate) fn accept_weight(range: &str) -> u16 {
         return MAX_WEIGHT;
     };
     let (whole, fraction) = quality.split_once('.').unwrap_or((quality, ""));
-    let thousandths = format!("{whole}{fraction:0<3.3}");
-    thousandths
-        .parse()
-        .map_or(MAX_WEIGHT, |weight: u16| weight.min(MAX_WEIGHT))
+    let thousandths = format!("{whole}{fraction:0<3.3}").parse();
+    thousandths.map_or(MAX_WEIGHT, |weight: u16| weight.min(MAX_WEIGHT))
 }
 
 #[cfg(test)]

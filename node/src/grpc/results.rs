@@ -224,10 +224,8 @@ async fn watch(
         let size = applied.borrow_and_update().tree_size;
         if sent_size != Some(size) {
             let snapshot = service.snapshot(key, false).await.map_err(Status::from);
-            let allowed = access
-                .recheck_access(core, visibility)
-                .map_err(Status::from);
-            let snapshot = allowed.and(snapshot);
+            let allowed = access.recheck_access(core, visibility);
+            let snapshot = allowed.map_err(Status::from).and(snapshot);
             let failed = snapshot.is_err();
             if sender.send(snapshot).await.is_err() || failed {
                 return;

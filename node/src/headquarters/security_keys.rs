@@ -43,11 +43,8 @@ impl Default for Challenges {
 impl Challenges {
     /// Creates a challenge for one answer, in base64.
     pub(crate) fn new_challenge(&self, now: Instant) -> Option<String> {
-        let prefix = [
-            &random::<16>().ok()?[..],
-            &self.uptime_ms(now).to_be_bytes(),
-        ]
-        .concat();
+        let nonce = random::<16>().ok()?;
+        let prefix = [&nonce[..], &self.uptime_ms(now).to_be_bytes()].concat();
         let hash = self.hash(&prefix)?;
         Some(b64::encode([&prefix[..], hash.as_bytes()].concat()))
     }
@@ -62,9 +59,7 @@ impl Challenges {
         if expected.is_none_or(|expected| sha256(expected.as_bytes()) != sha256(hash)) {
             return false;
         }
-        let created_ms = prefix
-            .last_chunk()
-            .map_or(0, |created_ms| u64::from_be_bytes(*created_ms));
+        let created_ms = prefix.last_chunk().map_or(0, |it| u64::from_be_bytes(*it));
         let age = self.uptime_ms(now).saturating_sub(created_ms);
         let mut answered = self.answered.lock();
         answered.retain(|_, at| now.saturating_duration_since(*at) < LIFETIME);

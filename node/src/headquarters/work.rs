@@ -64,9 +64,8 @@ pub(crate) fn record<'a>(
 
 /// Proposes a command on this node, which must be the leader.
 pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<DeskReply, replica::Error> {
-    core.replica
-        .propose_headquarters(core.command_time(), command)
-        .await
+    let time = core.command_time();
+    core.replica.propose_headquarters(time, command).await
 }
 
 /// Whether a check of headquarters' work has left something to do.

@@ -85,9 +85,8 @@ impl TileKind {
     fn bytes<T: Tables>(self, view: &View<'_, T>) -> Result<Option<Vec<u8>>, Fault> {
         match self {
             Self::Hashes(tile) => {
-                let hashes = tile
-                    .nodes()
-                    .map(|(level, index)| view.subtree_hash(level, index));
+                let nodes = tile.nodes();
+                let hashes = nodes.map(|(level, index)| view.subtree_hash(level, index));
                 let hashes: Option<Vec<_>> = hashes.collect::<Result<_, _>>()?;
                 Ok(hashes.map(|hashes| Tile::encode(&hashes)))
             }
@@ -121,9 +120,8 @@ pub(super) async fn consistency(
     })?;
     let to = checkpoint.checkpoint().size;
     let lookup = core.read_low_priority(move |_, view| receipts::consistency_proof(view, from, to));
-    let proof = lookup
-        .await?
-        .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
+    let beyond = || Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}"));
+    let proof = lookup.await?.ok_or_else(beyond)?;
     let body = AddCheckpoint {
         old_size: from,
         proof,
@@ -135,9 +133,8 @@ pub(super) async fn consistency(
 fn parse_sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
     let size = |name: &str| {
         let value = query.get(name).map(|text| {
-            tlog::parse_decimal(text)
-                .map(TreeSize::new)
-                .ok_or_else(|| Problem::invalid(format!("`{name}` is a number of leaves")))
+            let size = tlog::parse_decimal(text).map(TreeSize::new);
+            size.ok_or_else(|| Problem::invalid(format!("`{name}` is a number of leaves")))
         });
         value.transpose()
     };

@@ -123,9 +123,8 @@ pub(super) async fn status(
 fn directory_hashes(core: &Core) -> Vec<String> {
     core.replica.read_status(|status| {
         let nodes = status.members.nodes.values();
-        nodes
-            .map(|node| b64::encode_hash(&tlog::sha256(node.incarnation.as_bytes())))
-            .collect()
+        let hashes = nodes.map(|node| tlog::sha256(node.incarnation.as_bytes()));
+        hashes.map(|hash| b64::encode_hash(&hash)).collect()
     })
 }
 

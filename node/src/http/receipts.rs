@@ -202,15 +202,12 @@ fn differing_contests<T: Tables>(
     let cells = findings.iter().flat_map(|it| &it.differences);
     let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
     let differs = |contest: &&ContestRules| {
-        cells
-            .clone()
-            .any(|it| contest.cell_in_contest(it).is_some())
+        let mut cells = cells.clone();
+        cells.any(|it| contest.cell_in_contest(it).is_some())
     };
-    let contests = rules
-        .contests_in_order()
-        .filter(differs)
-        .filter_map(|it| it.contest_heading());
-    Ok(contests.map(|it| it.id.to_string()).collect())
+    let contests = rules.contests_in_order().filter(differs);
+    let headings = contests.filter_map(|it| it.contest_heading());
+    Ok(headings.map(|it| it.id.to_string()).collect())
 }
 
 /// The current report. The next correction takes its `supersedes` and `seq` from it.
@@ -247,14 +244,11 @@ pub(super) async fn current_report(
     let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
     let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
-    let figures_leaf = unit_view
-        .head_source
-        .as_ref()
-        .map(|source| source.figures_leaf);
+    let source = unit_view.head_source.as_ref();
     let report = CurrentReport {
         unit,
         standing: unit_view.standing.as_str(),
-        figures_leaf: figures_leaf.unwrap_or(head.index).get(),
+        figures_leaf: source.map_or(head.index, |it| it.figures_leaf).get(),
         beside: trace::rivals(&unit_view).collect(),
         secretary_entries: secretary_entries(&unit_view),
         differing_contests: contests.unwrap_or_default(),

@@ -48,6 +48,7 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
 
 /// The log, and the files that are needed to verify it.
 fn public_log() -> Vec<Route> {
+    let for_chairs = CHAIR_READ.no_figures();
     vec![
         Route::get("/checkpoint", PUBLIC_LOG.no_figures(), log::checkpoint)
             .summary("The newest cosigned head of the log")
@@ -69,21 +70,13 @@ fn public_log() -> Vec<Route> {
                 "The number of leaves of the larger tree; the newest by default",
             )
             .returns_text(),
-        Route::get(
-            "/v1/manifests",
-            CHAIR_READ.no_figures(),
-            election::manifests,
-        )
-        .summary("Every version of the election's manifest")
-        .returns_list("ManifestVersion"),
-        Route::get(
-            "/v1/manifests/{version}",
-            CHAIR_READ.no_figures(),
-            election::manifest,
-        )
-        .summary("A manifest, exactly as signed")
-        .returns_text(),
-        Route::get("/v1/files/{hash}", CHAIR_READ.no_figures(), election::file)
+        Route::get("/v1/manifests", for_chairs, election::manifests)
+            .summary("Every version of the election's manifest")
+            .returns_list("ManifestVersion"),
+        Route::get("/v1/manifests/{version}", for_chairs, election::manifest)
+            .summary("A manifest, exactly as signed")
+            .returns_text(),
+        Route::get("/v1/files/{hash}", for_chairs, election::file)
             .summary("Rules, roster, roll or a policy, by the hash in a manifest")
             .returns_text(),
     ]
@@ -197,6 +190,8 @@ fn results_page() -> Vec<Route> {
 
 /// Units, their records and their cards.
 fn units() -> Vec<Route> {
+    let files = PUBLIC_RESULTS.published_files();
+    let form = CHAIR_FORM.no_figures();
     vec![
         Route::get("/v1/units", PUBLIC_RESULTS.no_figures(), units::list)
             .summary("Units to choose from, two hundred at most unless `standing` is given")
@@ -221,13 +216,9 @@ fn units() -> Vec<Route> {
                 "Only the figures of this contest; by default all, with ids such as `governor.ash`",
             )
             .returns_json("Unit"),
-        Route::get(
-            "/v1/scans/{image}",
-            PUBLIC_RESULTS.published_files(),
-            scans::scan,
-        )
-        .summary("A released copy of a paper sheet, on which names are covered")
-        .returns_bytes(&COPY_MEDIA_TYPES),
+        Route::get("/v1/scans/{image}", files, scans::scan)
+            .summary("A released copy of a paper sheet, on which names are covered")
+            .returns_bytes(&COPY_MEDIA_TYPES),
         Route::get(
             "/v1/units/{unit}/head",
             CHAIR_READ.no_figures(),
@@ -235,14 +226,10 @@ fn units() -> Vec<Route> {
         )
         .summary("The current report of a unit, and its other reports")
         .returns_json("Standing"),
-        Route::get(
-            "/v1/units/{unit}/sheet",
-            CHAIR_FORM.no_figures(),
-            units::sheet,
-        )
-        .summary("The data that a chair needs to fill in the sheet of a unit")
-        .returns_json("Sheet"),
-        Route::get("/v1/cards/{key}", CHAIR_FORM.no_figures(), units::card)
+        Route::get("/v1/units/{unit}/sheet", form, units::sheet)
+            .summary("The data that a chair needs to fill in the sheet of a unit")
+            .returns_json("Sheet"),
+        Route::get("/v1/cards/{key}", form, units::card)
             .summary("The owner of the card with a key")
             .returns_json("CardOwner"),
     ]

@@ -51,18 +51,13 @@ fn is_abbreviation(word: &str, unit_words: &[&str]) -> bool {
 /// Whether a name has initials for the words that were typed: `CB 20` for Council Bluffs 20.
 fn matches_initials(name: &str, query: &str) -> bool {
     let is_word = |word: &&str| word.starts_with(char::is_alphabetic);
-    let initials: String = query
-        .split_whitespace()
-        .take_while(is_word)
-        .filter_map(|word| word.chars().next())
-        .collect();
+    let words = query.split_whitespace().take_while(is_word);
+    let initials: String = words.filter_map(|word| word.chars().next()).collect();
     let rest = query.split_whitespace().skip_while(is_word);
     let name = name.to_lowercase();
     let unit_words = name.split(|character: char| !character.is_alphanumeric());
-    initials.chars().count() > 1
-        && unit_words
-            .filter(|token| !token.is_empty())
-            .eq(std::iter::once(initials.as_str()).chain(rest))
+    let tokens = unit_words.filter(|token| !token.is_empty());
+    initials.chars().count() > 1 && tokens.eq(std::iter::once(initials.as_str()).chain(rest))
 }
 
 #[cfg(test)]

@@ -186,8 +186,8 @@ pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let awards_delegates = rules.award().is_some();
         let head = view.head(&id)?;
-        let is_settled = view.next_report_needs_review(unit)?;
-        let suspended_keys = view.suspended_keys(&id)?;
+        let settled = view.next_report_needs_review(unit)?;
+        let suspended = view.suspended_keys(&id)?;
         Ok(Some(SheetJson {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
@@ -208,11 +208,8 @@ pub(super) async fn sheet(State(core): State<Arc<Core>>, Path(unit): Path<String
             voters: delegates_or_voters.filter(|_| !awards_delegates),
             rules: rules.of_unit(unit).to_string(),
             head: head.map(HeadJson::from),
-            settled: is_settled,
-            suspended: suspended_keys
-                .iter()
-                .map(|key| key.id.to_string())
-                .collect(),
+            settled,
+            suspended: suspended.iter().map(|key| key.id.to_string()).collect(),
             closed: view.first_close()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,

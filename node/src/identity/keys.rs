@@ -19,13 +19,10 @@ pub(crate) struct NodeKeys {
 }
 
 impl NodeKeys {
-    pub(crate) fn load(
-        config: &Config,
-        secret_policy: SecretFilePolicy,
-    ) -> Result<Self, NodeError> {
+    pub(crate) fn load(config: &Config, policy: SecretFilePolicy) -> Result<Self, NodeError> {
         let read = |file: &Path| {
             let key = keyfile::read(file).map_err(|error| open_error(file, &error))?;
-            secret_policy.check("secret key", file, key.exposure())?;
+            policy.check("secret key", file, key.exposure())?;
             Ok::<_, NodeError>(key)
         };
         let log_file = read(&config.keys.log)?;
@@ -36,7 +33,7 @@ impl NodeKeys {
                 let passphrase = Passphrase::read(file);
                 let passphrase = passphrase
                     .map_err(|error| NodeError::credential("passphrase", file, cause(&error)))?;
-                secret_policy.check("passphrase", file, passphrase.exposure())?;
+                policy.check("passphrase", file, passphrase.exposure())?;
                 Some(passphrase)
             }
             Some(_) | None => None,

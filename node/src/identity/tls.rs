@@ -122,9 +122,8 @@ fn peer_server(
     let unusable = |file, reason: String| NodeError::credential("peer credential", file, &reason);
     let mut ca_store = RootCertStore::empty();
     for ca_certificate in read_chain(&config.ca, "authority of the peers")? {
-        ca_store
-            .add(ca_certificate)
-            .map_err(|error| unusable(&config.ca, error.to_string()))?;
+        let added = ca_store.add(ca_certificate);
+        added.map_err(|error| unusable(&config.ca, error.to_string()))?;
     }
     let provider = Arc::new(default_provider());
     let verifier =

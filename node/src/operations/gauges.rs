@@ -30,11 +30,10 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let applied = core.applied_size().get();
     let cosigned_size = core.disk.checkpoints.newest_size().get();
     metrics.tree_size.set(applied);
-    metrics
-        .checkpoint_size
-        .set(ReceiptLevel::Receipt, cosigned_size);
+    let sizes = &metrics.checkpoint_size;
+    sizes.set(ReceiptLevel::Receipt, cosigned_size);
     let final_size = core.disk.checkpoints.newest_final_size().get();
-    metrics.checkpoint_size.set(ReceiptLevel::Final, final_size);
+    sizes.set(ReceiptLevel::Final, final_size);
     let pending = applied.saturating_sub(cosigned_size);
     metrics.receipts_pending.set(pending);
     let pending_since = core.unix_seconds_at(observe_receipts(core));
@@ -82,10 +81,9 @@ async fn measure_chairs(core: &Arc<Core>) {
     metrics.chairs_opened.clear();
     for county in counties {
         let id = &county.county;
-        metrics.chairs.set_pair(id, &county.name, county.chairs);
-        metrics
-            .chairs_opened
-            .set_pair(id, &county.name, county.opened);
+        let name = &county.name;
+        metrics.chairs.set_pair(id, name, county.chairs);
+        metrics.chairs_opened.set_pair(id, name, county.opened);
     }
 }
 
@@ -183,19 +181,15 @@ fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     for (peer, node) in core.other_members() {
         let lag = if leads { lag(status, peer) } else { 0 };
         metrics.raft_replication_lag.set(&node.name, lag);
-        metrics
-            .peer_round_trip
-            .set(&node.name, core.replica.round_trip(peer));
+        let round_trip = core.replica.round_trip(peer);
+        metrics.peer_round_trip.set(&node.name, round_trip);
     }
 }
 
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
     let matched_index = status.matched_indexes.get(&peer).copied().flatten();
-    let peer_end = matched_index.map_or(0, |index| index.saturating_add(1));
-    let leader_end = status
-        .last_log_index
-        .map_or(0, |index| index.saturating_add(1));
-    leader_end.saturating_sub(peer_end)
+    let end = |last: Option<u64>| last.map_or(0, |index| index.saturating_add(1));
+    end(status.last_log_index).saturating_sub(end(matched_index))
 }
 
 /// The number of voters that this node hears itself, if it follows a leader with a majority.

@@ -98,8 +98,7 @@ impl Observations {
         };
         let level = peers.map(level_of).min().unwrap_or(RuleLevel::NEWEST);
         let level = level.min(RuleLevel::NEWEST);
-        let (previous_level, _) = self.common_level;
-        if level != previous_level {
+        if level != self.common_level.0 {
             self.common_level = (level, now);
         }
         let (level, since) = self.common_level;

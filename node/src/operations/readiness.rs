@@ -222,10 +222,8 @@ fn check_store(core: &Core) -> Verdict {
 fn check_caught_up(core: &Core, status: &ReplicaStatus) -> Verdict {
     let applied = status.applied_index.unwrap_or_default();
     let observations = core.observations();
-    let committed = status
-        .committed_index
-        .unwrap_or(0)
-        .max(observations.committed_index());
+    let leader_commit = observations.committed_index();
+    let committed = leader_commit.max(status.committed_index.unwrap_or(0));
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
     let is_stuck =
         observations.has_leader(core.uptime()) && observations.read_barrier_error.is_some();
@@ -366,10 +364,8 @@ fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
     let last_index = status.last_log_index.unwrap_or_default();
     let now = core.uptime();
     let mut observations = core.observations();
-    let committed = status
-        .committed_index
-        .unwrap_or(0)
-        .max(observations.committed_index());
+    let leader_commit = observations.committed_index();
+    let committed = leader_commit.max(status.committed_index.unwrap_or(0));
     let since = observations.uncommitted.update(last_index, committed, now);
     let wait_time = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
     let uncommitted_count = last_index.saturating_sub(committed);

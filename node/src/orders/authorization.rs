@@ -61,12 +61,9 @@ pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder
     if !is_admin.await? {
         return Err(not_signed_by_administrators().into());
     }
-    let text_hash = *note.text_hash().as_bytes();
+    let hash = *note.text_hash().as_bytes();
     let now = core.clock.seconds();
-    if !core
-        .seen_orders
-        .insert_new(text_hash, order.expires_at, now)
-    {
+    if !core.seen_orders.insert_new(hash, order.expires_at, now) {
         let message = "this order was given before";
         let advice = "check the cluster's status and give a new one";
         return Err(OrderRefusal::new("order_seen", message, advice).into());

@@ -13,31 +13,24 @@ const BASE_FILES: u64 = 2_048;
 /// fit, which is lower if the system allows fewer files.
 pub(crate) fn raise_limit(connections: usize) -> Result<usize, NodeError> {
     let connection_files = u64::try_from(connections).unwrap_or(u64::MAX);
-    let required_files = connection_files.saturating_add(BASE_FILES);
+    let wanted = connection_files.saturating_add(BASE_FILES);
     let mut limit = getrlimit(Resource::Nofile);
-    if limit
-        .current
-        .is_none_or(|current| current >= required_files)
-    {
+    if limit.current.is_none_or(|current| current >= wanted) {
         return Ok(connections);
     }
-    let allowed = limit
-        .maximum
-        .map_or(required_files, |maximum| maximum.min(required_files));
+    let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
     limit.current = Some(allowed);
     let raise_result = setrlimit(Resource::Nofile, limit).map_err(io::Error::from);
     raise_result.map_err(|error| NodeError::system("raise the limit of open files", error))?;
-    if allowed >= required_files {
+    if allowed >= wanted {
         return Ok(connections);
     }
-    let capacity = allowed
-        .saturating_sub(BASE_FILES)
-        .max(allowed.div_euclid(4));
+    let room = allowed.saturating_sub(BASE_FILES).max(allowed / 4);
     tracing::warn!(
         allowed,
-        wanted = required_files,
-        room = capacity,
+        wanted,
+        room,
         "the system allows fewer open files than `limits.connections` needs"
     );
-    Ok(usize::try_from(capacity).unwrap_or(connections))
+    Ok(usize::try_from(room).unwrap_or(connections))
 }

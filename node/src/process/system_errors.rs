@@ -1,6 +1,8 @@
 //! Recognizes common errors of the operating system, and says what to do and whether a later start can succeed.
 //! RocksDB and consensus pass these errors on as text, so the text is searched.
 
+use SystemErrorKind::{Disk, Setup};
+
 /// What an error of the operating system means for the next start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SystemErrorKind {
@@ -20,40 +22,20 @@ const CHECK_PATH: &str = "check the path";
 
 /// The system's text, its cause, and what to do.
 const KNOWN_ERRORS: [(&str, SystemErrorKind, Option<&str>); 13] = [
-    (
-        "Input/output error",
-        SystemErrorKind::Disk,
-        Some(CHECK_DISK),
-    ),
-    ("No such device", SystemErrorKind::Disk, Some(CHECK_DISK)),
-    ("Stale file handle", SystemErrorKind::Disk, Some(CHECK_DISK)),
-    (
-        "Read-only file system",
-        SystemErrorKind::Disk,
-        Some(REMOUNT),
-    ),
-    (
-        "No space left on device",
-        SystemErrorKind::Disk,
-        Some(MAKE_ROOM),
-    ),
-    (
-        "Disk quota exceeded",
-        SystemErrorKind::Disk,
-        Some(MAKE_ROOM),
-    ),
-    ("Permission denied", SystemErrorKind::Setup, Some(CHOWN)),
-    ("Is a directory", SystemErrorKind::Setup, Some(MOVE_FOLDER)),
-    ("Not a directory", SystemErrorKind::Setup, Some(MOVE_FILE)),
-    (
-        "Too many levels of symbolic links",
-        SystemErrorKind::Setup,
-        Some(CHECK_PATH),
-    ),
-    ("Operation not permitted", SystemErrorKind::Setup, None),
-    ("No such file or directory", SystemErrorKind::Setup, None),
+    ("Input/output error", Disk, Some(CHECK_DISK)),
+    ("No such device", Disk, Some(CHECK_DISK)),
+    ("Stale file handle", Disk, Some(CHECK_DISK)),
+    ("Read-only file system", Disk, Some(REMOUNT)),
+    ("No space left on device", Disk, Some(MAKE_ROOM)),
+    ("Disk quota exceeded", Disk, Some(MAKE_ROOM)),
+    ("Permission denied", Setup, Some(CHOWN)),
+    ("Is a directory", Setup, Some(MOVE_FOLDER)),
+    ("Not a directory", Setup, Some(MOVE_FILE)),
+    ("Too many levels of symbolic links", Setup, Some(CHECK_PATH)),
+    ("Operation not permitted", Setup, None),
+    ("No such file or directory", Setup, None),
     // RocksDB's binding reports "File exists" without the number if it fails to examine its own folder.
-    ("File exists (os error", SystemErrorKind::Setup, None),
+    ("File exists (os error", Setup, None),
 ];
 
 pub(crate) fn cause(text: &str) -> Option<SystemErrorKind> {

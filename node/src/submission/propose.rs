@@ -89,12 +89,9 @@ pub(super) async fn screen_and_record(
     };
     let remote = |peer| async move {
         let span = trace_span!(target: TARGET, "forward", otel.kind = "client", peer);
-        let forward_future = core.peer_calls.forward(peer, command, level, authentic);
-        let forward_answer = core
-            .replica
-            .await_answer(forward_future.instrument(span))
-            .await;
-        let forward_answer = forward_answer.unwrap_or(ForwardAnswer::NotLeader);
+        let call = core.peer_calls.forward(peer, command, level, authentic);
+        let answer = core.replica.await_answer(call.instrument(span)).await;
+        let forward_answer = answer.unwrap_or(ForwardAnswer::NotLeader);
         core.metrics.forwarded.increment(match &forward_answer {
             ForwardAnswer::Answer(_) => ForwardResult::Answered,
             ForwardAnswer::NotLeader => ForwardResult::NotLeader,

@@ -59,11 +59,8 @@ impl AwaitedReceipts {
     fn put_back(&self, leaf: LeafIndex, mut senders: Vec<oneshot::Sender<Bytes>>) {
         senders.retain(|sender| !sender.is_closed());
         if !senders.is_empty() {
-            self.waiters
-                .lock()
-                .entry(leaf)
-                .or_default()
-                .append(&mut senders);
+            let mut waiters = self.waiters.lock();
+            waiters.entry(leaf).or_default().append(&mut senders);
         }
     }
 }
@@ -114,12 +111,8 @@ async fn send_receipts(core: &Arc<Core>, due_waiters: Waiters) {
     }
 }
 
-fn send_each<T: Tables>(
-    core: &Core,
-    view: &View<'_, T>,
-    due_waiters: Waiters,
-) -> Result<(), Fault> {
-    for (leaf, senders) in due_waiters {
+fn send_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiters) -> Result<(), Fault> {
+    for (leaf, senders) in due {
         if let ReceiptLookup::Receipt(receipt) = build(core, view, leaf, ReceiptLevel::Receipt)? {
             for sender in senders {
                 // This fails if the caller has given up. It can request the receipt again.

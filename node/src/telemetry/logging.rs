@@ -86,9 +86,8 @@ pub fn init(
         json_layer(stream)
     };
     let (subscriber, handle) = subscriber(filter, line_layer, traces);
-    subscriber
-        .try_init()
-        .map_err(|_twice| LoggingError::AlreadyStarted)?;
+    let started = subscriber.try_init();
+    started.map_err(|_twice| LoggingError::AlreadyStarted)?;
     Ok(handle)
 }
 

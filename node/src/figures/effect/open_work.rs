@@ -122,10 +122,9 @@ impl<T: Tables> WarningList<'_, T> {
         };
         let outcomes = Announcement::of_contests(&self.view(), Visibility::Everything)?;
         let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
-            let contest = it
-                .contest
-                .and_then(|id| rules.contest_rules(id)?.contest_heading());
-            contest.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
+            let contest = it.contest.and_then(|id| rules.contest_rules(id));
+            let heading = contest.and_then(|it| it.contest_heading());
+            heading.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
         });
         let text = "precincts that are missing or open can still change the outcome of";
         self.add_counted_list(Code::OutcomesOpen, names.collect(), text);
@@ -220,12 +219,8 @@ impl<T: Tables> WarningList<'_, T> {
         let number = names.len();
         names.truncate(MAX_NAMED);
         let remainder = number.saturating_sub(MAX_NAMED);
-        let remainder = (remainder > 0).then(|| format!(" and {remainder} more"));
-        let text = format!(
-            "{text}: {}{}",
-            names.join(", "),
-            remainder.unwrap_or_default()
-        );
+        let suffix = (remainder > 0).then(|| format!(" and {remainder} more"));
+        let text = format!("{text}: {}{}", names.join(", "), suffix.unwrap_or_default());
         let entry = Warning {
             count: to_u64(number),
             names,

@@ -113,10 +113,8 @@ fn leader_change(
         });
         claimant_names.collect()
     });
-    let is_multi_seat = summaries
-        .iter()
-        .filter_map(|it| it.contest_rules())
-        .any(|it| it.method().seats() > 1);
+    let mut contests = summaries.iter().filter_map(|it| it.contest_rules());
+    let is_multi_seat = contests.any(|it| it.method().seats() > 1);
     if is_multi_seat && before != after && area.is_empty() {
         let earlier = before.clone();
         before.retain(|name| !after.contains(name));

@@ -129,8 +129,7 @@ impl<T: Tables> WarningList<'_, T> {
             let text = "it is dated before the close, so the first signer's clock is behind";
             self.add(Code::Refused, text);
         } else if let Some(refusal) = refusal {
-            let is_amendment = matches!(self.leaf, Leaf::Amend(_));
-            let code = if is_amendment {
+            let code = if matches!(self.leaf, Leaf::Amend(_)) {
                 Code::AmendmentRefused
             } else {
                 Code::Refused
@@ -199,12 +198,8 @@ impl<T: Tables> WarningList<'_, T> {
                 .push(self.later_leaf_warning(Code::MayUndo, later_leaf)?);
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
-        let is_ahead = time
-            > self
-                .node_facts
-                .now
-                .get()
-                .saturating_add(MAX_CLOCK_LEAD_SECONDS);
+        let now = self.node_facts.now.get();
+        let is_ahead = time > now.saturating_add(MAX_CLOCK_LEAD_SECONDS);
         let orders_by_time = !RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(self.tables)?;
         if is_ahead
             && orders_by_time
@@ -372,9 +367,8 @@ impl<T: Tables> WarningList<'_, T> {
             if let Some(mut scenario) = contest.scenario()?
                 && let Some(current) = scenario.ranking()
                 && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed_sheet))?
-                && let Some(alternative) = scenario
-                    .ranking()
-                    .filter(|it| it.winners() != current.winners())
+                && let Some(alternative) = scenario.ranking()
+                && alternative.winners() != current.winners()
             {
                 let change = match alternative.delegate_moves(&current) {
                     Some(moves) => moves.to_string(),
@@ -388,18 +382,16 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     fn check_keys(&mut self) {
-        let before = self.before;
-        let after = self.after;
         let key_count = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
         for role in PAIRED_ROLES {
-            if key_count(after, role) < key_count(before, role).min(Some(2)) {
+            if key_count(self.after, role) < key_count(self.before, role).min(Some(2)) {
                 let text =
                     format!("fewer than two {role}s' keys will be left, and their acts need two");
                 self.add_names(Code::FewKeys, vec![role.to_string()], text);
             }
         }
-        let readers = [before, after].map(|night| key_count(night, Role::Reader));
-        if after.embargoed && matches!(readers, [Some(1..), Some(0)]) {
+        let readers = [self.before, self.after].map(|night| key_count(night, Role::Reader));
+        if self.after.embargoed && matches!(readers, [Some(1..), Some(0)]) {
             let text = "no reader will be left, and the backup service needs one under the embargo";
             self.add(Code::NoReader, text);
         }

@@ -320,9 +320,8 @@ fn pin_sign_in(
     session: &str,
     station: String,
 ) -> Result<CommandWithSession, Problem> {
-    let card = VoucherCode::parse(card)
-        .map_err(|error| Problem::invalid(format!("the code of the card was misread: {error}")))?
-        .to_string();
+    let misread = |error| Problem::invalid(format!("the code of the card was misread: {error}"));
+    let card = VoucherCode::parse(card).map_err(misread)?.to_string();
     if pin.len() < MIN_PIN_DIGITS || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(Problem::invalid("a PIN has at least four digits"));
     }

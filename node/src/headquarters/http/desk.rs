@@ -37,9 +37,8 @@ pub(crate) async fn desk(
     };
     let mut response = desk_response(&core, session, caller_kind, None).await?;
     let age_ms = confirmed_ms_ago(&core);
-    response
-        .headers_mut()
-        .insert(STATE_AGE_HEADER, age_ms.into());
+    let headers = response.headers_mut();
+    headers.insert(STATE_AGE_HEADER, age_ms.into());
     Ok(response)
 }
 

@@ -51,18 +51,15 @@ pub(crate) async fn list(State(core): State<Arc<Core>>, DeskUser(person): DeskUs
         let rows = precincts.map(|unit| {
             let sheet = history.sheets.get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
-            let mut people: Vec<String> = signers
-                .filter_map(|key| people.get(&PersonNumber::of_key(key)?).cloned())
-                .collect();
+            let names = signers.filter_map(|key| people.get(&PersonNumber::of_key(key)?));
+            let mut people: Vec<String> = names.cloned().collect();
             people.sort_unstable();
             people.dedup();
             let standing = sheet.and_then(|sheet| sheet.standing);
             let standing = standing.unwrap_or(Standing::NotReported);
             SheetRow {
                 unit: UnitRow::new(&roster, unit, standing),
-                since: sheet
-                    .map(|sheet| sheet.standing_since)
-                    .filter(|since| *since > 0),
+                since: sheet.map(|it| it.standing_since).filter(|it| *it > 0),
                 channel: sheet.and_then(|sheet| sheet.channel).map(Channel::as_str),
                 paper: papers.state_of(&unit.id).as_str(),
                 people,

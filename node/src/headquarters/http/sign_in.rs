@@ -48,13 +48,10 @@ pub(super) async fn with_card(
 /// The command for a security key, and the session that it starts.
 pub(super) fn with_security_key(
     text: String,
-    assertion: KeyAssertion,
+    touch: KeyAssertion,
 ) -> Result<CommandWithSession, Problem> {
     let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
-    let command = Command::SecurityKeySignIn {
-        text,
-        touch: assertion,
-    };
+    let command = Command::SecurityKeySignIn { text, touch };
     Ok((command, Some(sign_in.session)))
 }
 
