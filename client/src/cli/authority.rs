@@ -261,21 +261,18 @@ impl NewElection {
     fn development_plan(&self, opens: UnixSeconds) -> CliResult<Plan> {
         const SIX_HOURS: u64 = 6 * 60 * 60;
         let usage_error = |what: &str, why: String| CliError::usage(what).why(why);
-        let rules = match &self.rules {
+        let mut rules = match &self.rules {
             Some(file) => input_files::read_rules(file)?,
             None if self.releases.is_some() => ElectionRules::iowa_2020_published(),
             None => ElectionRules::iowa_2020(),
         };
-        let rules = match &self.telephone {
-            Some(telephone) => rules.with_telephone(telephone.clone()),
-            None => rules,
-        };
+        if let Some(telephone) = &self.telephone {
+            rules = rules.with_telephone(telephone.clone());
+        }
         let opening = embargo::OpeningTime::new(Some(opens), self.zone_flag.local_zone());
-        let rules = if self.exact_rules {
-            rules
-        } else {
-            self.protections.apply(rules)
-        };
+        if !self.exact_rules {
+            rules = self.protections.apply(rules);
+        }
         let rules = self.first_results.apply(rules, &opening)?;
         let roster = match (&self.releases, &self.roster) {
             (Some(folder), _) => {
@@ -333,32 +330,24 @@ impl NewElection {
     }
 }
 
-fn print_result(
-    output: Output,
-    keyed_election: &KeyedElection,
-    written: &WrittenPaths,
-) -> CliResult {
+fn print_result(output: Output, keyed: &KeyedElection, written: &WrittenPaths) -> CliResult {
     let folder = written.folder.display();
-    let nodes = keyed_election
-        .plan
-        .nodes
-        .iter()
-        .map(|node| node.api_address.to_string());
+    let plan = &keyed.plan;
+    let nodes = plan.nodes.iter().map(|node| node.api_address.to_string());
     let facts = Facts::default()
-        .with("election", keyed_election.plan.election.as_str())
-        .with("kind", keyed_election.plan.kind.to_string())
-        .with("fingerprint", keyed_election.fingerprint.to_string())
-        .with("genesis", b64::encode_hash(&keyed_election.genesis))
-        .with("units", keyed_election.units.len())
+        .with("election", plan.election.as_str())
+        .with("kind", plan.kind.to_string())
+        .with("fingerprint", keyed.fingerprint.to_string())
+        .with("genesis", b64::encode_hash(&keyed.genesis))
+        .with("units", keyed.units.len())
         .with("folder", &written.folder)
         .with("nodes", nodes.collect::<Vec<_>>())
         .with("node_configs", &written.node_configs);
     output.print_result("tally.election/v1", &facts, || {
-        let Plan { election, kind, .. } = &keyed_election.plan;
-        let precincts =
-            caucus::count_with_noun(keyed_election.plan.roster.real_units().count(), "precinct");
-        let nodes = keyed_election.plan.nodes.len();
-        let fingerprint = &keyed_election.fingerprint;
+        let Plan { election, kind, .. } = plan;
+        let precincts = caucus::count_with_noun(plan.roster.real_units().count(), "precinct");
+        let nodes = plan.nodes.len();
+        let fingerprint = &keyed.fingerprint;
         format!("{election} ({kind}), {precincts}, {nodes} nodes\nfingerprint {fingerprint}")
     })?;
     output.say(&format!(
@@ -368,11 +357,10 @@ fn print_result(
         shell::quote_path(format!("{folder}/tally.env")),
         shell::quote_path(format!("{folder}/keys/admin/admin-1.key")),
     ));
-    if keyed_election.plan.rules.has_embargo() {
+    if plan.rules.has_embargo() {
         let key = shell::quote_path(format!("{folder}/keys/reader/reader-1.key"));
-        output.say(&format!(
-            "  to read unpublished figures: export TALLY_READ_KEY={key}"
-        ));
+        let hint = format!("  to read unpublished figures: export TALLY_READ_KEY={key}");
+        output.say(&hint);
     }
     Ok(Exit::Done)
 }

@@ -136,16 +136,13 @@ impl Compare {
 
     /// Opens the election, and the key only if it will sign.
     async fn open(&mut self, output: Output) -> CliResult<SigningSession> {
-        let NetworkAndBundleFlags {
-            network,
-            bundle_flags: trust,
-        } = &self.remote;
+        let trust = &self.remote.bundle_flags;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
             return Err(CliError::usage("no election to compare with")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
         if !self.template {
-            network.ca_file()?;
+            self.remote.network.ca_file()?;
         }
         let options = SendOptions {
             dry_run: self.dry_run,
@@ -217,7 +214,7 @@ impl Compare {
         let advice = "give a new name, or leave out --template to compare this file";
         file_io::expect_absent(&self.file, advice)?;
         let rules = session.rules();
-        let roster = session.election.latest_version().roster();
+        let roster = session.roster();
         let bytes = match contest {
             Some(contest_rules) => contest_template(rules, roster, contest_rules),
             None => template(rules, roster),

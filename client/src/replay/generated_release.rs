@@ -185,9 +185,8 @@ impl Generator<'_, '_> {
         let unit = self.next_precinct()?;
         let sheet = self.sheet(&unit)?;
         let counts = sheet.column(ColumnId::FIRST).iter();
-        let smallest = counts
-            .filter(|(_, size)| *size > 0)
-            .min_by_key(|(_, size)| *size);
+        let counts = counts.filter(|(_, size)| *size > 0);
+        let smallest = counts.min_by_key(|(_, size)| *size);
         let group = smallest.and_then(|(cell, _)| cell.group.clone());
         let group = group.ok_or(Error::UnsuitableNight)?;
         self.edit_roster("a group withdrawn", RosterEdit::Withdraw(group))
@@ -197,22 +196,22 @@ impl Generator<'_, '_> {
     fn merge_precincts(&mut self) -> Result<(), Error> {
         let from = self.next_precinct()?;
         let county = self.county_of(&from);
-        let target_unit = loop {
-            let target_unit = self.next_precinct()?;
-            if self.county_of(&target_unit) == county {
-                break target_unit;
+        let into = loop {
+            let into = self.next_precinct()?;
+            if self.county_of(&into) == county {
+                break into;
             }
         };
         let delegates_of = |unit: &UnitId| {
             let size = self.roster.unit(unit).and_then(Unit::delegates_or_voters);
             size.map_or(Delegates::ZERO, Delegates::of_sum)
         };
-        let delegates = delegates_of(&from).checked_add(delegates_of(&target_unit));
+        let delegates = delegates_of(&from).checked_add(delegates_of(&into));
         let delegates = delegates.ok_or(Error::UnsuitableNight)?;
         self.void("met with another precinct", &from)?;
         let merge = RosterEdit::Merge {
             from,
-            into: target_unit,
+            into,
             delegates,
         };
         self.edit_roster("two precincts merged", merge)

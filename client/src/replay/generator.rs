@@ -131,13 +131,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         unit: &UnitId,
         sheet: Worksheet,
     ) -> Result<(), Error> {
-        let voucher = self
-            .replayer
-            .keys
-            .unit_keys(unit)?
-            .vouchers
-            .first()
-            .cloned();
+        let unit_keys = self.replayer.keys.unit_keys(unit)?;
+        let voucher = unit_keys.vouchers.first().cloned();
         self.record_signed_by_two(Role::Operator, what, |header| {
             Leaf::from(Submission {
                 channel: Some(Channel::Phone),

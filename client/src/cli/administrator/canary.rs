@@ -88,10 +88,8 @@ impl Canary {
             };
             let sent = send_report(reporter).await?;
             output.print_result("tally.canary/v1", &sent, || {
-                format!(
-                    "{}: leaf {}, its receipt after {} ms",
-                    sent.unit, sent.leaf_index, sent.milliseconds
-                )
+                let subject = format!("{}: leaf {}", sent.unit, sent.leaf_index);
+                format!("{subject}, its receipt after {} ms", sent.milliseconds)
             })?;
             Ok(sent.milliseconds)
         };

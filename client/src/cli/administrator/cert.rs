@@ -93,11 +93,10 @@ impl CertCommand {
 impl InitCa {
     fn run(self, output: Output) -> CliResult {
         let ca = CertificateAuthority::new(&self.election, SystemClock::start().unix())?;
-        let passphrase = self.encryption.passphrase_for_new_key(
-            output,
-            &self.passphrases,
-            secrets::CHOOSE_PASSPHRASE,
-        )?;
+        let hint = secrets::CHOOSE_PASSPHRASE;
+        let passphrase = self
+            .encryption
+            .passphrase(output, &self.passphrases, hint)?;
         let pairs = [("ca", ca.certificate_and_key())];
         output.print_files(&write_pairs(&self.folder, &pairs, passphrase.as_ref())?)
     }
@@ -120,9 +119,7 @@ impl IssueCertificates {
         let files = Vec::from_iter(self.passphrases.files.last().cloned());
         let hint = "type the passphrase of this node's other keys, which the new ones get too";
         let last_file = Passphrases { files };
-        let passphrase = self
-            .encryption
-            .passphrase_for_new_key(output, &last_file, hint)?;
+        let passphrase = self.encryption.passphrase(output, &last_file, hint)?;
         let pairs = [("api", &api_pair), ("peer", &peer_pair)];
         let written = write_pairs(&self.folder, &pairs, passphrase.as_ref())?;
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
@@ -185,10 +182,8 @@ fn write_pairs(
         let key_file = format!("{name}.key");
         let advice = "choose another folder; keys are never overwritten";
         file_io::expect_absent(&folder.join(&key_file), advice)?;
-        let key = passphrase.map_or_else(
-            || Ok(pair.key.clone()),
-            |it| secrets::seal_pem(&pair.key, it),
-        )?;
+        let sealed = passphrase.map(|it| secrets::seal_pem(&pair.key, it));
+        let key = sealed.transpose()?.unwrap_or_else(|| pair.key.clone());
         let certificate = pair.certificate.clone();
         files.push((format!("{name}.crt"), certificate, Access::Everyone));
         files.push((key_file, key, Access::Owner));

@@ -119,15 +119,11 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(it) => {
-                it.order.run(output, Order::Remove(it.majority_guard)).await
-            }
+            ClusterCommand::Remove(it) => it.order.run(output, Order::Remove(it.guard)).await,
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
             ClusterCommand::Transfer(node) => node.run(output, Order::Transfer).await,
-            ClusterCommand::Drain(it) => {
-                it.order.run(output, Order::Drain(it.majority_guard)).await
-            }
+            ClusterCommand::Drain(it) => it.order.run(output, Order::Drain(it.guard)).await,
             ClusterCommand::Resume(node) => node.run(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
             ClusterCommand::ResumeCosigning(node) => node.run(output, Order::ResumeCosigning).await,
@@ -165,11 +161,8 @@ impl InitCluster {
             key: &key,
         };
         let clock = SystemClock::start();
-        let units = verified_election
-            .election
-            .latest_version()
-            .roster()
-            .unit_count();
+        let roster = verified_election.election.latest_version().roster();
+        let units = roster.unit_count();
         let progress = Progress::start(output, "the nodes are loading", units, "precincts");
         start.initialize(&clock).await?;
         drop(progress);

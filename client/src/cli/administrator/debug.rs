@@ -70,9 +70,8 @@ impl DebugBundle {
         let status = pretty_json(&StatusReport::new(&view, &verdict, &verdict))?;
         let checkup = doctor::checkup(&self.network, &view, verdict, &[], true).await?;
         // If no node answers, there may be an embargo.
-        let is_embargoed = view
-            .statuses()
-            .all(|it| it.embargo.is_some() || it.tree_size == 0);
+        let mut statuses = view.statuses();
+        let is_embargoed = statuses.all(|it| it.embargo.is_some() || it.tree_size == 0);
         let mut texts = vec![
             ("doctor.json".to_owned(), pretty_json(&checkup)?),
             ("status.json".to_owned(), status),

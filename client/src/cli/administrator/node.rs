@@ -117,25 +117,18 @@ impl Keygen {
     fn run(self, output: Output) -> CliResult {
         let id = self.id.as_str();
         let id_number = id.trim_start_matches(|c: char| !c.is_ascii_digit());
-        let ordinal = self
-            .ordinal
-            .or_else(|| id_number.parse().ok())
-            .filter(|ordinal| (1..=receipt::MAX_ORDINAL).contains(ordinal))
-            .ok_or_else(|| {
-                CliError::usage("the node's ordinal was not given")
-                    .advise("give --ordinal NUMBER; no node may have had it before")
-            })?;
-        let name = self
-            .origin
-            .cosigner_name(id)
-            .or_fail(Exit::Usage, "the node's key cannot be named")?;
+        let ordinal = self.ordinal.or_else(|| id_number.parse().ok());
+        let ordinal = ordinal.filter(|it| (1..=receipt::MAX_ORDINAL).contains(it));
+        let ordinal = ordinal.ok_or_else(|| {
+            CliError::usage("the node's ordinal was not given")
+                .advise("give --ordinal NUMBER; no node may have had it before")
+        })?;
+        let name = self.origin.cosigner_name(id);
+        let name = name.or_fail(Exit::Usage, "the node's key cannot be named")?;
         let log = SecretKey::Signer(self.log_key(output)?);
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        let passphrase = if self.plain {
-            None
-        } else {
-            Some(self.new_passphrase(output)?)
-        };
+        let passphrase = (!self.plain).then(|| self.new_passphrase(output));
+        let passphrase = passphrase.transpose()?;
         container::expect_persistent(&self.out)?;
         let mut files = Vec::new();
         for (name, key) in [("log.key", &log), ("cosigner.key", &cosigner)] {

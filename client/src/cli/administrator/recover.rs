@@ -102,7 +102,7 @@ impl StartRecovery {
         let NoteSources { mut receipts, logs } = self.sources;
         let has_only_outbox = receipts.is_empty() && logs.is_empty();
         receipts.extend(outbox.is_dir().then(|| outbox.clone()));
-        let surviving_data = SurvivingData { receipts, logs };
+        let sources = SurvivingData { receipts, logs };
         let copy = open_copy(&self.remote.bundle_flags, self.from.as_deref())?;
         let manifest = copy.continuing_version()?;
         let key = self.admin_key.open(output)?;
@@ -112,19 +112,10 @@ impl StartRecovery {
             setup::run_recovery_nodes(folder, manifest, &connections, output).await?;
         }
         let out = self.out.unwrap_or_else(|| outbox.join("recovered"));
-        let name = |note: &ParsedNote| {
-            refill::note_name(note, copy.election.latest_version().roster(), output)
-        };
-        let mut recovered = recovery::start(
-            &copy,
-            &connections,
-            &key,
-            &surviving_data,
-            &out,
-            output,
-            name,
-        )
-        .await?;
+        let roster = copy.election.latest_version().roster();
+        let name = |note: &ParsedNote| refill::note_name(note, roster, output);
+        let mut recovered =
+            recovery::start(&copy, &connections, &key, &sources, &out, output, name).await?;
         if let Some(hashes) = &recovered.reported_images {
             restore::save_reported_photographs(&outbox, &copy.election, hashes)?;
         }
@@ -172,13 +163,11 @@ struct RetiredJson {
 
 impl RetireNodes {
     async fn run(self, output: Output) -> CliResult {
-        let verified_election = trust::open_bundle(&self.remote.bundle_flags)?;
-        recovery::recovering_version(&verified_election.election)?;
+        let verified = trust::open_bundle(&self.remote.bundle_flags)?;
+        recovery::recovering_version(&verified.election)?;
         let connections = self.remote.network.connect()?;
         let mut json = RetiredJson::default();
-        for (address, answer) in
-            cluster::retire_old_nodes(&connections, &verified_election.bundle).await
-        {
+        for (address, answer) in cluster::retire_old_nodes(&connections, &verified.bundle).await {
             match answer {
                 Ok(_) => json.retired.push(address.to_string()),
                 Err(error) => json.not_reached.push(format!("{address}: {error}")),
@@ -197,12 +186,11 @@ impl RetireNodes {
 
 /// Opens a copy of the log. Without `--bundle`, the copy's own bundle counts.
 pub(crate) fn open_copy(flags: &BundleFlags, folder: Option<&Path>) -> CliResult<LogCopy> {
-    let own_bundle = folder
-        .map(|it| it.join(BUNDLE_FOLDER))
-        .filter(|it| it.is_dir());
-    let verified_election = trust::open_bundle(&BundleFlags {
+    let own_bundle = folder.map(|it| it.join(BUNDLE_FOLDER));
+    let own_bundle = own_bundle.filter(|it| it.is_dir());
+    let verified = trust::open_bundle(&BundleFlags {
         bundle: flags.bundle.clone().or(own_bundle),
         fingerprint: flags.fingerprint,
     })?;
-    LogCopy::open(verified_election.bundle, verified_election.election, folder)
+    LogCopy::open(verified.bundle, verified.election, folder)
 }

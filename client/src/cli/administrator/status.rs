@@ -96,9 +96,7 @@ impl StatusReport<&Verdict> {
             "no fault found, but not every node was checked"
         };
         lines.extend(self.healthy.then(|| summary.to_owned()));
-        let skipped_nodes = contact::uncontacted_voters(view)
-            .collect::<Vec<_>>()
-            .join(", ");
+        let skipped_nodes = Vec::from_iter(contact::uncontacted_voters(view)).join(", ");
         if !skipped_nodes.is_empty() {
             let advice = "give the addresses of all nodes";
             lines.push(format!("not checked: {skipped_nodes}; {advice}"));

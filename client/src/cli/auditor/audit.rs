@@ -2,6 +2,7 @@
 
 mod simple_count;
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -151,11 +152,8 @@ impl Audit {
             }
         }
         let release = Snapshot::read(&self.release, &roster_files, rules)?;
-        for skipped in roster_files
-            .skipped_lines
-            .iter()
-            .chain(&release.skipped_lines)
-        {
+        let skipped_in_roster = roster_files.skipped_lines.iter();
+        for skipped in skipped_in_roster.chain(&release.skipped_lines) {
             warn(&skipped.to_string());
         }
         snapshots.push(release);
@@ -165,9 +163,8 @@ impl Audit {
     fn to_json<'a>(&self, audit: &'a AuditResult, rules: &ElectionRules) -> AuditJson<'a> {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
-        let counts = codes
-            .clone()
-            .map(|code| (code.as_str(), audit.places_with_finding(code)));
+        let count = |code: FindingCode| (code.as_str(), audit.places_with_finding(code));
+        let counts = codes.clone().map(count);
         let satellites = codes.map(|code| (code.as_str(), audit.satellites_outside_analysis(code)));
         let undetectable = audit.unanswerable_checks.iter();
         let undetectable = undetectable.map(|(code, why)| (code.as_str(), *why));
@@ -186,6 +183,7 @@ impl Audit {
             exact: rate.matching,
             of: rate.total,
         };
+        let awards = &audit.reproduced_awards;
         AuditJson {
             any_error: audit.error_units().len(),
             any_error_with_satellites_beside: audit.error_units_with_satellites().len(),
@@ -194,11 +192,8 @@ impl Audit {
             not_seen: undetectable.collect(),
             release: &audit.name,
             reproduction: BTreeMap::from([
-                ("all", reproduced(audit.reproduced_awards.all_precincts)),
-                (
-                    "clean",
-                    reproduced(audit.reproduced_awards.consistent_precincts),
-                ),
+                ("all", reproduced(awards.all_precincts)),
+                ("clean", reproduced(awards.consistent_precincts)),
             ]),
             satellites_beside: satellites.filter(|(_, count)| *count > 0).collect(),
             sde_exact: BTreeMap::from([
@@ -275,9 +270,7 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
         .map(|group| (group.id.to_string(), national.seats_of(&group.id).get()))
         .filter(|(_, seats)| *seats > 0)
         .collect();
-    delegates.sort_by(|(id, seats), (other_id, other_seats)| {
-        other_seats.cmp(seats).then_with(|| id.cmp(other_id))
-    });
+    delegates.sort_by_key(|(id, seats)| (Reverse(*seats), id.clone()));
     delegates
 }
 
@@ -336,7 +329,7 @@ fn totals_table(rules: &SheetRules, results: &Results, equivalents: Equivalents)
 fn by_severity(audit: &AuditResult) -> Vec<(&FindingCode, &Vec<LocatedFinding>)> {
     let mut codes = Vec::from_iter(&audit.findings);
     codes.retain(|(_, findings)| !findings.is_empty());
-    codes.sort_by_key(|(code, findings)| (code.severity(), usize::MAX - findings.len()));
+    codes.sort_by_key(|(code, findings)| (code.severity(), Reverse(findings.len())));
     codes
 }
 

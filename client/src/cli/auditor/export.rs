@@ -252,10 +252,8 @@ impl<'a> ExportedFile<'a> {
 
     fn to_text(&self) -> String {
         let contest = self.contest_name.map_or_default(|it| format!(" ({it})"));
-        format!(
-            "{}{contest}: {} bytes, SHA-256 {}",
-            self.file, self.bytes, self.sha256
-        )
+        let Self { file, sha256, .. } = self;
+        format!("{file}{contest}: {} bytes, SHA-256 {sha256}", self.bytes)
     }
 }
 

@@ -226,18 +226,15 @@ impl ReplayReleases {
         let verified_election = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = &Client::new(connections.clone(), verified_election.election);
-        let send_one = |AppliedNote {
-                            note,
-                            description: what,
-                            ..
-                        }: &'r AppliedNote| async move {
+        let send_one = |applied: &'r AppliedNote| async move {
+            let note = &applied.note;
             let name = send::save(outbox, note)?;
             let result = send::deliver(outbox, client, &name, note, self.retry).await?;
             if result.state == "receipted" {
                 return Ok(());
             }
-            let failure = CliError::new(result.exit, format!("{what} has no receipt"));
-            Err(failure.why(result.message))
+            let what = format!("{} has no receipt", applied.description);
+            Err(CliError::new(result.exit, what).why(result.message))
         };
         output.say(&format!("sending {} reports and acts", notes.len()));
         let mut in_flight =

@@ -109,9 +109,10 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     if !outlook.contrary_records.is_empty() {
         let records = outlook.contrary_records.iter();
         let lines = records.map(|it| {
+            let precinct = format!("{} ({})", it.name, it.unit);
             format!(
-                "\n  {} ({}): {}, entry {}",
-                it.name, it.unit, it.description, it.leaf_index
+                "\n  {precinct}: {}, entry {}",
+                it.description, it.leaf_index
             )
         });
         let heading =
@@ -129,10 +130,8 @@ fn area_text(
     wording: &Wording,
 ) -> String {
     let tied = &area.tied;
-    let is_decided = outcome.map_or_else(
-        || area.outcome_decided.unwrap_or(area.decided),
-        |it| !it.can_change,
-    );
+    let is_area_decided = area.outcome_decided.unwrap_or(area.decided);
+    let is_decided = outcome.map_or(is_area_decided, |it| !it.can_change);
     let mut lines = vec![first_line(area, outcome, is_decided)];
     if area.units_unbounded > 0 {
         let units = count_with_noun(area.units_unbounded, "open precinct");

@@ -234,10 +234,9 @@ impl Snapshot {
         } else if wire.linearizable {
             format!("says {}", wire.node)
         } else {
-            format!(
-                "from node {}, {} ms after the leader's last message",
-                self.wire.node, self.wire.leader_heard_ms_ago
-            )
+            let age_ms = wire.leader_heard_ms_ago;
+            let node = &wire.node;
+            format!("from node {node}, {age_ms} ms after the leader's last message")
         };
         let scope = if self.wire.embargoed {
             let planned_time_text = match self.wire.first_results.as_str() {
@@ -255,7 +254,7 @@ impl Snapshot {
         } else {
             "published figures only".to_owned()
         };
-        let contest = match self.wire.contest_name.as_str() {
+        let contest = match wire.contest_name.as_str() {
             "" => String::new(),
             name => format!(", {name}"),
         };

@@ -19,7 +19,7 @@ use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names, warn,
+    Advise, CliError, CliResult, Exit, OrFail, Output, Progress, file_io, names, warn,
 };
 
 /// Print the certified result as a PDF that anybody can make again from the log.
@@ -180,12 +180,11 @@ impl PrintStatement {
     /// The machine's own zone is never used, because the bytes would depend on it.
     async fn zone(&self) -> CliResult<TimeZone> {
         let LogSource { from, remote, .. } = &self.source;
-        let zone = match &self.time_zone {
-            Some(zone) => Some(zone.clone()),
-            None => time_zone::read(from.as_deref(), &remote.network)
-                .await
-                .map_err(|failure| failure.advise("run the command again, or give --time-zone"))?,
-        };
+        if let Some(zone) = &self.time_zone {
+            return Ok(zone.clone());
+        }
+        let zone = time_zone::read(from.as_deref(), &remote.network).await;
+        let zone = zone.advise("run the command again, or give --time-zone")?;
         Ok(zone.unwrap_or_else(|| {
             warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
             TimeZone::UTC

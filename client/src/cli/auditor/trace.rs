@@ -83,9 +83,7 @@ impl Trace {
         let verified_election = flags.bundle.as_ref().map(|_| trust::open_bundle(flags));
         let verified_election = verified_election.transpose()?;
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let election = verified_election
-            .as_ref()
-            .map(|verified_election| verified_election.election.as_ref());
+        let election = verified_election.as_ref().map(|it| it.election.as_ref());
         let mut wire = self.fetch(&connections, election).await?;
         let lookup = match &wire.head {
             Some(current_report) => {

@@ -12,6 +12,7 @@ use files::text;
 use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
 
+use crate::cli::shared::contests::headings;
 use crate::cli::shared::{
     ActArgs, CliError, CliResult, Exit, Joined, OrFail, ReasonFlag, SigningSession, args, names,
 };
@@ -74,13 +75,13 @@ impl ActArgs for AmendElection {
     const READS_FIGURES: bool = false;
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        let mut edits = self.edits(session.rules(), session.election.latest_version().roster())?;
+        let mut edits = self.edits(session.rules(), session.roster())?;
         for Renaming { old, new } in &self.rename_precinct {
             let id = find_precinct(session, old).await?;
             edits.push(new_edit(EditSubject::Unit(id), new)?);
         }
         for Renaming { old, new } in &self.move_precinct {
-            let district = find_district(session.election.latest_version().roster(), new)?;
+            let district = find_district(session.roster(), new)?;
             let id = find_precinct(session, old).await?;
             edits.push(Edit::to_district(id, &district));
         }
@@ -144,10 +145,8 @@ impl AmendElection {
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
-                let local_id = contest_rules
-                    .group_in_contest(&group.id)
-                    .unwrap_or(group.id);
-                group.id = import::election::truncated_id(contest, &local_id);
+                let local_id = contest_rules.group_in_contest(&group.id);
+                group.id = import::election::truncated_id(contest, &local_id.unwrap_or(group.id));
             }
             let qualified_id = contest_rules.group_in_report(&group.id);
             edits.push(new_edit(EditSubject::NewGroup(qualified_id), &group.name)?);
@@ -162,18 +161,13 @@ fn find_contest(rules: &ElectionRules, input: &str) -> CliResult<ContestId> {
         return Err(CliError::usage("this election has one list of candidates")
             .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
-    let choices = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
+    let choices = headings(rules).map(|it| (&it.id, &it.name));
+    find_id("contest", input, choices)
         .map_err(|failure| failure.advise(format!("choose one of {}", contest_ids(rules))))
 }
 
 fn contest_ids(rules: &ElectionRules) -> String {
-    let contests = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    contests.map(|it| it.id.as_str()).joined(", ")
+    headings(rules).map(|it| it.id.as_str()).joined(", ")
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
@@ -207,10 +201,9 @@ fn find_candidate(
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &ElectionRules, id: &GroupId, name: &'n str) -> &'n str {
-    let contest_rules = rules
+    rules
         .contests_in_order()
-        .find(|it| it.group_in_contest(id).is_some());
-    contest_rules
+        .find(|it| it.group_in_contest(id).is_some())
         .and_then(|it| it.contest_heading())
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
         .unwrap_or(name)
@@ -261,7 +254,7 @@ fn find_id<'k, I: Clone + Display + 'k>(
 
 /// Finds a precinct. Only the nodes know those that registrars have added.
 async fn find_precinct(session: &SigningSession, input: &str) -> CliResult<UnitId> {
-    let units = session.election.latest_version().roster().units();
+    let units = session.roster().units();
     let lookup = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
     match UnitId::parse(input) {
         Ok(id) if lookup.is_err() && session.current_unit(&id).await.is_some() => Ok(id),

@@ -10,8 +10,7 @@ use caucus::Telephone;
 use clap::{Args, ValueEnum};
 use cluster_client::chair;
 use jiff::ZonedDateTime;
-use print::pdf;
-use print::pdf::{Guide as GuidePage, GuideSection, banner};
+use print::pdf::{self, Guide as GuidePage, GuideSection, banner};
 
 use crate::cli::shared::card_addresses::{
     ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
@@ -107,13 +106,11 @@ impl PrintGuide {
             Audience::Chairs => chairs::pages(&guide),
             Audience::Volunteers => volunteers::pages(&guide),
         };
-        let second_url = addresses
-            .second_url
-            .as_deref()
-            .map(|url| match self.reader {
-                Audience::Chairs => chair::page_url(url),
-                Audience::Volunteers => format!("{url}/desk"),
-            });
+        let second_url = addresses.second_url.as_deref();
+        let second_url = second_url.map(|url| match self.reader {
+            Audience::Chairs => chair::page_url(url),
+            Audience::Volunteers => format!("{url}/desk"),
+        });
         for (page, name) in pages.iter_mut().zip(SECOND_URL_NAMES) {
             page.banner = banner(&election);
             if let Some(url) = &second_url {

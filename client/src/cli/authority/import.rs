@@ -338,33 +338,24 @@ impl ImportOptions {
         let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
         let listed_delegates = (!template.elects_delegates()).then_some(list.delegates);
-        let delegates = self
-            .delegates
-            .flag_values()
-            .or(listed_delegates.unwrap_or_default());
+        let flags = self.delegates.flag_values();
+        let delegates = flags.or(listed_delegates.unwrap_or_default());
         let ballot = self.ballot.ask_ballot(template, dialogue)?;
         let kinds = self.lines.choose(template, names.iter(), None, dialogue)?;
         let is_question = election::is_question(&names) && !template.elects_delegates();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
         let title = title.filter(|_| !is_question && !template.elects_delegates());
-        let seats_ambiguity = list.seats_doubt.as_deref();
-        let mut winning_rule = self
-            .winning
-            .merge(title, list.winning_rule, seats_ambiguity)?;
+        let doubt = list.seats_doubt.as_deref();
+        let mut winning_rule = self.winning.merge(title, list.winning_rule, doubt)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             let by_name = WinningRule::of_name(name);
             winning_rule.threshold = winning_rule.threshold.or(by_name.threshold);
             winning_rule::ask_threshold(&mut winning_rule, name, dialogue)?;
         }
-        let rules = candidates::rules_of_one_contest(
-            template,
-            &names,
-            (&ballot, &kinds),
-            winning_rule,
-            warn,
-        )?;
+        let lines = (&ballot, &kinds);
+        let rules = candidates::rules_of_one_contest(template, &names, lines, winning_rule, warn)?;
         Ok((rules, vec![delegates]))
     }
 

@@ -172,16 +172,14 @@ fn handout_list(live_election: &setup::KeyedElection) -> Vec<String> {
 
 /// The rehearsal's nodes with their addresses, numbered from 1.
 fn node_plans(folder: &Path, latest: &Version) -> CliResult<Vec<NodePlan>> {
-    (1..)
-        .zip(&latest.manifest().nodes)
-        .map(|(ordinal, node)| {
-            let file = folder.join(format!("nodes/{}/node.toml", node.id));
-            let what = format!("`{}` has no addresses", file.display());
-            let addresses: Addresses =
-                toml::from_str(&file_io::read_text(&file)?).or_fail(Exit::Usage, what)?;
-            let listeners = [addresses.api, addresses.peers, addresses.operations];
-            NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
-                .ok_or_else(|| CliError::new(Exit::Failed, "a node has no valid number"))
-        })
-        .collect()
+    let plans = (1..).zip(&latest.manifest().nodes).map(|(ordinal, node)| {
+        let file = folder.join(format!("nodes/{}/node.toml", node.id));
+        let what = format!("`{}` has no addresses", file.display());
+        let addresses: Addresses =
+            toml::from_str(&file_io::read_text(&file)?).or_fail(Exit::Usage, what)?;
+        let listeners = [addresses.api, addresses.peers, addresses.operations];
+        NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
+            .ok_or_else(|| CliError::new(Exit::Failed, "a node has no valid number"))
+    });
+    plans.collect()
 }

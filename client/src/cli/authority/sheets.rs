@@ -5,8 +5,7 @@ use std::path::PathBuf;
 
 use caucus::{CountyId, ElectionRules, Roster, SheetRules, Unit, UnitId};
 use clap::Args;
-use print::pdf;
-use print::pdf::ReportingSheet;
+use print::pdf::{self, ReportingSheet};
 use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
@@ -164,9 +163,8 @@ fn spare_sheet_rules<'r>(
     sheets: &[ReportingSheet<'_>],
 ) -> Vec<&'r ElectionRules> {
     let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet_id()).collect();
-    let kinds = rules
-        .sheets()
-        .filter(|(id, _)| sheet_ids.is_empty() || sheet_ids.contains(id));
+    let kinds = rules.sheets();
+    let kinds = kinds.filter(|(id, _)| sheet_ids.is_empty() || sheet_ids.contains(id));
     kinds.map(|(_, kind)| kind).collect()
 }
 

@@ -96,9 +96,8 @@ pub(super) async fn raise(
         cells_in_outbox: plan.unsent_cells,
         units_changed: &plan.changed_units,
     };
-    session
-        .output
-        .print_result(SCHEMA, &facts, || lines.join("\n"))?;
+    let text = || lines.join("\n");
+    session.output.print_result(SCHEMA, &facts, text)?;
     let plan_exits = [
         Exit::NoAnswer.or_done_if(plan.unsent_cells == 0),
         Exit::Failed.or_done_if(plan.changed_units.is_empty()),
@@ -148,17 +147,13 @@ impl Plan {
 
     /// Adds a dispute without the claims that were made before.
     fn add(&mut self, mut dispute: Dispute, recorded: &[Dispute], unsent: &[Dispute]) {
-        let Dispute {
-            cells,
-            of: disputed_leaf,
-            ..
-        } = &mut dispute;
+        let Dispute { cells, of, .. } = &mut dispute;
         let repeated_cells = cells.extract_if(.., |claim| {
             recorded.iter().any(|it| it.cells.contains(claim))
         });
         self.repeated_cells = self.repeated_cells.saturating_add(repeated_cells.count());
         let unsent_cells = cells.extract_if(.., |claim| {
-            let mut about_report = unsent.iter().filter(|it| it.of == *disputed_leaf);
+            let mut about_report = unsent.iter().filter(|it| it.of == *of);
             about_report.any(|it| it.cells.contains(claim))
         });
         self.unsent_cells = self.unsent_cells.saturating_add(unsent_cells.count());

@@ -13,7 +13,6 @@ use serde::Serialize;
 use tlog::SignedNote;
 
 use crate::cli::block_on;
-use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     CliError, CliResult, Exit, Facts, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
@@ -228,11 +227,7 @@ impl Send {
         }
         let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
         lines.extend(match &answer {
-            Some(answer) => EffectView {
-                leaf,
-                effect: answer,
-            }
-            .change_lines(&wording),
+            Some(answer) => effect::change_lines(leaf, answer, &wording),
             None => vec!["Not checked: no node shows the effect of this act.".to_owned()],
         });
         let prompt_output = output.with_quiet(output.quiet && self.yes);

@@ -74,8 +74,7 @@ impl ReportSession {
             (None, _) => chair_unit(&session).await?,
             (Some(_), Some(sheet)) => sheet_file::unit_of_sheet(&session, &sheet.unit).await?,
             (Some(_), None) => {
-                let id = unit
-                    .map(|it| unit_name::unit_id(session.election.latest_version().roster(), &it));
+                let id = unit.map(|it| unit_name::unit_id(session.roster(), &it));
                 sheet_file::require_unit(&session, id.transpose()?).await?
             }
         };

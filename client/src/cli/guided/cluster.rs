@@ -73,14 +73,12 @@ impl Cluster {
                 .map(shell::quote_path)
                 .or_unreadable(path)
         };
+        let fingerprint = self.fingerprint.to_string();
         let variables = [
             ("NODES", shell::quote_word(&self.nodes.join(","))),
             ("CA", absolute(&self.ca)?),
             ("BUNDLE", absolute(&self.folder.path("bundle"))?),
-            (
-                "FINGERPRINT",
-                shell::quote_word(&self.fingerprint.to_string()),
-            ),
+            ("FINGERPRINT", shell::quote_word(&fingerprint)),
             ("OUTBOX", absolute(&self.folder.path("outbox"))?),
             ("STATE", absolute(&self.folder.path("checkpoints"))?),
             ("PAGES", shell::quote_word(&card_addresses.first_url)),

@@ -170,12 +170,8 @@ impl Rehearse {
     async fn serve(&self, output: Output, rehearsal: &Rehearsal, proxy: Proxy) -> CliResult {
         let addresses = card_addresses(&proxy);
         cluster(rehearsal).write_environment(&addresses)?;
-        let precincts = rehearsal
-            .election
-            .latest_version()
-            .roster()
-            .real_units()
-            .count();
+        let roster = rehearsal.election.latest_version().roster();
+        let precincts = roster.real_units().count();
         let progress = Progress::start(output, "the nodes are loading", precincts, "precincts");
         Box::pin(rehearsal.finish_startup(output)).await?;
         drop(progress);
@@ -224,12 +220,10 @@ impl Rehearse {
 
 fn cluster(rehearsal: &Rehearsal) -> Cluster {
     let nodes = rehearsal.settings.ports.node_plans();
+    let addresses = nodes.iter().map(|node| node.api_address.to_string());
     Cluster {
         folder: rehearsal.folder.clone(),
-        nodes: nodes
-            .iter()
-            .map(|node| node.api_address.to_string())
-            .collect(),
+        nodes: addresses.collect(),
         ca: rehearsal.folder.path("ca.crt"),
         fingerprint: rehearsal.fingerprint(),
     }

@@ -106,10 +106,8 @@ impl Setup {
         } else {
             Folder::at(&self.out)
         };
-        let _lock = folder
-            .has(ANSWERS_FILE)
-            .then(|| folder.lock())
-            .transpose()?;
+        let has_answers = folder.has(ANSWERS_FILE);
+        let _lock = has_answers.then(|| folder.lock()).transpose()?;
         let answers = self.resolve_answers(output, &folder)?;
         let run = SetupRun {
             options: &self,
@@ -218,10 +216,8 @@ impl SetupRun<'_> {
     }
 
     fn resume_command(&self) -> String {
-        format!(
-            "tally election setup {}",
-            shell::quote_path(self.folder.root())
-        )
+        let folder = shell::quote_path(self.folder.root());
+        format!("tally election setup {folder}")
     }
 
     fn with_resume_hint(&self, failure: CliError) -> CliError {

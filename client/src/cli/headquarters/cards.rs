@@ -116,9 +116,8 @@ impl StaffCards {
             let what = "the cards do not work, so their file was not written";
             answer.map_err(|error| desk_failure(what, &error))?;
         }
-        lists
-            .replace()
-            .map_err(file_io::write_error_for(&lists_file))?;
+        let write_error = file_io::write_error_for(&lists_file);
+        lists.replace().map_err(write_error)?;
         pdf.finish().map_err(file_io::write_error_for(&self.out))?;
         let signing_start = if registrars.len() > 1 {
             self.admit_keys(output, &cards, registrars).await?

@@ -5,6 +5,7 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, YesNo};
 
+use crate::cli::shared::contests::headings;
 use crate::cli::shared::current_report::{ChosenReport, CurrentReport};
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{ActArgs, CliError, CliResult, Joined, ReasonFlag, SigningSession, warn};
@@ -103,7 +104,7 @@ pub(super) fn checked_cells(
     for group in rows.filter(|row| rules.row_name(row).is_none()) {
         session.check_group(group)?;
     }
-    let listed_unit = session.election.latest_version().roster().unit(unit);
+    let listed_unit = session.roster().unit(unit);
     let rules = listed_unit.map_or(rules, |unit| rules.of_unit(unit));
     if let Some(claim) = cells.iter().find(|claim| !rules.has_cell(&claim.cell)) {
         return Err(unknown_cell(rules, &claim.cell));
@@ -131,10 +132,8 @@ fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
         }
     }
     if rules.has_contests() {
-        let contests = rules
-            .contests_in_order()
-            .filter_map(|it| it.contest_heading());
-        let ids = contests.map(|it| format!("`{}`", it.id)).joined(", ");
+        let ids = headings(rules).map(|it| format!("`{}`", it.id));
+        let ids = ids.joined(", ");
         failure = failure.why(format!("this precinct has the contests {ids}"));
     }
     failure

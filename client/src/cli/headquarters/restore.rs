@@ -89,11 +89,9 @@ impl RestoreData {
             restore_photographs(&uploader, images, &reported_hashes, &mut counts).await?;
         }
         output.print_result("tally.headquarters-restored/v1", &counts, || {
-            let lists = counts.lists;
-            let skipped_photographs = counts.known;
-            let queued_count = counts.photographs;
             format!(
-                "{lists} lists of cards work again; {queued_count} photographs are in headquarters' queue, {skipped_photographs} were already there"
+                "{} lists of cards work again; {} photographs are in headquarters' queue, {} were already there",
+                counts.lists, counts.photographs, counts.known
             )
         })
     }
@@ -190,11 +188,8 @@ async fn resend_lists(
 ) -> CliResult<usize> {
     let mut count = 0_usize;
     for SavedList { note, .. } in lists {
-        let lost_cards = lost_cards.to_vec();
-        let request = DeskRequest::RestoreStaff {
-            note,
-            lost: lost_cards,
-        };
+        let lost = lost_cards.to_vec();
+        let request = DeskRequest::RestoreStaff { note, lost };
         match desks.ask(None, &request).await {
             Ok(_) => count = count.saturating_add(1),
             // The nodes have a newer list, for example because the command ran before.

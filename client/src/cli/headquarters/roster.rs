@@ -174,10 +174,7 @@ impl AddUnit {
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
         Err(CliError::usage(what)
-            .why_each(describe_sheets(
-                rules,
-                session.election.latest_version().roster(),
-            ))
+            .why_each(describe_sheets(rules, session.roster()))
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
@@ -205,7 +202,7 @@ impl AddUnit {
     fn checked_unit(&self, session: &SigningSession) -> CliResult<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => UnitKind::Precinct {
-                county: self.find_section(session.election.latest_version().roster(), county)?,
+                county: self.find_section(session.roster(), county)?,
                 size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },
@@ -238,13 +235,7 @@ impl AddUnit {
                 .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
         let advice = "`tally election show --units` lists counties, pools and precincts";
-        if session
-            .election
-            .latest_version()
-            .roster()
-            .unit(&unit.id)
-            .is_some()
-        {
+        if session.roster().unit(&unit.id).is_some() {
             let what = format!("`{}` is already on the roster", unit.id);
             return Err(CliError::usage(what).advise(advice));
         }
@@ -267,21 +258,20 @@ impl ActArgs for CloseUnit {
 impl ActArgs for Merge {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let from = session.unit_id(&self.from).await?;
-        let target_unit = session.unit_id(&self.into).await?;
-        if from == target_unit {
+        let into = session.unit_id(&self.into).await?;
+        if from == into {
             return Err(CliError::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
         if session.rules().sheets().next().is_some() {
             let units = [
                 session.current_unit(&from).await,
-                session.current_unit(&target_unit).await,
+                session.current_unit(&into).await,
             ];
             if let [Some(one), Some(other)] = units.each_ref().map(|it| it.as_ref()?.sheet_id())
                 && one != other
             {
-                let why =
-                    format!("`{from}` has the sheet `{one}`, and `{target_unit}` has `{other}`");
+                let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
                 let what = "precincts with different contests cannot be merged";
                 let advice = "let each report its own sheet, even if they meet in one room";
                 return Err(CliError::usage(what).why(why).advise(advice));
@@ -290,7 +280,7 @@ impl ActArgs for Merge {
         let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = RosterEdit::Merge {
             from,
-            into: target_unit,
+            into,
             delegates: Delegates::new(size).unwrap_or_default(),
         };
         Ok(roster_leaf(session, self.why, merge))
@@ -326,10 +316,11 @@ fn precinct_size(
         (true, None, _) => {
             Err(CliError::usage("the number of delegates was not given").advise("give --delegates"))
         }
-        (false, Some(_), _) => Err(CliError::usage(
-            "this election counts votes and elects no delegates",
-        )
-        .advise("give --voters instead, or leave it out if the number is unknown")),
+        (false, Some(_), _) => {
+            let what = "this election counts votes and elects no delegates";
+            let advice = "give --voters instead, or leave it out if the number is unknown";
+            Err(CliError::usage(what).advise(advice))
+        }
         (false, None, voters) => Ok(voters),
     }
 }

@@ -60,10 +60,8 @@ impl Scan {
         let picture = match &self.copy {
             Some(file) => {
                 let covered_jpeg = photo::covered_jpeg(&file_io::read(file)?);
-                Some(
-                    covered_jpeg
-                        .or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?,
-                )
+                let what = format!("cannot use `{}`", file.display());
+                Some(covered_jpeg.or_fail(Exit::Usage, what)?)
             }
             None => None,
         };

@@ -137,10 +137,8 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
     let signatures = acts.first.signatures.iter();
     let names = signatures.map(|line| &line.name).joined(" and ");
     session.output.say(&format!("signed so far by {names}"));
-    if !matches!(
-        leaf,
-        Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Amend(_) | Leaf::Enrol(_)
-    ) {
+    let is_publish_or_hold = effect::as_publish_or_hold(leaf).is_some();
+    if !is_publish_or_hold && !matches!(leaf, Leaf::Amend(_) | Leaf::Enrol(_)) {
         session.unlock_read_key().await?;
     }
     certify::show_certified(session, leaf).await?;

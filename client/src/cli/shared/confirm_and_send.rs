@@ -10,12 +10,11 @@ use receipt::leaf::Scope;
 use tlog::{SignatureLine, SignedNote, UnixSeconds};
 
 use super::describe::{self, row};
-use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, TWO_SIGNERS_ADVICE};
 use super::{
-    CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, Wording, amendments, trust,
-    warn, warnings,
+    CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, Wording, amendments, effect,
+    trust, warn, warnings,
 };
 
 /// How many acts are on their way at the same time.
@@ -158,13 +157,7 @@ impl SigningSession {
             return description;
         }
         if let Some(answer) = answer {
-            description.extend(
-                EffectView {
-                    leaf,
-                    effect: answer,
-                }
-                .change_lines(wording),
-            );
+            description.extend(effect::change_lines(leaf, answer, wording));
         }
         description
     }
@@ -174,11 +167,7 @@ impl SigningSession {
     pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            let lines = EffectView {
-                leaf,
-                effect: answer,
-            }
-            .change_lines(&wording);
+            let lines = effect::change_lines(leaf, answer, &wording);
             self.explain(&lines.join("\n"));
             let warnings = answer.warnings.iter();
             warnings
@@ -202,20 +191,20 @@ impl SigningSession {
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
-        let required_count = signers.needed;
-        let lacks_signers = signers.names.len() < required_count && !answer.recorded;
+        let needed = signers.needed;
+        let lacks_signers = signers.names.len() < needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refusal) = answer.warnings.iter().find(|it| it.has_code(Code::Refused)) {
                 return Err(warnings::failure(refusal, wording));
             }
             if lacks_signers {
-                let what = format!("{required_count} people must sign this, so nothing was signed");
+                let what = format!("{needed} people must sign this, so nothing was signed");
                 return Err(CliError::new(Exit::Refused, what).advise(TWO_SIGNERS_ADVICE));
             }
         }
         if lacks_signers && options.sign_only.is_none() {
             warn(&format!(
-                "{required_count} people must sign this; {TWO_SIGNERS_ADVICE}"
+                "{needed} people must sign this; {TWO_SIGNERS_ADVICE}"
             ));
         }
         for warning in &answer.warnings {
@@ -268,11 +257,7 @@ impl SigningSession {
             result.add_line(&advice);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
-            let effect = EffectView {
-                leaf,
-                effect: answer,
-            };
-            result.add_line(&effect.state_lines().join("\n"));
+            result.add_line(&effect::state_lines(answer).join("\n"));
             // The act is recorded by now, so `before` is the state with it.
             result.facts = result.facts.with("night", &answer.before);
             result.facts = result.facts.with("exceptions", &answer.exceptions);
@@ -334,8 +319,7 @@ impl SigningSession {
 
     /// Fails for a telephone number or a mail address. It needs no node.
     pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> CliResult<()> {
-        if ledger::has_contact_details(leaf, self.rules(), self.election.latest_version().roster())
-        {
+        if ledger::has_contact_details(leaf, self.rules(), self.roster()) {
             return Err(private_data_error());
         }
         Ok(())
@@ -373,10 +357,8 @@ fn warning_question(warning: &Warning) -> Option<&'static str> {
     if warning.has_code(Code::ClosesNight) {
         Some("Close the night and certify these results?")
     } else {
-        let question = "Publish before the planned time?";
-        warning
-            .has_code(Code::BeforePlannedTime)
-            .then_some(question)
+        let is_early = warning.has_code(Code::BeforePlannedTime);
+        is_early.then_some("Publish before the planned time?")
     }
 }
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    ContestRules, DelegateRule, Delegates, DistrictId, ElectionRules, GroupId, LineKind, Method,
-    Roster, SheetId, SheetRules, count_with_noun,
+    ContestHeading, ContestRules, DelegateRule, Delegates, DistrictId, ElectionRules, GroupId,
+    LineKind, Method, Roster, SheetId, SheetRules, count_with_noun,
 };
 
 use super::{Facts, Joined, describe, table};
@@ -68,11 +68,8 @@ fn non_candidate_remarks(rules: &ContestRules) -> impl Iterator<Item = String> {
     let groups = rules.groups().iter().filter(|it| it.name != "Write-ins");
     let groups = groups.filter(|it| rules.line_kind(&it.id) != LineKind::Candidate);
     groups.map(|it| {
-        format!(
-            "; “{}” {}",
-            it.name,
-            line_kind_text(rules.line_kind(&it.id))
-        )
+        let kind = line_kind_text(rules.line_kind(&it.id));
+        format!("; “{}” {kind}", it.name)
     })
 }
 
@@ -91,10 +88,7 @@ pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster
     if !rules.has_contests() {
         return facts;
     }
-    let contests = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    let contests = contests.map(|contest| format!("{} ({})", contest.name, contest.id));
+    let contests = headings(rules).map(|contest| format!("{} ({})", contest.name, contest.id));
     facts
         .with("contests", contests.collect::<Vec<_>>())
         .with("sheets", describe_sheets(rules, roster))
@@ -112,10 +106,7 @@ pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<Str
         return vec![format!("one sheet with all contests ({})", precincts(None))];
     }
     let lines = rules.sheets().map(|(id, sheet)| {
-        let contests = sheet
-            .contests_in_order()
-            .filter_map(|it| it.contest_heading());
-        let contest_ids = contests.map(|contest| contest.id.as_str()).joined(", ");
+        let contest_ids = headings(sheet).map(|it| it.id.as_str()).joined(", ");
         format!("{id} ({}): {contest_ids}", precincts(Some(id)))
     });
     lines.collect()
@@ -138,6 +129,12 @@ pub(crate) fn district_sizes<'r>(
         *size = add_sizes(*size, (1, unit.delegates_or_voters()));
     }
     sizes
+}
+
+/// The ids and names of the contests, in their order. An election with one list of candidates has none.
+pub(crate) fn headings(rules: &ElectionRules) -> impl Iterator<Item = &ContestHeading> {
+    let contests = rules.contests_in_order();
+    contests.filter_map(|it| it.contest_heading())
 }
 
 fn add_sizes((precincts, voters): Size, (more_precincts, more_voters): Size) -> Size {

@@ -44,10 +44,9 @@ impl CurrentReport {
                 corrected_cells.extend(correction.was.into_iter().map(|(cell, _)| cell));
             }
         }
-        let cells = self.worksheet.cells().iter().cloned();
+        let mut cells = self.worksheet.cells().to_vec();
+        cells.retain(|(cell, _)| corrected_cells.contains(cell));
         cells
-            .filter(|(cell, _)| corrected_cells.contains(cell))
-            .collect()
     }
 
     /// Whether a leaf had one of these effects on the unit when it was recorded.

@@ -81,9 +81,8 @@ pub(crate) fn sheet_summary(rules: &ElectionRules, unit: &Unit, worksheet: &Work
     };
     // The heading already has the number of people, which the form of Iowa 2020 lists first.
     let skipped_rows = usize::from(rules.form().column(ColumnId::ATTENDEES).is_some());
-    let columns = column_lines(rules, worksheet)
-        .into_iter()
-        .skip(skipped_rows);
+    let lines = column_lines(rules, worksheet);
+    let columns = lines.into_iter().skip(skipped_rows);
     std::iter::once(heading).chain(columns).joined("\n")
 }
 
@@ -195,18 +194,11 @@ fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wordi
     };
     let full_sheet = &figures.worksheet;
     let form = rules.form();
-    let precinct_totals = form
-        .room_columns()
-        .iter()
-        .map(|it| total_row(full_sheet, it));
-    let mut lines: Vec<String> = precinct_totals.collect();
+    let room_columns = form.room_columns().iter();
+    let mut lines: Vec<String> = room_columns.map(|it| total_row(full_sheet, it)).collect();
     let contests = rules.contests_in_order();
     for (contest_rules, sheet) in contests.filter_map(|it| Some((it, full_sheet.of_contest(it)?))) {
-        lines.extend(
-            contest_rules
-                .contest_heading()
-                .map(|contest| contest.name.clone()),
-        );
+        lines.extend(contest_rules.contest_heading().map(|it| it.name.clone()));
         lines.extend(form.group_columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
             let cells = cells.filter(|(_, number)| *number != Some(0));
@@ -446,21 +438,19 @@ impl Describer<'_> {
             ),
             RosterEdit::Merge {
                 from,
-                into: target_unit,
+                into,
                 delegates,
             } => {
                 let from = self.unit(from);
-                let target_unit = self.unit(target_unit);
+                let into = self.unit(into);
                 match (self.rules().award(), delegates.get()) {
                     (Some(_), _) => format!(
-                        "{from} meets together with {target_unit}, which elects {} from now on",
+                        "{from} meets together with {into}, which elects {} from now on",
                         caucus::count_with_noun(delegates, "delegate")
                     ),
-                    (None, 0) => format!("{from} meets together with {target_unit}"),
+                    (None, 0) => format!("{from} meets together with {into}"),
                     (None, voters) => {
-                        format!(
-                            "{from} meets together with {target_unit}; {voters} people may vote there"
-                        )
+                        format!("{from} meets together with {into}; {voters} people may vote there")
                     }
                 }
             }

@@ -43,14 +43,7 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
             warnings::print(warning, &Wording::default());
         }
         if remaining == 0 {
-            output.say(
-                &EffectView {
-                    leaf,
-                    effect: answer,
-                }
-                .state_lines()
-                .join("\n"),
-            );
+            output.say(&state_lines(answer).join("\n"));
         }
     }
 }
@@ -63,81 +56,72 @@ pub(crate) const fn as_publish_or_hold(leaf: &Leaf) -> Option<&Gate> {
     }
 }
 
-/// The nodes' answer about an act.
-pub(crate) struct EffectView<'e> {
-    pub(crate) leaf: &'e Leaf,
-    pub(crate) effect: &'e ActEffect,
+pub(crate) fn change_lines(leaf: &Leaf, answer: &ActEffect, wording: &Wording) -> Vec<String> {
+    if answer.recorded {
+        return vec!["The log has this act already; sending it again changes nothing.".into()];
+    }
+    let (Some(before), Some(after), true) =
+        (&answer.before, &answer.after, answer.refusal.is_empty())
+    else {
+        return Vec::new();
+    };
+    let mut rows = night_changes(before, after, wording);
+    let is_publish_or_hold = as_publish_or_hold(leaf).is_some();
+    if is_publish_or_hold && before.published == after.published {
+        let text = format!("stays at {}", published_text(after));
+        rows.push(row("published", text));
+    }
+    rows.extend(unit_rows(answer, wording));
+    rows.extend(answer.totals.iter().map(total_row));
+    // Headlines say who leads after a publisher's act. A reviewer also reads who led before.
+    let leads = answer.leads.iter().filter(|_| leaf.unit().is_some());
+    let changed_leads = leads.filter(|lead| lead.before != lead.after);
+    rows.extend(changed_leads.map(|lead| lead_row(lead, wording)));
+    rows.extend(answer.summaries.iter().filter_map(headline_row));
+    if is_publish_or_hold && !answer.leads.is_empty() && after.under_review > 0 {
+        let units = after.under_review;
+        let text = format!("{units} of all precincts; if published, they count above");
+        rows.push(row("under review", text));
+    }
+    if rows.is_empty() {
+        rows.push(row("results", "no figure changes"));
+    }
+    rows.insert(0, "Effect, as the nodes compute it:".to_owned());
+    rows
 }
 
-impl EffectView<'_> {
-    pub(crate) fn change_lines(&self, wording: &Wording) -> Vec<String> {
-        let answer = self.effect;
-        if answer.recorded {
-            return vec!["The log has this act already; sending it again changes nothing.".into()];
-        }
-        let (Some(before), Some(after), true) =
-            (&answer.before, &answer.after, answer.refusal.is_empty())
-        else {
-            return Vec::new();
-        };
-        let mut rows = night_changes(before, after, wording);
-        let is_publish_or_hold = as_publish_or_hold(self.leaf).is_some();
-        if is_publish_or_hold && before.published == after.published {
-            let text = format!("stays at {}", published_text(after));
-            rows.push(row("published", text));
-        }
-        rows.extend(self.unit_rows(wording));
-        rows.extend(answer.totals.iter().map(total_row));
-        // Headlines say who leads after a publisher's act. A reviewer also reads who led before.
-        let leads = answer.leads.iter().filter(|_| self.leaf.unit().is_some());
-        let changed_leads = leads.filter(|lead| lead.before != lead.after);
-        rows.extend(changed_leads.map(|lead| lead_row(lead, wording)));
-        rows.extend(answer.summaries.iter().filter_map(headline_row));
-        if is_publish_or_hold && !answer.leads.is_empty() && after.under_review > 0 {
-            let units = after.under_review;
-            let text = format!("{units} of all precincts; if published, they count above");
-            rows.push(row("under review", text));
-        }
-        if rows.is_empty() {
-            rows.push(row("results", "no figure changes"));
-        }
-        rows.insert(0, "Effect, as the nodes compute it:".to_owned());
-        rows
+/// The state after the act was recorded.
+pub(crate) fn state_lines(answer: &ActEffect) -> Vec<String> {
+    let Some(night) = &answer.before else {
+        return Vec::new();
+    };
+    let wording = &Wording::default();
+    let mut rows = vec!["The state now:".to_owned()];
+    rows.extend(unit_rows(answer, wording));
+    let reported = night.reported;
+    let units = night.units;
+    let review = night.under_review;
+    let progress = format!("{reported} of {units} precincts, {review} under review");
+    rows.push(row("reported", progress));
+    rows.push(row("published", published_text(night)));
+    rows.push(row("night", phase_text(night, wording)));
+    // Only elections with an embargo have this role.
+    if night.keys.contains_key(Role::Reader.as_str()) {
+        rows.push(row("embargo", embargo_text(night)));
     }
+    let line = |warning| format!("  {}", warnings::describe(warning, wording));
+    rows.extend(answer.warnings.iter().map(line));
+    rows
+}
 
-    /// The state after the act was recorded.
-    pub(crate) fn state_lines(&self) -> Vec<String> {
-        let Some(night) = &self.effect.before else {
-            return Vec::new();
-        };
-        let wording = &Wording::default();
-        let mut rows = vec!["The state now:".to_owned()];
-        rows.extend(self.unit_rows(wording));
-        let reported = night.reported;
-        let units = night.units;
-        let review = night.under_review;
-        let progress = format!("{reported} of {units} precincts, {review} under review");
-        rows.push(row("reported", progress));
-        rows.push(row("published", published_text(night)));
-        rows.push(row("night", phase_text(night, wording)));
-        // Only elections with an embargo have this role.
-        if night.keys.contains_key(Role::Reader.as_str()) {
-            rows.push(row("embargo", embargo_text(night)));
-        }
-        let line = |warning| format!("  {}", warnings::describe(warning, wording));
-        rows.extend(self.effect.warnings.iter().map(line));
-        rows
-    }
-
-    fn unit_rows(&self, wording: &Wording) -> Vec<String> {
-        let units = &self.effect.units;
-        let unit_row = |unit| row("precinct", unit_change(unit, wording));
-        let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
-        let unlisted_count = self.effect.unit_count.saturating_sub(row_count);
-        let remainder =
-            (unlisted_count > 0).then(|| row("", format!("and {unlisted_count} more precincts")));
-        units.iter().map(unit_row).chain(remainder).collect()
-    }
+fn unit_rows(answer: &ActEffect, wording: &Wording) -> Vec<String> {
+    let units = &answer.units;
+    let unit_row = |unit| row("precinct", unit_change(unit, wording));
+    let row_count = u64::try_from(units.len()).unwrap_or(u64::MAX);
+    let unlisted_count = answer.unit_count.saturating_sub(row_count);
+    let remainder =
+        (unlisted_count > 0).then(|| row("", format!("and {unlisted_count} more precincts")));
+    units.iter().map(unit_row).chain(remainder).collect()
 }
 
 fn total_row(total: &v1::TotalEffect) -> String {

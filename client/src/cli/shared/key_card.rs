@@ -4,8 +4,7 @@
 use std::path::Path;
 
 use cluster_client::chair;
-use files::keyfile;
-use files::keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
+use files::keyfile::{self, CardForm, KeyFile, SecretKey, TypedCard};
 use receipt::Election;
 use tlog::{KeyId, KeyName, SignerKey};
 
@@ -130,15 +129,11 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
             None => CardForm::from_first_chunk(input).map(drop),
         };
         let input = if echo {
-            dialoguer::Input::new()
-                .with_prompt(prompt)
-                .validate_with(validate)
-                .interact_text()
+            let input = dialoguer::Input::new().with_prompt(prompt);
+            input.validate_with(validate).interact_text()
         } else {
-            dialoguer::Password::new()
-                .with_prompt(prompt)
-                .validate_with(validate)
-                .interact()
+            let password = dialoguer::Password::new().with_prompt(prompt);
+            password.validate_with(validate).interact()
         };
         let input = input.map_err(unanswered_failure)?;
         if is_whole_card(&input) {

@@ -25,10 +25,7 @@ fn is_unprintable(name: &str) -> bool {
 /// Warns of the names in these rules that printed papers cannot show.
 pub(crate) fn warn_of_unprintable_rules(rules: &ElectionRules) {
     let groups = rules.contests_in_order().flat_map(|it| it.groups());
-    let contests = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    let names = contests.map(|it| it.name.as_str());
+    let names = super::contests::headings(rules).map(|it| it.name.as_str());
     let names = names.chain(groups.map(|it| it.name.as_str()));
     let names: Vec<&str> = names.filter(|name| is_unprintable(name)).collect();
     if !names.is_empty() {

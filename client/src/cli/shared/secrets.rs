@@ -5,8 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use clap::Args;
-use files::keyfile;
-use files::keyfile::{KeyFile, Passphrase, SecretKey};
+use files::keyfile::{self, KeyFile, Passphrase, SecretKey};
 use setup::secrets::warn_if_exposed;
 pub(crate) use setup::secrets::{key_file_error, open_pem, read_without_warning, seal, seal_pem};
 use tlog::{SignerKey, VerifierKey};
@@ -41,7 +40,7 @@ pub(crate) const CHOOSE_PASSPHRASE: &str = "choose a passphrase for the new key"
 
 impl Encryption {
     /// The passphrase for a new key; none with `--plain`. A person who must type it reads `hint` first.
-    pub(crate) fn passphrase_for_new_key(
+    pub(crate) fn passphrase(
         self,
         output: Output,
         passphrases: &Passphrases,
@@ -69,7 +68,7 @@ impl Encryption {
         file: &Path,
         key: &SecretKey,
     ) -> CliResult<()> {
-        let passphrase = self.passphrase_for_new_key(output, passphrases, CHOOSE_PASSPHRASE)?;
+        let passphrase = self.passphrase(output, passphrases, CHOOSE_PASSPHRASE)?;
         container::expect_persistent(file)?;
         file_io::write_private(file, key_text(key, passphrase.as_ref())?.as_bytes())
     }
@@ -123,10 +122,7 @@ impl Passphrases {
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         let prompt = dialoguer::Password::new().with_prompt("passphrase of the machines' keys");
-        Ok(format!(
-            "{}\n",
-            prompt.interact().map_err(unanswered_failure)?
-        ))
+        Ok(prompt.interact().map_err(unanswered_failure)? + "\n")
     }
 
     /// Opens the plain or encrypted key of a certificate.
@@ -150,10 +146,8 @@ impl Passphrases {
         output: Output,
         paths: &[PathBuf],
     ) -> CliResult<Vec<SignerKey>> {
-        paths
-            .iter()
-            .map(|path| self.open_signer(output, path))
-            .collect()
+        let open = |path: &PathBuf| self.open_signer(output, path);
+        paths.iter().map(open).collect()
     }
 
     /// Reads a passphrase for new keys: from a file, or typed twice.

@@ -189,6 +189,7 @@ fn receipted_result(
     let code = proof.code();
     let file = path.display();
     let nodes: Vec<&str> = proof.cosigners().iter().map(|it| it.id.as_str()).collect();
+    let is_contradiction = effect == Effect::Rival && exit == Exit::Conflict;
     SendResult {
         message: format!("{verdict}\n  code     {code}{paper_hint}\n  receipt  {file}"),
         facts: result
@@ -204,9 +205,7 @@ fn receipted_result(
             .with("cosigned_by", nodes),
         state: "receipted",
         exit,
-        contradicted_report: delivery
-            .head
-            .filter(|_| effect == Effect::Rival && exit == Exit::Conflict),
+        contradicted_report: delivery.head.filter(|_| is_contradiction),
         ..result
     }
 }

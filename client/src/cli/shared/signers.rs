@@ -71,21 +71,18 @@ pub(crate) fn check(
         }
         names.push(name.to_owned());
     }
-    let required_count = needed_signatures(election, leaf);
+    let needed = needed_signatures(election, leaf);
     if names.len() > required.max_keys() {
         let plural_suffix = if required.max_keys() == 1 { "s" } else { "" };
         let why = format!("only {} sign{plural_suffix} it", required_text(&required));
         return Err(CliError::usage("too many signatures on this act").why(why));
     }
-    if names.len() < required_count && !may_be_partial {
+    if names.len() < needed && !may_be_partial {
         let what = format!("{} must sign this together", required_text(&required));
-        let why = format!("{} of {required_count} signatures", names.len());
+        let why = format!("{} of {needed} signatures", names.len());
         return Err(CliError::usage(what).why(why).advise(TWO_SIGNERS_ADVICE));
     }
-    Ok(NoteSigners {
-        names,
-        needed: required_count,
-    })
+    Ok(NoteSigners { names, needed })
 }
 
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {

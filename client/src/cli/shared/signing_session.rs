@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use caucus::{ElectionRules, GroupId, Unit, UnitId};
+use caucus::{ElectionRules, GroupId, Roster, Unit, UnitId};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
@@ -193,6 +193,10 @@ impl SigningSession {
         self.election.latest_version().rules()
     }
 
+    pub(crate) fn roster(&self) -> &Roster {
+        self.election.latest_version().roster()
+    }
+
     /// The election's names on a screen; with `--json`, the released wording.
     pub(crate) fn wording(&self) -> Wording {
         if self.output.json {
@@ -243,7 +247,7 @@ impl SigningSession {
         let warn =
             |error: &_| trust::warn_not_checked("whether the precinct was changed tonight", error);
         let current = current.inspect_err(warn).ok().flatten();
-        current.or_else(|| self.election.latest_version().roster().unit(id).cloned())
+        current.or_else(|| self.roster().unit(id).cloned())
     }
 
     /// Whether a node says that a report for this unit would wait for reviewers.

@@ -22,8 +22,6 @@ pub(crate) fn table<'h>(
         }
     }
     table.add_rows(rows);
-    table
-        .lines()
-        .map(|it| it.trim_end().to_owned())
-        .joined("\n")
+    let lines = table.lines().map(|it| it.trim_end().to_owned());
+    lines.joined("\n")
 }

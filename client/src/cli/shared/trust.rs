@@ -73,10 +73,8 @@ pub(crate) async fn open_for_sending(
     remote: &NetworkAndBundleFlags,
     outbox: &Path,
 ) -> CliResult<(VerifiedElection, Option<Connections>, bool)> {
-    let NetworkAndBundleFlags {
-        network,
-        bundle_flags: trust,
-    } = remote;
+    let network = &remote.network;
+    let trust = &remote.bundle_flags;
     trust.warn_if_short_fingerprint(output);
     let saved = saved_bundle(trust, outbox)?;
     let expected = match (&saved, trust.fingerprint) {
@@ -125,9 +123,7 @@ fn has_room_for_reports(outbox: &Path, bundle: &Bundle) -> bool {
     const RESERVED_BYTES: usize = 4 << 20;
     let required_bytes = RESERVED_BYTES + bundle.files.values().map(Vec::len).sum::<usize>();
     let free_bytes = rustix::fs::statvfs(outbox).map(|it| it.f_bavail.saturating_mul(it.f_frsize));
-    !free_bytes.is_ok_and(|free_bytes| {
-        usize::try_from(free_bytes).is_ok_and(|free_bytes| free_bytes < required_bytes)
-    })
+    !free_bytes.is_ok_and(|free| usize::try_from(free).is_ok_and(|free| free < required_bytes))
 }
 
 /// Says why the saved bundle is used.

@@ -35,9 +35,7 @@ impl Wording {
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
     pub(crate) fn from_rules(rules: &ElectionRules) -> Self {
-        let contests = rules
-            .contests_in_order()
-            .filter_map(|it| it.contest_heading());
+        let contests = super::contests::headings(rules);
         let rows = qualified_ids(rules).chain(contests.map(|contest| contest.id.row_id()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();

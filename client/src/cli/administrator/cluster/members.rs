@@ -90,10 +90,9 @@ impl OrderSession {
             nodes,
             voters,
         };
+        let text = || format!("{} {phrase}\n  {voters}", nodes.join(", "));
         self.output
-            .print_result("tally.cluster-order/v1", &json, || {
-                format!("{} {phrase}\n  {voters}", nodes.join(", "))
-            })
+            .print_result("tally.cluster-order/v1", &json, text)
     }
 
     async fn describe_voters(&self) -> String {
@@ -248,7 +247,7 @@ impl NodeOrder {
 #[derive(Debug, Args)]
 pub(crate) struct GuardedOrder {
     #[command(flatten)]
-    pub(super) majority_guard: MajorityGuard,
+    pub(super) guard: MajorityGuard,
     #[command(flatten)]
     pub(super) order: NodeOrder,
 }

@@ -238,23 +238,19 @@ impl ClusterSummary {
 impl RuleLevel {
     /// Whether the previous release can be installed again. `None` without a leader.
     fn text(&self) -> Option<String> {
-        let RuleLevel {
-            level,
-            known: highest_level,
-            ..
-        } = self;
-        if *highest_level == 0 {
+        let RuleLevel { level, known, .. } = self;
+        if *known == 0 {
             return None;
         }
         Some(match self.way_back_seconds {
-            _ if level >= highest_level => format!(
+            _ if level >= known => format!(
                 "rule level {level}; a release that lacks this level cannot be installed again"
             ),
             Some(seconds) => format!(
-                "rule level {level}; level {highest_level} starts in {seconds} s, and the previous release can be installed again until then"
+                "rule level {level}; level {known} starts in {seconds} s, and the previous release can be installed again until then"
             ),
             None => format!(
-                "rule level {level}; level {highest_level} starts once every node knows it and one build is frozen; the release \
+                "rule level {level}; level {known} starts once every node knows it and one build is frozen; the release \
                  before can be installed again until then"
             ),
         })

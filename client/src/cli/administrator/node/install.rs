@@ -154,9 +154,8 @@ pub(crate) fn parse_network(text: &str) -> Result<String, String> {
 }
 
 fn parse_page(text: &str) -> Result<String, String> {
-    let address = reqwest::Url::parse(text)
-        .ok()
-        .filter(|it| it.scheme() == "https");
+    let address = reqwest::Url::parse(text).ok();
+    let address = address.filter(|it| it.scheme() == "https");
     let origin = address.map(|it| it.origin().ascii_serialization());
     origin.ok_or_else(|| "write an address such as https://report.example".to_owned())
 }

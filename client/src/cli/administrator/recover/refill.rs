@@ -60,35 +60,26 @@ pub(super) struct NoteSources {
 impl ResendLost {
     pub(super) async fn run(self, output: Output) -> CliResult {
         file_io::make_folder(&self.out)?;
-        let (verified_election, connections, _) =
+        let (verified, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections.ok_or_else(|| {
             CliError::usage("no nodes were given").advise("give --nodes and --ca")
         })?;
         let connections = self.reader.attach_to(output, connections)?;
         let connections = connections.with_patience(self.retry.schedule().time_limit);
-        let client = Client::new(connections, Arc::clone(&verified_election.election))
+        let client = Client::new(connections, Arc::clone(&verified.election))
             .with_schedule(self.retry.schedule());
         let refill = Refill::begin(client).await.map_err(|error| {
             trust::no_answer_failure("check whether the results are certified", &error)
         })?;
         let NoteSources { receipts, logs } = self.sources;
-        let surviving_data = SurvivingData { receipts, logs };
-        let name = |note: &ParsedNote| {
-            note_name(
-                note,
-                verified_election.election.latest_version().roster(),
-                output,
-            )
-        };
-        let refill_future = refill.run(
-            &verified_election.bundle,
-            &surviving_data,
-            &self.out,
-            output,
-            name,
-        );
-        let summary = refill_future.await?;
+        let sources = SurvivingData { receipts, logs };
+        let roster = verified.election.latest_version().roster();
+        let name = |note: &ParsedNote| note_name(note, roster, output);
+        let bundle = &verified.bundle;
+        let summary = refill
+            .run(bundle, &sources, &self.out, output, name)
+            .await?;
         output.print_result("tally.refilled/v1", &summary, || summary.to_string())?;
         Ok(exit(&summary))
     }

@@ -146,10 +146,9 @@ impl<'c> CountAudit<'c> {
             sections.push(table(["finding", "precincts"], counts));
         }
         let findings = self.findings.iter();
-        let rows: Vec<_> = findings
-            .filter(|(_, finding)| show_all || finding.severity() == Severity::Error)
-            .map(|(unit, finding)| [unit.to_string(), finding.for_headquarters()])
-            .collect();
+        let findings = findings.filter(|(_, it)| show_all || it.severity() == Severity::Error);
+        let rows = findings.map(|(unit, it)| [unit.to_string(), it.for_headquarters()]);
+        let rows: Vec<_> = rows.collect();
         if !rows.is_empty() {
             sections.push(table(["where", "what"], rows));
         }

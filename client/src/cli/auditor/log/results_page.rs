@@ -240,10 +240,8 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
     for leaf in (0..view.tree_size()?.get()).map(LeafIndex::new) {
         let changes = view.unit_changes(leaf)?;
         for change in changes.iter().filter(|it| it.before.head.is_some()) {
-            let claimed_time = view
-                .leaf_changes_from(leaf, 1)?
-                .pop()
-                .and_then(|it| it.signed_at);
+            let leaf_change = view.leaf_changes_from(leaf, 1)?.pop();
+            let claimed_time = leaf_change.and_then(|it| it.signed_at);
             log.add(view, (leaf, claimed_time.unwrap_or_default().get()), change)?;
         }
     }

@@ -52,10 +52,8 @@ pub(in crate::cli) fn expected_fingerprint(
     if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
-    let Some(bundle_folder) = archive
-        .map(|it| it.join(BUNDLE_FOLDER))
-        .filter(|it| it.is_dir())
-    else {
+    let bundle_folder = archive.map(|it| it.join(BUNDLE_FOLDER));
+    let Some(bundle_folder) = bundle_folder.filter(|it| it.is_dir()) else {
         return Err(CliError::usage("no election to archive")
             .why("neither a fingerprint nor a bundle was given")
             .advise("give --fingerprint CODE, as it was published before the night"));

@@ -183,9 +183,8 @@ impl TracedUnit {
 }
 
 fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
-    let settlement = finding
-        .settled_by
-        .map_or_default(|leaf| format!(" by leaf {leaf}"));
+    let settled_by = finding.settled_by;
+    let settlement = settled_by.map_or_default(|leaf| format!(" by leaf {leaf}"));
     let text = findings::describe(finding, wording);
     format!("{}{settlement}: {text}", finding.state)
 }
@@ -195,11 +194,9 @@ fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
         Some((cell, number)) => format!("{} should be {number}", wording.cell_name(cell)),
         None => claim.clone(),
     };
-    let claims: Vec<String> = dispute.claims.iter().map(claim).collect();
-    let leaf = dispute.leaf_index;
-    let state = &dispute.state;
-    let reason = &dispute.reason;
-    format!("leaf {leaf} ({state}): {}; {reason}", claims.join("; "))
+    let claims = dispute.claims.iter().map(claim).joined("; ");
+    let v1::Dispute { state, reason, .. } = dispute;
+    format!("leaf {} ({state}): {claims}; {reason}", dispute.leaf_index)
 }
 
 fn recount_text(recount: &v1::CountedAgain, wording: &Wording) -> String {
@@ -326,10 +323,8 @@ fn row_summary(row: &v1::GroupResult, wording: &Wording) -> String {
     if row.sde.is_empty() {
         return format!("{name} {}", row.result);
     }
-    format!(
-        "{name} {}/{}/{}",
-        row.first_alignment, row.final_alignment, row.delegates
-    )
+    let alignments = format!("{}/{}", row.first_alignment, row.final_alignment);
+    format!("{name} {alignments}/{}", row.delegates)
 }
 
 #[cfg(test)]

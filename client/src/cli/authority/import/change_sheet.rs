@@ -68,10 +68,8 @@ impl ImportOptions {
         let names = list.names;
         let old_method = old_rules.only_contest().map_or_default(|it| it.method());
         let old = WinningRule::of_method(old_method);
-        let seats_ambiguity = list.seats_doubt.as_deref();
-        let new = self
-            .winning
-            .merge(None, list.winning_rule, seats_ambiguity)?;
+        let seats_doubt = list.seats_doubt.as_deref();
+        let new = self.winning.merge(None, list.winning_rule, seats_doubt)?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning_rule = WinningRule {
             threshold: new.threshold.or(old.threshold),
@@ -110,9 +108,8 @@ impl ImportOptions {
                     return Err(list_required(&why));
                 }
                 contest.split_sheets = old_contest.map_or_default(|it| it.split_sheets.clone());
-                contest.has_blank_line = contest
-                    .has_blank_line
-                    .or_else(|| old_contest?.has_blank_line);
+                let had_blank_line = old_contest.and_then(|it| it.has_blank_line);
+                contest.has_blank_line = contest.has_blank_line.or(had_blank_line);
                 let threshold = &mut contest.winning_rule.threshold;
                 *threshold = threshold.or_else(|| old_contest?.winning_rule.threshold);
             }

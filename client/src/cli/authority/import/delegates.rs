@@ -8,7 +8,7 @@ use clap::Args;
 use import::election::{DelegateSettings, ParsedPrecincts, Threshold};
 use import::table::describe_lines;
 
-use crate::cli::shared::contests::{delegate_plan, district_sizes};
+use crate::cli::shared::contests::{delegate_plan, district_sizes, headings};
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult, Output, warn};
 
@@ -58,10 +58,8 @@ pub(super) fn apply(
         );
     } else if !has_delegates(&rules)
         && settings.iter().all(|it| it.allocation.is_none())
-        && let Some(contest) = (rules
-            .contests_in_order()
-            .filter_map(|it| it.contest_heading()))
-        .find(|it| it.name.to_lowercase().starts_with("president"))
+        && let Some(contest) =
+            headings(&rules).find(|it| it.name.to_lowercase().starts_with("president"))
     {
         warn(&format!(
             "`{}` awards no national delegates; if it should, give the table of contests a column `delegates`",
@@ -158,11 +156,8 @@ fn with_settings(
     for (contest_rules, settings) in rules.contests_in_order().zip(settings) {
         let id = |contest_rules: &ContestRules| contest_rules.contest_heading().map(|it| it.id);
         let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
-        let old_rule = old_rules.and_then(|it| {
-            it.contests_in_order()
-                .find(is_same)?
-                .delegate_rule_of_count()
-        });
+        let old_contest = old_rules.and_then(|it| it.contests_in_order().find(is_same));
+        let old_rule = old_contest.and_then(|it| it.delegate_rule_of_count());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest_heading() {
             Some(contest) => format!("in `{}`, {why}", contest.name),
@@ -201,9 +196,8 @@ pub(super) fn ask(
     let parts = rules.contests_in_order().zip(settings);
     for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.allocation.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));
-        let name = part
-            .contest_heading()
-            .map_or_default(|it| format!("{}: ", it.name));
+        let heading = part.contest_heading();
+        let name = heading.map_or_default(|it| format!("{}: ", it.name));
         // `none` would drop the parts of a rule that options gave.
         let allocation = if *settings == DelegateSettings::default() {
             "none"

@@ -4,6 +4,7 @@ use caucus::{ContestRules, ElectionRules};
 use clap::Args;
 use import::election::{DelegateSettings, NightTemplate};
 
+use crate::cli::shared::contests::headings;
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult};
 
@@ -62,11 +63,8 @@ impl PartialOptions {
             return self.apply_flags(rules);
         }
         let id = |contest_rules: &ContestRules| contest_rules.contest_heading().map(|it| it.id);
-        let partial = || {
-            old_rules
-                .contests_in_order()
-                .filter(|it| it.method().is_partial_count())
-        };
+        let is_partial = |it: &&ContestRules| it.method().is_partial_count();
+        let partial = || old_rules.contests_in_order().filter(is_partial);
         let all_partial = partial().count() == old_rules.contests_in_order().count();
         Ok(rules.with_partial_counts(|new| all_partial || partial().any(|old| id(old) == id(new))))
     }
@@ -90,18 +88,12 @@ fn ask(rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
     if is_decisive || !rules.has_contests() {
         return Ok(rules.with_partial_counts(|_| !is_decisive));
     }
-    let contests = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    let contests: Vec<_> = contests.cloned().collect();
+    let contests: Vec<_> = headings(&rules).cloned().collect();
     let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
     let indices = dialogue.select_many(
         "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter continues)",
         &names,
     )?;
     let marked: Vec<_> = indices.iter().map(|index| contests.get(*index)).collect();
-    Ok(
-        rules
-            .with_partial_counts(|contest_rules| marked.contains(&contest_rules.contest_heading())),
-    )
+    Ok(rules.with_partial_counts(|it| marked.contains(&it.contest_heading())))
 }

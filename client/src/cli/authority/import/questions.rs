@@ -85,11 +85,8 @@ pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster
 }
 
 fn show_sheet(output: Output, rules: &SheetRules) {
-    let precinct_lines = rules
-        .form()
-        .room_columns()
-        .iter()
-        .map(|it| it.name.as_str());
+    let room_columns = rules.form().room_columns().iter();
+    let precinct_lines = room_columns.map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
     let lines = precinct_lines.chain(groups).joined("; ");
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
@@ -97,11 +94,8 @@ fn show_sheet(output: Output, rules: &SheetRules) {
 
 fn show_contests(output: Output, rules: &ElectionRules) {
     let form = rules.form();
-    let precinct_lines: Vec<&str> = form
-        .room_columns()
-        .iter()
-        .map(|it| it.name.as_str())
-        .collect();
+    let room_columns = form.room_columns().iter();
+    let precinct_lines: Vec<&str> = room_columns.map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
     lines.extend((!precinct_lines.is_empty()).then(|| precinct_lines.join("; ")));
     lines.extend(rules.contests_in_order().filter_map(|contest_rules| {
@@ -227,11 +221,8 @@ fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
 }
 
 fn warn_of_zero_voters(roster: &Roster) {
-    let zeros = || {
-        roster
-            .real_units()
-            .filter(|unit| unit.delegates_or_voters() == Some(0))
-    };
+    let is_zero = |unit: &&caucus::Unit| unit.delegates_or_voters() == Some(0);
+    let zeros = || roster.real_units().filter(is_zero);
     if let Some(example) = zeros().next() {
         warn(&format!(
             "the list has 0 voters for {}, such as {}, so any vote there will look impossible; if the cells have formulas, \
@@ -243,9 +234,7 @@ fn warn_of_zero_voters(roster: &Roster) {
 }
 
 fn sum_line_text(line: &SumLine) -> String {
-    let size = line
-        .delegates_or_voters
-        .map_or_default(|size| size.to_string());
+    let size = line.delegates_or_voters.map_or_default(|it| it.to_string());
     let cells = format!("{} {size}", line.label);
     format!("line {} ({})", line.line, cells.trim())
 }

@@ -85,12 +85,9 @@ impl ImportResult {
             .with("rules", folder.join(RULES_FILE))
             .with("staff", folder.join(STAFF_FILE));
         output.print_facts("tally.election-import/v1", "", &facts)?;
-        let contests = contests.map(|file| format!(" --contests {}", shell::quote_path(file)));
-        let list = format!(
-            "{}{}",
-            shell::quote_path(list),
-            contests.unwrap_or_default()
-        );
+        let contests =
+            contests.map_or_default(|it| format!(" --contests {}", shell::quote_path(it)));
+        let list = format!("{}{contests}", shell::quote_path(list));
         let flags = Protections::of(&self.rules).waiver_flags();
         let flags = flags.flat_map(|flag| [" ", flag]).collect::<String>();
         output.say(&format!(

@@ -48,11 +48,8 @@ pub(super) fn screen_lines(
             None => names.join("\n"),
         }
     });
-    let other_lines = rules
-        .form()
-        .room_columns()
-        .iter()
-        .chain(rules.form().per_contest_columns());
+    let form = rules.form();
+    let other_lines = form.room_columns().iter().chain(form.per_contest_columns());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
     let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule_of_count().is_some();
     let delegates =

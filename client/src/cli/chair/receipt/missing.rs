@@ -182,13 +182,8 @@ mod tests {
     fn message(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = make_election(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
-        MissingSignatures::new(
-            election.latest_version().manifest(),
-            level,
-            &signers,
-            Vec::new(),
-        )
-        .to_text()
+        let manifest = election.latest_version().manifest();
+        MissingSignatures::new(manifest, level, &signers, Vec::new()).to_text()
     }
 
     #[test]

@@ -97,28 +97,26 @@ impl UpgradeReceipt {
         let election = &trust::open_bundle(&self.remote.bundle_flags)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let mut upgraded = Vec::new();
-        let mut pending_receipts = Vec::new();
+        let mut waiting = Vec::new();
         for file in &self.files {
             let unverified = super::read_whole_receipt(file)?;
             let advice = "`tally receipt verify FILE` names every check; nothing was replaced";
             let receipt = super::require_valid(file, &unverified, election, advice)?;
             match upgrade(&connections, election, file, &receipt).await? {
                 None => upgraded.push(file.display().to_string()),
-                Some(pending) => pending_receipts.push(pending),
+                Some(pending) => waiting.push(pending),
             }
         }
         let answer = UpgradedReceipts {
             upgraded: &upgraded,
-            waiting: &pending_receipts,
+            waiting: &waiting,
         };
         output.print_result("tally.receipts-upgraded/v1", &answer, || {
             let final_lines = upgraded.iter().map(|file| format!("final: {file}"));
             let line = |it: &PendingReceipt| format!("not yet: {}: {}", it.file, it.sentence);
-            final_lines
-                .chain(pending_receipts.iter().map(line))
-                .joined("\n")
+            final_lines.chain(waiting.iter().map(line)).joined("\n")
         })?;
-        Ok(Exit::CannotVerify.or_done_if(pending_receipts.is_empty()))
+        Ok(Exit::CannotVerify.or_done_if(waiting.is_empty()))
     }
 }
 

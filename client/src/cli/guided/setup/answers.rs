@@ -57,12 +57,12 @@ pub(super) struct Answers {
 
 impl Answers {
     pub(super) fn card_addresses(&self) -> CardAddresses {
+        let card_urls: Vec<_> = self.page_addresses().collect();
+        let unused_url = || unused_machine_url(&self.machines, &card_urls);
         CardAddresses {
             first_url: self.pages.clone(),
             second_url: self.second_pages.clone(),
-            readers_address: self.readers.clone().or_else(|| {
-                unused_machine_url(&self.machines, &self.page_addresses().collect::<Vec<_>>())
-            }),
+            readers_address: self.readers.clone().or_else(unused_url),
             report_telephone: self.report_telephone.clone(),
         }
     }
@@ -105,11 +105,8 @@ pub(super) fn unused_machine_url(
 ) -> Option<String> {
     let mut address = reqwest::Url::parse(used_addresses.first()?).ok()?;
     // A party's own names usually point to the first machines.
-    let mut hosts = machines
-        .iter()
-        .cycle()
-        .skip(used_addresses.len())
-        .take(machines.len());
+    let rotated = machines.iter().cycle().skip(used_addresses.len());
+    let mut hosts = rotated.take(machines.len());
     let host = hosts.find(|host| !used_addresses.iter().any(|it| is_address_of(it, host)))?;
     address.set_host(Some(&bracket_ipv6(host))).ok()?;
     Some(address.origin().ascii_serialization())
@@ -147,9 +144,8 @@ impl FromStr for Holder {
         }
         let id = text::words(name).join("-");
         if !(1..=40).contains(&id.len()) || !id.is_ascii() || id == MACHINES {
-            return Err(
-                "write a person's name in at most 40 Latin letters; it names a folder".to_owned(),
-            );
+            let advice = "write a person's name in at most 40 Latin letters; it names a folder";
+            return Err(advice.to_owned());
         }
         Ok(Self {
             name: name.trim().to_owned(),

@@ -3,8 +3,7 @@
 use std::path::PathBuf;
 
 use cluster_client::random::{Random as _, SystemRandom};
-use files::keyfile;
-use files::keyfile::SecretKey;
+use files::keyfile::{self, SecretKey};
 use files::whole::Access;
 use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
@@ -131,10 +130,8 @@ impl SetupRun<'_> {
             if signature_lines(&text).next().is_some() {
                 continue;
             }
-            let keys: Vec<_> = text
-                .split_whitespace()
-                .filter_map(|word| VerifierKey::parse(word).ok())
-                .collect();
+            let words = text.split_whitespace();
+            let keys: Vec<_> = words.filter_map(|it| VerifierKey::parse(it).ok()).collect();
             if keys.is_empty() {
                 let what = format!("`{}` has no public key and no signature", file.display());
                 return Err(CliError::usage(what)
@@ -153,10 +150,8 @@ impl SetupRun<'_> {
             .find(|(holder, role)| self.marker(holder).key_name(*role) == name);
         let (holder, role) = owner.ok_or_else(|| {
             let what = format!("`{name}` is not the key of a holder of this election");
-            CliError::usage(what).why(format!(
-                "their keys are named {}/hq/HOLDER-ROLE",
-                self.answers.election
-            ))
+            let election = &self.answers.election;
+            CliError::usage(what).why(format!("their keys are named {election}/hq/HOLDER-ROLE"))
         })?;
         let file = public_key_file(holder, role);
         if self.public_key(holder, role).is_ok_and(|it| it != *key) {
@@ -252,11 +247,8 @@ impl Setup {
                 lines.push(format!("key {role} {key}\n"));
                 state.push(format!("{name}: {role} key {}", key.id()));
             }
-            (
-                Stage::HolderKeys,
-                format!("public-{id}.txt"),
-                lines.concat(),
-            )
+            let text = lines.concat();
+            (Stage::HolderKeys, format!("public-{id}.txt"), text)
         };
         dir.write(&file, text)?;
         let path = dir.quoted_path(&file);

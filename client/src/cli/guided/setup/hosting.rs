@@ -21,7 +21,7 @@ use super::{CLUSTER_START_STEP, SetupRun};
 use crate::cli::block_on;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::shared::args::system_ca_file;
-use crate::cli::shared::{CliError, CliResult, Exit, Output, file_io, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, Joined, Output, file_io, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
@@ -79,9 +79,8 @@ impl SetupRun<'_> {
         }
         let question = "Your user on the machines, such as admin (leave empty to install by hand)";
         ask_or_parse(None, question, |input| {
-            (!input.is_empty())
-                .then(|| options::parse_user(input))
-                .transpose()
+            let user = (!input.is_empty()).then(|| options::parse_user(input));
+            user.transpose()
         })
     }
 
@@ -186,10 +185,7 @@ impl HostedRun<'_> {
         };
         let labels = |is_wanted: fn(&Server) -> bool| {
             let selected_servers = servers.iter().filter(|it| is_wanted(it));
-            selected_servers
-                .map(|it| it.label())
-                .collect::<Vec<_>>()
-                .join(", ")
+            selected_servers.map(|it| it.label()).joined(", ")
         };
         let drill_machines = labels(|it| it.has_other_election);
         if !drill_machines.is_empty() {
@@ -241,10 +237,8 @@ impl HostedRun<'_> {
 
     fn fetch_copies(&self, inspection: &Inspection) -> CliResult<String> {
         let read_key = Some(self.setup.folder.path(READ_KEY_FILE)).filter(|it| it.exists());
-        let step = self
-            .cluster
-            .step("backup save")
-            .options("--read-key", read_key);
+        let step = self.cluster.step("backup save");
+        let step = step.options("--read-key", read_key);
         let save = |file: &Path| step.option("--out", file).run(self.setup.output);
         self.installer
             .fetch_copies(inspection, save, || self.cluster.wait_for_view(|_| true))
@@ -282,11 +276,11 @@ impl HostedRun<'_> {
             Comparison::Unknown(why) => Ok(format!(
                 "The log was not compared with this computer's checkpoint: {why}."
             )),
-            Comparison::Differs(difference) => Err(CliError::invalid(
-                "the log has lost entries that this computer has seen",
-            )
-            .why(difference)
-            .advise("follow /usr/share/tally/runbooks/TallyLogLost.md")),
+            Comparison::Differs(difference) => {
+                let what = "the log has lost entries that this computer has seen";
+                let advice = "follow /usr/share/tally/runbooks/TallyLogLost.md";
+                Err(CliError::invalid(what).why(difference).advise(advice))
+            }
         }
     }
 }

@@ -90,13 +90,12 @@ impl SetupRun<'_> {
     /// Gets the machines' passphrase, and proves it by opening the private authority.
     pub(super) fn unlock_machines_ca(&self) -> CliResult<(String, CertificateAuthority)> {
         const MAX_TRIES: usize = 3;
-        let passphrases = self
-            .options
-            .require_passphrase_source(self.output, MACHINES)?;
+        let output = self.output;
+        let passphrases = self.options.require_passphrase_source(output, MACHINES)?;
         let file = self.folder.path("ca/ca.key");
         let mut tries = 1;
         loop {
-            let passphrase_text = passphrases.passphrase_text(self.output, std::iter::empty())?;
+            let passphrase_text = passphrases.passphrase_text(output, std::iter::empty())?;
             match secrets::open_pem(&file, &secrets::read_text(&file)?, &passphrase_text) {
                 Ok(key) => {
                     let certificate = self.folder.read("ca/ca.crt")?;

@@ -76,9 +76,8 @@ impl SetupRun<'_> {
     fn check_report_telephone(&self) -> CliResult<()> {
         let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
         let digits = |number: &str| number.replace(|it: char| !it.is_ascii_digit(), "");
-        let numbers = rules
-            .telephone()
-            .zip(self.answers.report_telephone.as_deref());
+        let report_number = self.answers.report_telephone.as_deref();
+        let numbers = rules.telephone().zip(report_number);
         match numbers.map(|(public, report_number)| (digits(public.as_str()), digits(report_number))) {
             Some((public, report_number)) if public.ends_with(&report_number) || report_number.ends_with(&public) => {
                 Err(CliError::usage("the number for reports is also the public number, so strangers could jam it")
@@ -119,9 +118,8 @@ impl SetupRun<'_> {
             }
         }
         if signers.len() < MIN_SIGNERS {
-            return Ok(Some(
-                self.missing_signatures_step(signers.len(), &absent_holders),
-            ));
+            let next = self.missing_signatures_step(signers.len(), &absent_holders);
+            return Ok(Some(next));
         }
         self.assemble_bundle(&signers).map(|()| None)
     }
@@ -176,10 +174,8 @@ impl SetupRun<'_> {
         for file in &self.options.hand_in {
             for line in signature_lines(&file_io::read_text(file)?) {
                 if !self.import_signature(line)? {
-                    let what = format!(
-                        "`{}` has a signature of another text or key",
-                        file.display()
-                    );
+                    let file = file.display();
+                    let what = format!("`{file}` has a signature of another text or key");
                     let ceremony = self.folder.quoted_path(CEREMONY_DIR);
                     return Err(CliError::invalid(what)
                         .advise(format!("send the holder {ceremony} as it is now")));

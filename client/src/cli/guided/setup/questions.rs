@@ -282,9 +282,8 @@ pub(super) fn summary(answers: &Answers) -> Facts {
 }
 
 fn parse_time(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
-    text.parse::<WrittenTime>()?
-        .resolve(zone)
-        .map_err(|failure| failure.what)
+    let time = text.parse::<WrittenTime>()?;
+    time.resolve(zone).map_err(|failure| failure.what)
 }
 
 fn default_end(opens: UnixSeconds) -> UnixSeconds {
@@ -318,9 +317,8 @@ fn parse_address(text: &str) -> Result<String, String> {
 }
 
 fn parse_extra_address(text: &str, used_addresses: &[&String]) -> Result<Option<String>, String> {
-    let address = (!text.is_empty())
-        .then(|| parse_address(text))
-        .transpose()?;
+    let address = (!text.is_empty()).then(|| parse_address(text));
+    let address = address.transpose()?;
     let host = address.as_deref().and_then(host_of);
     if used_addresses.iter().any(|it| host_of(it) == host) {
         return Err("each address needs a name of its own".to_owned());

@@ -13,7 +13,7 @@ use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::roster_changes::added_units;
 use crate::cli::shared::{
-    Advise, CliError, CliResult, Output, container, file_io, input_files, trust, warn,
+    Advise, CliError, CliResult, Joined, Output, container, file_io, input_files, trust, warn,
 };
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
@@ -189,10 +189,8 @@ fn expect_as_signed(
 
 /// A list that is read again brings none of the earlier answers, such as the title.
 fn warn_of_lost_lines(old_rules: &str, rules: &str) {
-    let lost_lines = old_rules
-        .lines()
-        .filter(|line| !line.is_empty() && rules.lines().all(|it| it != *line));
-    let lost_lines = lost_lines.collect::<Vec<_>>().join("\n  ");
+    let is_lost = |line: &&str| !line.is_empty() && rules.lines().all(|it| it != *line);
+    let lost_lines = old_rules.lines().filter(is_lost).joined("\n  ");
     if !lost_lines.is_empty() {
         warn(&format!(
             "rules.txt no longer has these lines; edit it before signing if you need one:\n  {lost_lines}"

@@ -72,11 +72,9 @@ impl SetupRun<'_> {
         let problems = faults(&cluster.wait_for_view(|view| faults(view).is_empty())?);
         if !problems.is_empty() {
             let environment = self.folder.quoted_path("tally.env");
-            return Err(CliError::new(Exit::Unhealthy, "the cluster is not healthy")
-                .why_each(problems)
-                .advise(format!(
-                    "`. {environment} && tally doctor` says how to fix it"
-                )));
+            let advice = format!("`. {environment} && tally doctor` says how to fix it");
+            let failure = CliError::new(Exit::Unhealthy, "the cluster is not healthy");
+            return Err(failure.why_each(problems).advise(advice));
         }
         let step = cluster
             .step(if self.options.import.yes {

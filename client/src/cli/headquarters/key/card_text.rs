@@ -4,8 +4,7 @@
 use caucus::{Roster, Slot, Unit};
 use cluster_client::chair;
 use files::keyfile;
-use print::pdf;
-use print::pdf::{Card, Notice, NoticeKind, banner, split_in_threes};
+use print::pdf::{self, Card, Notice, NoticeKind, banner, split_in_threes};
 use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 use tlog::SignerKey;

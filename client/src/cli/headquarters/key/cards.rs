@@ -6,8 +6,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Slot, Unit, UnitId};
 use clap::Args;
 use files::keyfile::SecretKey;
-use print::pdf;
-use print::pdf::Card;
+use print::pdf::{self, Card};
 use receipt::Election;
 use tlog::{KeyId, KeyName, SignerKey, VerifierKey};
 
@@ -141,9 +140,8 @@ impl KeyCards {
         };
         let units: Vec<&Unit> = roster.units().filter(is_selected).collect();
         let unknown_ids = ids.iter().filter(|id| roster.unit(id).is_none());
-        let unknown_ids: Vec<String> = unknown_ids
-            .map(|id| format!("the bundle has no precinct `{id}`"))
-            .collect();
+        let cause = |id| format!("the bundle has no precinct `{id}`");
+        let unknown_ids: Vec<String> = unknown_ids.map(cause).collect();
         if unknown_ids.is_empty() && !units.is_empty() {
             return Ok(units);
         }

@@ -202,10 +202,8 @@ impl NewKeyFiles {
         let election = &session.election;
         let card = match owner {
             KeyPurpose::Slot { unit, slot } => {
-                let unit = session
-                    .current_unit(unit)
-                    .await
-                    .ok_or_else(|| unknown_unit(unit))?;
+                let current = session.current_unit(unit).await;
+                let unit = current.ok_or_else(|| unknown_unit(unit))?;
                 let urls = self.layout.addresses(election)?;
                 let contacts = (urls.as_ref(), self.layout.telephone.number(election));
                 card_text::unit_card(election, &unit, *slot, key, contacts)
@@ -229,9 +227,7 @@ impl NewKeyFiles {
                 files: self.new_passphrase_file.iter().cloned().collect(),
             };
             let hint = "the holder of the new key chooses its passphrase";
-            let passphrase = self
-                .encryption
-                .passphrase_for_new_key(output, &passphrases, hint)?;
+            let passphrase = self.encryption.passphrase(output, &passphrases, hint)?;
             container::expect_persistent(out)?;
             let text = secrets::key_text(&SecretKey::Signer(key), passphrase.as_ref())?;
             files.push(file_io::begin_file(out, text.as_bytes(), Access::Owner)?);
@@ -298,9 +294,8 @@ async fn send(
     }
     let exit = Exit::first_failure(results.iter().map(|result| result.exit));
     let facts = facts.with("sent", results);
-    session
-        .output
-        .print_result(SCHEMA, &facts, || lines.join("\n"))?;
+    let text = || lines.join("\n");
+    session.output.print_result(SCHEMA, &facts, text)?;
     Ok(exit)
 }
 

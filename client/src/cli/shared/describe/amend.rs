@@ -11,11 +11,11 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
     let mut lines = vec!["Amend the election; the results page lists every change".to_owned()];
     for edit in &amend.edits {
         let result = edit.apply(&mut rules, &mut roster, &[]);
-        let before = result.ok().and_then(|result| result.replaced_text);
+        let replaced_text = result.ok().and_then(|result| result.replaced_text);
         let edit = edit.clone();
         let applied = AppliedEdit {
             edit,
-            replaced_text: before,
+            replaced_text,
         };
         lines.push(format!("  {}", applied.in_words(&rules)));
     }
@@ -29,14 +29,11 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
             ));
         }
     }
-    let contests = latest
-        .rules()
-        .contests_in_order()
-        .zip(rules.contests_in_order());
+    let old_contests = latest.rules().contests_in_order();
+    let contests = old_contests.zip(rules.contests_in_order());
     for (before, after) in contests.filter(|(before, after)| kind_of(before) != kind_of(after)) {
-        let name = after
-            .contest_heading()
-            .map_or_else(|| after.title(), |it| &it.name);
+        let heading = after.contest_heading();
+        let name = heading.map_or_else(|| after.title(), |it| &it.name);
         lines.push(format!(
             "  WARNING: `{name}` is {} now, and would become {}.",
             kind_in_words(before),

@@ -34,12 +34,8 @@ impl HostedRun<'_> {
                 .push("If it replaces a lost node, run this again with --replaces ID.".to_owned());
             return Ok(next);
         };
-        if self
-            .cluster
-            .wait_for_view(|_| true)?
-            .node(lost_node)
-            .is_ok()
-        {
+        let view = self.cluster.wait_for_view(|_| true)?;
+        if view.node(lost_node).is_ok() {
             warn(&format!(
                 "{lost_node} still responds; if another node is lost, run this again with that node's id"
             ));

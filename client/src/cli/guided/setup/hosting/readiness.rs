@@ -50,14 +50,11 @@ impl HostedRun<'_> {
     pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> CliResult<Readiness> {
         let server_of = |host: &String| inspection.servers.iter().find(|it| it.host() == host);
         let watchers = self.installer.hosting.watchers.iter().filter_map(server_of);
-        let watchers: Vec<Watcher<'_>> = watchers
-            .filter_map(|it| {
-                Some(Watcher {
-                    label: it.label(),
-                    ssh: it.ssh()?,
-                })
-            })
-            .collect();
+        let watchers = watchers.filter_map(|it| {
+            let label = it.label();
+            it.ssh().map(|ssh| Watcher { label, ssh })
+        });
+        let watchers: Vec<Watcher<'_>> = watchers.collect();
         let view = self.cluster.wait_for_view(|_| true)?;
         let leader = view.leader().ok();
         let is_frozen = leader.map(|it| !it.status.allowed_builds.is_empty());
@@ -241,11 +238,9 @@ pub(super) fn verdict_lines(readiness: &Readiness, command: &str) -> Vec<String>
     } else {
         "NOT READY"
     };
-    let proven_count = readiness.count(State::Proven);
+    let proven = readiness.count(State::Proven);
     let total = readiness.checks.len();
-    let mut lines = vec![format!(
-        "{verdict}: {proven_count} of {total} items are proven."
-    )];
+    let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);
     let checks = readiness.checks.iter();
