@@ -1,7 +1,7 @@
 //! A contest's outcome: its winners, delegates and shares, and what may be said about them at this stage of the night.
 //! Pages, commands, files and the statement all print it, and decide nothing themselves.
 
-use caucus::{ContestId, GroupId, Line, Ranking, Seat, Winners};
+use caucus::{ContestId, GroupId, Line, Ranking, Seat};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
@@ -122,11 +122,8 @@ impl Announcement {
             }
             (false, _) => None,
         };
-        let winners = if wording.names_winners {
-            ranking.winners()
-        } else {
-            Winners::default()
-        };
+        let winners = wording.names_winners.then(|| ranking.winners());
+        let winners = winners.unwrap_or_default();
         let is_certified = wording.stage == "certified" && !winners.is_in_doubt;
         let elected_lines = || {
             ranking
@@ -183,10 +180,8 @@ impl Announcement {
     ) -> Result<Vec<Self>, Fault> {
         let summaries = Summary::of_contests(view, visibility)?.into_iter();
         let announcements = summaries.map(|it| {
-            Self::read(
-                &view.of_contest(it.rules().contest_heading().map(|it| it.id)),
-                &it,
-            )
+            let contest = it.rules().contest_heading().map(|it| it.id);
+            Self::read(&view.of_contest(contest), &it)
         });
         announcements.filter_map(Result::transpose).collect()
     }
@@ -257,10 +252,9 @@ impl Wording {
         else {
             wording.stage = "counting";
             wording.sentences = ranking.interim_sentences();
-            let revoked_certification = view.revoked_certification()?;
-            wording
-                .sentences
-                .extend(revoked_certification.map(|_| caucus::Sentence::certification_revoked()));
+            let revocation = view.revoked_certification()?;
+            let notice = revocation.map(|_| caucus::Sentence::certification_revoked());
+            wording.sentences.extend(notice);
             return Ok(wording);
         };
         wording.stage = "corrected";
@@ -268,9 +262,8 @@ impl Wording {
         if wording.names_winners {
             wording.sentences = ranking.final_sentences();
             if !changed_units.is_empty() {
-                wording
-                    .sentences
-                    .push(caucus::Sentence::outcome_unchanged());
+                let unchanged = caucus::Sentence::outcome_unchanged();
+                wording.sentences.push(unchanged);
             }
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
@@ -281,9 +274,8 @@ impl Wording {
             let named_groups = wording.sentences.iter().flat_map(|it| &it.groups);
             wording.certified_names = named_groups.filter_map(name_of).collect();
             wording.correction = ranking.correction_sentences(&unit_names);
-            wording
-                .correction
-                .extend(ranking.delegate_moves(&certified_ranking));
+            let moves = ranking.delegate_moves(&certified_ranking);
+            wording.correction.extend(moves);
         }
         Ok(wording)
     }

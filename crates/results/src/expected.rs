@@ -14,6 +14,7 @@ use caucus::{
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
+use crate::cells::columns_of;
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, UnitRow};
@@ -391,12 +392,8 @@ impl<'a> ExpectedValues<'a> {
         self.add_location(place, place, area.is_test_line());
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, place).unwrap_or_default() {
-                let form = publication.rules.form();
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
-                let columns = match &row.group {
-                    Some(_) => form.group_columns(),
-                    None => form.room_columns(),
-                };
+                let columns = columns_of(&publication.rules, row);
                 for (column, number) in columns.iter().zip(&row.numbers) {
                     self.add(place, Column::Cell(basis, column.id, name), number);
                 }
@@ -437,15 +434,11 @@ impl<'a> ExpectedValues<'a> {
             return Err(key.fault(self.format, Difference::Unexpected { written }));
         };
         if expected.text != written {
-            let written = written.to_owned();
-            let expected_text = expected.text.clone();
-            return Err(key.fault(
-                self.format,
-                Difference::Differs {
-                    written,
-                    expected_text,
-                },
-            ));
+            let what = Difference::Differs {
+                written: written.to_owned(),
+                expected_text: expected.text.clone(),
+            };
+            return Err(key.fault(self.format, what));
         }
         Ok(expected.is_matched.replace(true))
     }

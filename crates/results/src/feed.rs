@@ -121,14 +121,12 @@ pub fn page(
         changes: changes.into_iter().map(change).collect(),
         now: current_row(unit),
     });
+    let contest = publication.rules.contest_heading();
     serde_json::to_vec(&PageJson {
         schema: SCHEMA,
         election: publication.election.as_str(),
-        contest: publication.rules.contest_heading().map(|it| it.id.as_str()),
-        contest_name: publication
-            .rules
-            .contest_heading()
-            .map(|it| it.name.as_str()),
+        contest: contest.map(|it| it.id.as_str()),
+        contest_name: contest.map(|it| it.name.as_str()),
         mode: publication.mode.as_str(),
         from: from.get(),
         next: next.get(),

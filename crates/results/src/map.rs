@@ -59,20 +59,16 @@ pub enum NoMap {
 impl CountyMap {
     pub fn of(roster: &Roster) -> Result<Self, NoMap> {
         let areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
-        let counties: Vec<&County> = roster
-            .counties()
-            .filter(|it| areas.contains(it.id.as_str()))
-            .collect();
+        let mut counties: Vec<&County> = roster.counties().collect();
+        counties.retain(|it| areas.contains(it.id.as_str()));
         if counties.len() <= 1 {
             return Err(NoMap::OneCounty);
         }
         let keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
         let match_count = |state: &State| keys.iter().filter_map(|it| state.fips_code(it)).count();
         let best_count = STATES.iter().map(match_count).max().unwrap_or(0);
-        let best_states: Vec<&'static State> = STATES
-            .iter()
-            .filter(|it| match_count(it) == best_count)
-            .collect();
+        let mut best_states: Vec<&'static State> = STATES.iter().collect();
+        best_states.retain(|it| match_count(it) == best_count);
         let state = match best_states[..] {
             [state] if best_count > counties.len() / 2 => state,
             _ if best_count == counties.len() => {
@@ -82,21 +78,18 @@ impl CountyMap {
             _ => return Err(NoMap::NoState),
         };
         let mut fips_codes = BTreeMap::new();
-        let mut unknown_names = Vec::new();
+        let mut names = Vec::new();
         for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
-                None => unknown_names.push(county.name.clone()),
+                None => names.push(county.name.clone()),
                 Some(code) => fips_codes.extend([(county.id.clone(), code)]),
             }
         }
         let state = state.name.as_str();
-        if unknown_names.is_empty() {
+        if names.is_empty() {
             Ok(Self { state, fips_codes })
         } else {
-            Err(NoMap::UnknownCounties {
-                state,
-                names: unknown_names,
-            })
+            Err(NoMap::UnknownCounties { state, names })
         }
     }
 
@@ -127,14 +120,12 @@ impl CountyKey {
             return Self::Fips(format!("{code:0>5}"));
         }
         let name_key = name_key(name);
-        let bare_names = COUNTY_SUFFIXES
-            .split(' ')
-            .filter_map(|suffix| name_key.strip_suffix(suffix));
+        let suffixes = COUNTY_SUFFIXES.split(' ');
+        let bare_names = suffixes.filter_map(|suffix| name_key.strip_suffix(suffix));
         let city = name_key.strip_prefix("cityof").unwrap_or(&name_key);
-        let keys = std::iter::once(name_key.as_str())
-            .chain(bare_names)
-            .map(str::to_owned);
-        Self::Names(keys.chain([format!("{city}city")]).collect())
+        let city_key = format!("{city}city");
+        let keys = std::iter::once(name_key.as_str()).chain(bare_names);
+        Self::Names(keys.map(str::to_owned).chain([city_key]).collect())
     }
 }
 

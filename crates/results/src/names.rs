@@ -13,11 +13,8 @@ pub fn area_name<'a>(roster: &'a Roster, rules: &'a SheetRules, unit: &Unit) -> 
 
 /// Keeps a spreadsheet from calculating a text.
 pub fn csv_text(text: &str) -> String {
-    let prefix = if text.starts_with(['=', '+', '-', '@']) {
-        "'"
-    } else {
-        ""
-    };
+    let is_formula = text.starts_with(['=', '+', '-', '@']);
+    let prefix = if is_formula { "'" } else { "" };
     format!("{prefix}{text}")
 }
 

@@ -151,20 +151,19 @@ impl NightUnit {
         });
         let may_show = visibility == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
-        let figures = sheet
-            .filter(|_| may_show)
-            .map(|(worksheet, recomputed_award)| {
-                let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed_award);
-                let WorthInputs { roster, totals, .. } = worth_inputs;
-                let rules = worth_inputs.rules.of_unit(&unit);
-                let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
-                Box::new(Figures {
-                    sde: sdes_of(&worksheet),
-                    recomputed_sde: sdes_of(&recomputed_sheet),
-                    worksheet,
-                    recomputed_award,
-                })
-            });
+        let shown_sheet = sheet.filter(|_| may_show);
+        let figures = shown_sheet.map(|(worksheet, recomputed_award)| {
+            let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed_award);
+            let WorthInputs { roster, totals, .. } = worth_inputs;
+            let rules = worth_inputs.rules.of_unit(&unit);
+            let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
+            Box::new(Figures {
+                sde: sdes_of(&worksheet),
+                recomputed_sde: sdes_of(&recomputed_sheet),
+                worksheet,
+                recomputed_award,
+            })
+        });
         let findings = unit_view.findings.iter();
         Self {
             row: UnitRow {

@@ -112,15 +112,10 @@ pub(crate) fn exportable_part(publication: &Publication) -> Publication {
     for results in subset.results.values_mut() {
         results.counties.retain(|id, _| roster.county(id).is_some());
     }
-    for question in publication
-        .rules
-        .contests_in_order()
-        .filter(|it| it.is_question())
-    {
+    let rules = &publication.rules;
+    for question in rules.contests_in_order().filter(|it| it.is_question()) {
         let withdrawn = &mut subset.withdrawn_groups;
-        withdrawn.retain(|id| {
-            publication.rules.has_contests() && question.group_in_contest(id).is_none()
-        });
+        withdrawn.retain(|id| rules.has_contests() && question.group_in_contest(id).is_none());
     }
     Publication { roster, ..subset }
 }

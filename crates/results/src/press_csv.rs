@@ -86,9 +86,8 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     let national_headings = delegate_headings(rules);
     let headings = headings.chain(EXTRA_HEADINGS);
     table.write_record(headings.chain(national_headings.iter().map(String::as_str)))?;
-    let national = publication
-        .outcome(rules)
-        .and_then(|it| it.ranking.delegates());
+    let outcome = publication.outcome(rules);
+    let national = outcome.and_then(|it| it.ranking.delegates());
     let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
@@ -200,14 +199,11 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         group: None,
     });
     let name = |group: &Group| {
-        caucus::name_with_withdrawal(
-            &group.name,
-            publication.withdrawn_groups.contains(&group.id),
-        )
+        let is_withdrawn = publication.withdrawn_groups.contains(&group.id);
+        caucus::name_with_withdrawal(&group.name, is_withdrawn)
     };
-    let columns = total_column
-        .into_iter()
-        .chain(form.group_columns().iter().map(id_and_name));
+    let form_columns = form.group_columns().iter().map(id_and_name);
+    let columns = total_column.into_iter().chain(form_columns);
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
             heading: csv_text(&format!("{}, {title}", name(group))),
@@ -268,12 +264,7 @@ fn area_row(
         "County"
     };
     let counts = [published_units.clone().count(), units.len()].map(|count| count.to_string());
-    let first_cells = [
-        level.to_owned(),
-        csv_name("County", name),
-        String::new(),
-        String::new(),
-    ];
+    let first_cells = [level, &csv_name("County", name), "", ""].map(str::to_owned);
     let cells = first_cells.into_iter().chain(counts).chain(figures);
     cells.chain([note]).collect()
 }

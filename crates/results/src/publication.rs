@@ -165,11 +165,9 @@ impl Figures {
         column: ColumnId,
         group: Option<&GroupId>,
     ) -> u64 {
+        let is_result = || rules.form().result_sum().columns().eq([column]);
         match group {
-            Some(group)
-                if basis == Basis::Recomputed
-                    && rules.form().result_sum().columns().eq([column]) =>
-            {
+            Some(group) if basis == Basis::Recomputed && is_result() => {
                 self.recomputed_award.by_group.get(group).get()
             }
             Some(_) | None => self.worksheet.number(column, group),
@@ -182,10 +180,8 @@ impl Publication {
     pub fn official_status(&self) -> OfficialStatus {
         let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
         let is_any_withheld = rows.any(|it| it == PublishState::Withheld);
-        OfficialStatus::new(
-            self.certification.map(|it| it.is_corrected),
-            is_any_withheld,
-        )
+        let is_corrected = self.certification.map(|it| it.is_corrected);
+        OfficialStatus::new(is_corrected, is_any_withheld)
     }
 
     /// The same, as data files state it. They call results unofficial while a part of them is withheld.
@@ -214,9 +210,8 @@ impl Publication {
         &'a self,
         contest_rules: &'a ContestRules,
     ) -> impl Iterator<Item = &'a UnitRow> {
-        let contest = contest_rules
-            .contest_heading()
-            .filter(|_| self.rules.has_contests());
+        let heading = contest_rules.contest_heading();
+        let contest = heading.filter(|_| self.rules.has_contests());
         let units = self.unit_rows().filter(move |(unit, _)| {
             contest
                 .is_none_or(|contest| self.rules.of_unit(unit).contest_rules(contest.id).is_some())
@@ -248,12 +243,8 @@ impl Publication {
         };
         let elected_names = outcome.elected_names.join("; ");
         let passed = outcome.passed.map_or_default(|passed| passed.to_string());
-        [
-            outcome.text(),
-            elected_names,
-            passed,
-            outcome.is_final.to_string(),
-        ]
+        let is_final = outcome.is_final.to_string();
+        [outcome.text(), elected_names, passed, is_final]
     }
 
     /// The ids that a contest's elected have in the publication's rules, if the certified outcome stands.
@@ -280,9 +271,8 @@ impl Publication {
     }
 
     pub(crate) fn fips(&self, place: PlaceId<'_>) -> Option<&'static str> {
-        let county = CountyId::parse(place.id)
-            .ok()
-            .filter(|_| place.level == Level::County)?;
+        let id = (place.level == Level::County).then_some(place.id)?;
+        let county = CountyId::parse(id).ok()?;
         self.county_map.as_ref()?.fips_code(&county)
     }
 }

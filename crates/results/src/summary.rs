@@ -53,10 +53,8 @@ impl Summary {
             return Ok(Vec::new());
         };
         let units = precinct_summaries(view, &roster)?;
-        let contests = view.contest_views()?;
-        let summaries = contests
-            .iter()
-            .map(|view| Self::from_precincts(view, visibility, &units));
+        let contests = view.contest_views()?.into_iter();
+        let summaries = contests.map(|view| Self::from_precincts(&view, visibility, &units));
         summaries.filter_map(Result::transpose).collect()
     }
 
@@ -189,9 +187,8 @@ impl Summary {
     fn doubtful_sheets(
         &self,
     ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Score>, &Worksheet)> + Clone {
-        self.doubtful_units
-            .iter()
-            .map(|(unit, (sdes, sheet))| (unit, sdes, sheet))
+        let units = self.doubtful_units.iter();
+        units.map(|(unit, (sdes, sheet))| (unit, sdes, sheet))
     }
 }
 
@@ -231,11 +228,8 @@ pub fn current_sheet<T: Tables>(
     rules: &SheetRules,
 ) -> Result<Option<Worksheet>, Fault> {
     let current_report = view.head(unit)?;
-    let sheet = current_report.map(|report| view.figures_of(&report));
-    Ok(sheet
-        .transpose()?
-        .flatten()
-        .and_then(|it| it.of_contest(rules)))
+    let sheet = current_report.map_or(Ok(None), |report| view.figures_of(&report))?;
+    Ok(sheet.and_then(|it| it.of_contest(rules)))
 }
 
 /// How official the results are. `Display` gives the words that people read.

@@ -76,14 +76,13 @@ type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.file_status();
+    let certification = publication.certification;
     let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
         log_size: publication.log_head.size.get(),
         result_status,
-        certified_at: publication
-            .certification
-            .map_or_default(|it| it.at.to_string()),
+        certified_at: certification.map_or_default(|it| it.at.to_string()),
         level,
         place,
         ..CsvRow::default()

@@ -41,18 +41,14 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let rules = &publication.rules;
     let headings = figure_headings(rules);
-    let header = HEADER
-        .into_iter()
-        .chain(headings.iter().map(String::as_str));
+    let figure_names = headings.iter().map(String::as_str);
+    let header = HEADER.into_iter().chain(figure_names);
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
     let outcome = publication.outcome_cells().map(|it| csv_text(&it));
-    let status = [
-        publication.file_status().to_string(),
-        publication
-            .certification
-            .map_or_default(|it| it.at.to_string()),
-    ];
+    let certification = publication.certification;
+    let certified_at = certification.map_or_default(|it| it.at.to_string());
+    let status = [publication.file_status().to_string(), certified_at];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
             Some(figures) => {

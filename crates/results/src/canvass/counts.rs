@@ -56,14 +56,10 @@ impl PaperCounts {
         let mut sentences = vec![format!(
             "{agreeing_count} of {precincts} {verb} with paper."
         )];
+        let overruled_paper = " paper that reviewers overruled";
         for (count, singular, plural, suffix) in [
             (self.differs, "differs", "differ", ""),
-            (
-                self.overruled,
-                "has",
-                "have",
-                " paper that reviewers overruled",
-            ),
+            (self.overruled, "has", "have", overruled_paper),
             (self.only_paper, "has", "have", " paper and no report"),
             (self.photograph, "has", "have", " only a photograph"),
             (self.missing, "is", "are", " missing"),

@@ -20,7 +20,7 @@ use crate::summary::Summary;
 const VOTERS_UNKNOWN: &str = " The number of voters is unknown";
 
 /// Who leads, and whether that can change.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 pub struct Lead {
     /// Who leads and what could change it, in sentences.
@@ -135,10 +135,9 @@ pub(super) fn area_outlooks<T: Tables>(
         match &outlook.area {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
-                let headline = ranking
-                    .as_ref()
-                    .map(|it| Announcement::text_without_outlook(view, summary, it));
-                let ranking_and_headline = ranking.zip(headline.transpose()?);
+                let text = |it: &Ranking| Announcement::text_without_outlook(view, summary, it);
+                let headline = ranking.as_ref().map(text).transpose()?;
+                let ranking_and_headline = ranking.zip(headline);
                 areas.statewide = Lead::new(rules, ranking_and_headline, outlook, &area_units);
                 areas.can_change = outlook.can_change;
             }
@@ -218,10 +217,7 @@ impl Lead {
     fn without_leader(why: &str) -> Self {
         Self {
             outlook: why.to_owned(),
-            leaders: Vec::new(),
-            margin: None,
-            decided: false,
-            unbounded: 0,
+            ..Self::default()
         }
     }
 }

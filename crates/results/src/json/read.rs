@@ -240,7 +240,6 @@ impl ValueChecker<'_, '_> {
 fn digits(value: &RawValue) -> Result<&str, ExportFault> {
     let digits = value.get();
     let is_number = digits.starts_with(|first: char| first.is_ascii_digit());
-    is_number
-        .then_some(digits)
-        .ok_or_else(|| unexpected(digits))
+    let number = is_number.then_some(digits);
+    number.ok_or_else(|| unexpected(digits))
 }

@@ -8,6 +8,7 @@ use serde::{Serialize, Serializer};
 
 use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
 use crate::areas::{Area, Counts, area_rows, areas};
+use crate::cells::columns_of;
 use crate::decimal::Decimal;
 use crate::expected::sde_of;
 use crate::publication::{Figures, LogHead, Publication, UnitRow};
@@ -185,7 +186,11 @@ struct UnitFigures<'a> {
 }
 
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
-    let groups = publication.rules.groups().iter();
+    let groups = publication.rules.groups().iter().map(|group| Group {
+        group: group.id.as_str(),
+        name: &group.name,
+        withdrawn: publication.withdrawn_groups.contains(&group.id),
+    });
     let areas = areas(publication).into_iter();
     let national = publication.national_delegates.iter().map(|(basis, rows)| {
         let rows = rows.iter().map(|row| NationalSeats {
@@ -197,6 +202,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     });
     let units = publication.unit_rows();
     let units = units.map(|(unit, row)| unit_json(publication, unit, row));
+    let contest = publication.rules.contest_heading();
+    let outcome = publication.outcome(&publication.rules);
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
@@ -204,11 +211,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         },
         election: publication.election.as_str(),
         title: &publication.title,
-        contest: publication.rules.contest_heading().map(|it| it.id.as_str()),
-        contest_name: publication
-            .rules
-            .contest_heading()
-            .map(|it| it.name.as_str()),
+        contest: contest.map(|it| it.id.as_str()),
+        contest_name: contest.map(|it| it.name.as_str()),
         issuer: &publication.issuer.name,
         mode: publication.mode.as_str(),
         day: publication.day.to_string(),
@@ -218,25 +222,17 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         log: log_json(publication.log_head),
         result_status: publication.file_status(),
         certified_at: publication.certification.map(|it| it.at.to_string()),
-        outcome: publication
-            .outcome(&publication.rules)
-            .map(|it| JsonOutcome {
-                stage: it.stage,
-                text: it.text(),
-                elected: &it.elected,
-                elected_names: &it.elected_names,
-                passed: it.passed,
-                is_final: it.is_final,
-                not_final: &it.not_final,
-                can_change: it.can_change,
-            }),
-        groups: groups
-            .map(|group| Group {
-                group: group.id.as_str(),
-                name: &group.name,
-                withdrawn: publication.withdrawn_groups.contains(&group.id),
-            })
-            .collect(),
+        outcome: outcome.map(|it| JsonOutcome {
+            stage: it.stage,
+            text: it.text(),
+            elected: &it.elected,
+            elected_names: &it.elected_names,
+            passed: it.passed,
+            is_final: it.is_final,
+            not_final: &it.not_final,
+            can_change: it.can_change,
+        }),
+        groups: groups.collect(),
         areas: areas.map(|area| area_row(publication, &area)).collect(),
         national: national.collect(),
         national_open: publication.open_national_delegates(),
@@ -279,11 +275,7 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
 }
 
 fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
-    let columns = match &row.group {
-        Some(_) => rules.form().group_columns(),
-        None => rules.form().room_columns(),
-    };
-    let columns = columns.iter().map(|column| column.id);
+    let columns = columns_of(rules, row).iter().map(|column| column.id);
     GroupRow {
         group: row.group.as_ref().map(GroupId::as_str),
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),

@@ -108,6 +108,7 @@ impl<'a> Contest<'a> {
         let has_candidates = !self.rules.is_question();
         let groups = self.rules.groups().iter();
         let method = self.rules.method();
+        let district = self.own_district();
         let threshold = self.rules.method_in_words().pop();
         let variation = vote_variation(method, has_candidates).filter(|_| award.is_none());
         let other_variation = || match award {
@@ -125,9 +126,7 @@ impl<'a> Contest<'a> {
                 None => "contest-preference".to_owned(),
             },
             name: contest_name(self.rules),
-            election_district_id: self
-                .own_district()
-                .map_or_else(|| STATE_ID.to_owned(), gp_id),
+            election_district_id: district.map_or_else(|| STATE_ID.to_owned(), gp_id),
             votes_allowed: has_candidates.then(|| method.marks_per_ballot().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
             passage_threshold: threshold.filter(|_| !has_candidates).map(text),
@@ -175,9 +174,8 @@ impl<'a> Contest<'a> {
         for row in &self.units {
             if let Some(figures) = row.report.figures() {
                 let place = Level::Unit.with_id(row.unit.as_str());
-                let result = figures
-                    .worksheet
-                    .sum_of_group(rules.form().result_sum(), group);
+                let sheet = &figures.worksheet;
+                let result = sheet.sum_of_group(rules.form().result_sum(), group);
                 let result = is_vote_count.then(|| result.to_string());
                 let cells = unit_group_cells(rules, figures, group);
                 counts.extend(vote_counts(place, cells, result));
@@ -189,19 +187,15 @@ impl<'a> Contest<'a> {
 
 /// The name of a contest, or the title of an election without contests.
 pub(super) fn contest_name(rules: &SheetRules) -> &str {
-    rules
-        .contest_heading()
-        .map_or_else(|| rules.title(), |it| &it.name)
+    let heading = rules.contest_heading();
+    heading.map_or_else(|| rules.title(), |it| &it.name)
 }
 
 /// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.
 fn vote_variation(method: Method, has_candidates: bool) -> Option<&'static str> {
     let Some(threshold) = method.threshold() else {
-        return Some(if method.seats() > 1 {
-            "n-of-m"
-        } else {
-            "plurality"
-        });
+        let is_multi_seat = method.seats() > 1;
+        return Some(if is_multi_seat { "n-of-m" } else { "plurality" });
     };
     let is_simple_majority =
         method.seats() == 1 && !threshold.is_inclusive && threshold.base == Base::Votes;
@@ -225,9 +219,8 @@ fn vote_counts(
         round: None,
         count: Decimal(count),
     });
-    let reported = cells
-        .into_iter()
-        .filter(|(basis, ..)| *basis == Basis::Reported);
+    let cells = cells.into_iter();
+    let reported = cells.filter(|(basis, ..)| *basis == Basis::Reported);
     let reported = reported.map(move |(_, column, count)| {
         let (r#type, other_type) = count_type(other_type(&column));
         OutputVoteCounts {

@@ -187,7 +187,6 @@ impl Text {
 }
 
 pub(super) fn identifier_value<'a>(list: &'a [Identifier], kind: &str) -> Option<&'a str> {
-    list.iter()
-        .find(|one| one.r#type == "other" && one.other_type == kind)
-        .map(|one| one.value.as_str())
+    let mut others = list.iter().filter(|one| one.r#type == "other");
+    Some(&others.find(|one| one.other_type == kind)?.value)
 }

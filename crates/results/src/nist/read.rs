@@ -40,10 +40,8 @@ fn unexpected(written: &str) -> ExportFault {
 
 /// The place that an id of a `GpUnit` names.
 fn parse_gp_id(id: &str) -> Result<PlaceId<'_>, ExportFault> {
-    let (level, local_id) = id
-        .strip_prefix("gp-")
-        .map(|rest| rest.split_once('-').unwrap_or((rest, "")))
-        .ok_or_else(|| unexpected(id))?;
+    let rest = id.strip_prefix("gp-").ok_or_else(|| unexpected(id))?;
+    let (level, local_id) = rest.split_once('-').unwrap_or((rest, ""));
     place_of(level, local_id).ok_or_else(|| unexpected(id))
 }
 

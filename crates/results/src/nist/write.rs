@@ -99,11 +99,8 @@ fn notes(publication: &Publication) -> String {
          state-delegate-equivalents are rounded to four decimals from exact sums, and \
          county-delegates are what they are made of; none of them is a total of the others"
     });
-    let certified = publication
-        .certification
-        .map_or_else(String::new, |certified| {
-            format!("; certified_at={}", certified.at)
-        });
+    let certification = publication.certification;
+    let certified = certification.map_or_default(|it| format!("; certified_at={}", it.at));
     format!(
         "log_size={}; log_root_sha256={}; corrected_units={}; recounted_units={}; counts are as \
          reported{data_sets_note}{certified}",
@@ -116,13 +113,11 @@ fn notes(publication: &Publication) -> String {
 
 /// The standard has no field for whether a question has passed, or for a seat that is not filled.
 fn outcome_lines(publication: &Publication) -> String {
-    let lines = publication
-        .rules
-        .contests_in_order()
-        .filter_map(|contest_rules| {
-            let text = publication.outcome(contest_rules)?.text();
-            Some(format!("\n{}: {text}", contest_name(contest_rules)))
-        });
+    let contests = publication.rules.contests_in_order();
+    let lines = contests.filter_map(|contest_rules| {
+        let text = publication.outcome(contest_rules)?.text();
+        Some(format!("\n{}: {text}", contest_name(contest_rules)))
+    });
     lines.collect()
 }
 
@@ -143,10 +138,8 @@ fn unit_ids_by_area(publication: &Publication) -> HashMap<PlaceId<'_>, Vec<&str>
     let mut ids: HashMap<_, Vec<_>> = HashMap::new();
     for unit in publication.roster.units() {
         let district = publication.section_district_of(unit);
-        for place in district
-            .into_iter()
-            .chain([publication.county_or_pool_of(unit)])
-        {
+        let county_or_pool = publication.county_or_pool_of(unit);
+        for place in district.into_iter().chain([county_or_pool]) {
             ids.entry(place).or_default().push(unit.id.as_str());
         }
     }
@@ -181,10 +174,8 @@ fn area_gp_unit<'a>(
     };
     let children = areas.iter().filter(|child| child.is_child_of(place));
     let units = unit_ids.get(&place).into_iter().flatten();
-    let children = children
-        .map(|child| child.place)
-        .chain(units.map(|id| Level::Unit.with_id(id)))
-        .map(gp_id);
+    let units = units.map(|id| Level::Unit.with_id(id));
+    let children = children.map(|child| child.place).chain(units).map(gp_id);
     OutputGpUnit {
         id: gp_id(place),
         r#type,
@@ -232,10 +223,9 @@ fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
     };
     // The first status has the type `total`. The others have the type `other` and a word.
     let mut statuses = vec![(None, total)];
-    let columns = rules.form().group_columns().iter().map(|column| column.id);
-    let columns: Vec<ColumnId> = columns
-        .chain(rules.award().map(|_| ColumnId::SDE))
-        .collect();
+    let columns = rules.form().group_columns().iter();
+    let mut columns: Vec<ColumnId> = columns.map(|column| column.id).collect();
+    columns.extend(rules.award().map(|_| ColumnId::SDE));
     statuses.extend(columns.iter().map(|id| (Some(other_type(id)), total)));
     if row.report.publish_state() == PublishState::Withheld {
         statuses.push((Some("withheld"), "in-process"));
@@ -296,16 +286,14 @@ fn ballot_counts(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBal
         let (_, total_rejected) = totals.entry(place).or_default();
         *total_rejected = Some(rejected_ballots);
     }
-    let totals =
-        totals.into_iter().map(
-            |(gp_unit_id, (cast, rejected_ballots))| OutputBallotCounts {
-                gp_unit_id,
-                r#type: "total",
-                other_type: None,
-                ballots_cast: cast,
-                ballots_rejected: rejected_ballots,
-            },
-        );
+    let totals = totals.into_iter();
+    let totals = totals.map(|(gp_unit_id, (cast, rejected))| OutputBallotCounts {
+        gp_unit_id,
+        r#type: "total",
+        other_type: None,
+        ballots_cast: cast,
+        ballots_rejected: rejected,
+    });
     let sheet_wide_columns = publication.rules.form().room_columns().iter();
     let other_counts = sheet_wide_columns.map(|column| column.id.as_str());
     let other_counts = other_counts.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
@@ -334,10 +322,8 @@ fn contest_numbers(
 ) -> Vec<(String, Vec<(String, u64)>)> {
     let rules = &publication.rules;
     let mut named_numbers = Vec::new();
-    for contest in rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading())
-    {
+    let contests = rules.contests_in_order();
+    for contest in contests.filter_map(|it| it.contest_heading()) {
         for column in rules.columns_in_row(&contest.id.row_id()) {
             let cell = Cell::of(column.id, &contest.id.row_id());
             let numbers = cell_numbers(publication, areas, &cell);

@@ -141,10 +141,8 @@ impl ListedContest {
 
 /// The ids of the contests of a whole election or of a sheet.
 pub(super) fn ids(rules: &ElectionRules) -> impl Iterator<Item = ContestId> {
-    rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading())
-        .map(|it| it.id)
+    let contests = rules.contests_in_order();
+    contests.filter_map(|it| Some(it.contest_heading()?.id))
 }
 
 /// Whether an act that names these cells concerns a contest. One that names none, or the room, concerns all.
@@ -152,8 +150,7 @@ pub(super) fn concerns_contest<'c>(
     contest: ContestId,
     cells: impl Iterator<Item = &'c Cell>,
 ) -> bool {
-    let mut contests = cells
-        .map(|cell| ContestId::parse_row(cell.group.as_ref()?))
-        .peekable();
+    let rows = cells.map(|cell| ContestId::parse_row(cell.group.as_ref()?));
+    let mut contests = rows.peekable();
     contests.peek().is_none() || contests.any(|entry| entry.is_none_or(|(id, _)| id == contest))
 }

@@ -262,9 +262,8 @@ fn delegate_moves<T: Tables>(
     let mut moves = BTreeMap::new();
     let mut leaves = leaves.peekable();
     let close = view.first_close()?;
-    let has_delegates = view
-        .contest_rules()?
-        .is_some_and(|it| it.national_rule().is_some());
+    let rules = view.contest_rules()?;
+    let has_delegates = rules.is_some_and(|it| it.national_rule().is_some());
     let summary = (has_delegates && leaves.peek().is_some())
         .then(|| Summary::read(view, Visibility::Released));
     let progress = summary.transpose()?.flatten().map(|it| it.progress());

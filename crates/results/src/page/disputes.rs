@@ -259,10 +259,8 @@ impl DisputeLog {
         act: SignedAct,
         cells: Vec<DisputedCell>,
     ) -> ListedDispute {
-        let dispute = unit
-            .disputes
-            .iter()
-            .find(|it| it.leaf.index.get() == act.leaf);
+        let mut disputes = unit.disputes.iter();
+        let dispute = disputes.find(|it| it.leaf.index.get() == act.leaf);
         let answer = dispute.and_then(|it| it.answer);
         let answer = answer.and_then(|(leaf, upheld)| Some((upheld, self.answers.get(&leaf)?)));
         ListedDispute {

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use caucus::{AppliedEdit, ContestId, EditSubject, ElectionRules, SheetRules};
+use caucus::{ContestId, EditSubject, ElectionRules, SheetRules};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
@@ -39,37 +39,30 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     };
     let roster = view.of_contest(None).shared_roster()?;
     for amend in view.amendments()?.into_iter().rev() {
-        for AppliedEdit {
-            edit,
-            replaced_text: before,
-        } in amend.edits
-        {
+        for applied in amend.edits {
+            let edit = applied.edit;
             let (contest, renames_contest) = contest_of(&rules, edit.subject()).unzip();
             if contest.is_some() && selected_contest.is_some() && contest != selected_contest {
                 continue;
             }
             let renames_contest = renames_contest.unwrap_or_default();
             let heading = contest.and_then(|id| rules.contest_rules(id)?.contest_heading());
+            let heading = heading.filter(|_| !renames_contest);
             let unit_name = match (edit.subject(), &roster) {
                 (EditSubject::District(id), Some(roster)) => {
                     roster.unit(id).map(|it| it.name.clone())
                 }
                 _ => None,
             };
+            let word = edit.subject().word();
             entries.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
                 time: amend.signed_at.get(),
-                kind: if renames_contest {
-                    "contest"
-                } else {
-                    edit.subject().word()
-                },
+                kind: if renames_contest { "contest" } else { word },
                 id: edit.subject().id().map(str::to_owned),
-                contest_name: heading
-                    .filter(|_| !renames_contest)
-                    .map(|it| it.name.clone()),
+                contest_name: heading.map(|it| it.name.clone()),
                 unit_name,
-                before,
+                before: applied.replaced_text,
                 after: edit.text().to_owned(),
                 reason: amend.reason.to_string(),
             });
@@ -97,10 +90,8 @@ fn withdrawals<T: Tables>(
         else {
             continue;
         };
-        let signed_at = view
-            .leaf_changes_from(leaf, 1)?
-            .pop()
-            .and_then(|it| it.signed_at);
+        let change = view.leaf_changes_from(leaf, 1)?.pop();
+        let signed_at = change.and_then(|it| it.signed_at);
         let reason = view.public_reason_of(leaf)?;
         entries.push(ListedEdit {
             leaf: leaf.get(),

@@ -167,9 +167,7 @@ impl Precincts {
                 area: roster.area_of(unit).to_owned(),
                 state: state_word(summary.standing, summary.release),
                 impossible: summary.is_impossible && is_published,
-                lead: contest
-                    .zip(sheet)
-                    .map(|(rules, sheet)| Lead::new(rules, &sheet)),
+                lead: sheet.and_then(|sheet| Some(Lead::new(contest?, &sheet))),
             });
         }
         Ok(Some(Self {
@@ -229,9 +227,8 @@ impl Precinct {
         let unit = &unit_view.unit;
         let paper = view.paper_check(unit)?;
         let rules = worth_inputs.rules.of_unit(unit);
-        let contests = rules
-            .contests_in_order()
-            .filter_map(|it| it.contest_heading());
+        let contests = rules.contests_in_order();
+        let headings = contests.filter_map(|it| it.contest_heading());
         let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
@@ -239,7 +236,7 @@ impl Precinct {
             name: unit.name.clone(),
             area: worth_inputs.roster.area_of(unit).to_owned(),
             area_name: area_name(&worth_inputs.roster, &worth_inputs.rules, unit).to_owned(),
-            contests: contests.map(|it| it.name.clone()).collect(),
+            contests: headings.map(|it| it.name.clone()).collect(),
             state: state_word(unit_view.standing, unit_view.release),
             withheld_because: reason.map(|reason| reason.to_string()),
             leaf_hash: unit_view.head.map(|head| head.hash.to_hex()),
@@ -285,9 +282,7 @@ impl PageSheet {
         let rules = worth_inputs.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
-        let questions = rules
-            .contests_in_order()
-            .filter(|question| question.is_question());
+        let questions = rules.contests_in_order().filter(|it| it.is_question());
         let answers = questions.flat_map(|question| {
             let groups = question.groups().iter();
             groups.map(|it| question.group_in_report(&it.id).to_string())

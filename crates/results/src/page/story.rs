@@ -117,10 +117,8 @@ fn events<T: Tables>(
             events.push(event);
             continue;
         }
-        let has_new_report = change
-            .units
-            .iter()
-            .any(|it| it.after.head != it.before.head);
+        let mut units = change.units.iter();
+        let has_new_report = units.any(|it| it.after.head != it.before.head);
         let new_figures = has_new_report.then(|| figures_after(view, slice::from_ref(change)));
         let new_figures = new_figures.transpose()?.flatten();
         // A record that comes while no report counts is compared with the next report.

@@ -210,6 +210,7 @@ impl Totals {
             return Ok(None);
         };
         let contest = summary.contest_rules();
+        let national_rule = contest.and_then(ContestRules::national_rule);
         let results = summary.results();
         let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
         let mut whole_area = Area::new(contest, ("", ""), &units, statewide);
@@ -247,9 +248,7 @@ impl Totals {
             columns: column_names(&rules),
             groups: groups(view, &summary, colours)?,
             sheet_wide: sheet_wide_totals(view, &summary, &units)?,
-            national: contest
-                .and_then(ContestRules::national_rule)
-                .map_or(0, |it| it.total().get()),
+            national: national_rule.map_or(0, |it| it.total().get()),
             not_met: NonZeroUsize::new(view.closed_units()?.len()),
             national_rule: contest
                 .and_then(ContestRules::delegate_rule_of_count)
@@ -304,9 +303,8 @@ impl Counties {
         let area = |kind, id: &str, name: &str, rows| {
             let units = units.get(&(kind, id))?;
             let unit_rules = units.iter().map(|it| rules.of_unit(it.unit));
-            let ids = unit_rules
-                .filter(|it| it.has_contests())
-                .flat_map(contests::ids);
+            let with_contests = unit_rules.filter(|it| it.has_contests());
+            let ids = with_contests.flat_map(contests::ids);
             Some(Area {
                 contests: ids.map(|id| id.to_string()).collect(),
                 ..Area::new(contest, (id, name), units.iter().copied(), rows)
@@ -333,12 +331,9 @@ impl Counties {
         let not_met = closed_units.iter().zip(whole_roster.iter().cycle());
         let not_met = not_met.map(|(unit, roster)| name_with_area(roster, &rules, unit));
         let is_shown = summary.progress().included_count() > 0;
+        let districts = is_shown.then(|| District::all(&summary));
         Ok(Some(Self {
-            districts: if is_shown {
-                District::all(&summary)
-            } else {
-                Vec::new()
-            },
+            districts: districts.unwrap_or_default(),
             not_met: not_met.collect(),
             tree_size: view.tree_size()?.get(),
             areas: counties.collect(),
@@ -376,9 +371,8 @@ impl Area {
             && let Some((rules, (rows, ranking))) = contest.zip(ranked_rows)
         {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
-            area.values = group_rows
-                .map(|it| data_sets::data_set_values(rules, it))
-                .collect();
+            let values = group_rows.map(|it| data_sets::data_set_values(rules, it));
+            area.values = values.collect();
             area.rankings = GroupOrder::all(rules, &ranking, rows);
             area.headline = Headline::new(rules, &ranking);
         }
@@ -388,15 +382,11 @@ impl Area {
 
 fn column_names(rules: &SheetRules) -> BTreeMap<String, String> {
     let form = rules.form();
-    let all_columns = form
-        .room_columns()
-        .iter()
-        .chain(form.per_contest_columns())
-        .chain(form.group_columns());
+    let total_columns = form.room_columns().iter().chain(form.per_contest_columns());
+    let all_columns = total_columns.chain(form.group_columns());
     let custom_columns = all_columns.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
-    custom_columns
-        .map(|it| (it.id.to_string(), it.name.clone()))
-        .collect()
+    let names = custom_columns.map(|it| (it.id.to_string(), it.name.clone()));
+    names.collect()
 }
 
 fn groups<T: Tables>(
@@ -475,9 +465,8 @@ fn active_holds<T: Tables>(
     let mut scope_holds = BTreeMap::new();
     for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {
-            let (_, units) = scope_holds
-                .entry(scope.of_whole_county(&roster))
-                .or_insert((*leaf, 0));
+            let scope = scope.of_whole_county(&roster);
+            let (_, units) = scope_holds.entry(scope).or_insert((*leaf, 0));
             *units += u64::from(is_counted);
         }
     }

@@ -61,26 +61,20 @@ pub(super) fn check_ballots(
     problems: &mut Vec<Problem>,
 ) {
     let mut cells = Cells::new();
-    let mut rejected_ballots = Cells::new();
+    let mut rejected = Cells::new();
     for ballots in &election.ballot_counts {
         let count_type = (&*ballots.r#type, &*ballots.other_type);
         let breakdown = Breakdown::new(ballots.round, ballots.device_class.as_deref());
         let key = (&*ballots.gp_unit_id, count_type, breakdown);
         if let Some(count) = ballots.ballots_rejected {
-            add_cell(
-                &mut rejected_ballots,
-                "BallotsRejected",
-                key,
-                count.get(),
-                problems,
-            );
+            add_cell(&mut rejected, "BallotsRejected", key, count.get(), problems);
         }
         if let Some(count) = ballots.ballots_cast {
             add_cell(&mut cells, "BallotCounts", key, count.get(), problems);
         }
     }
     check_sums(tree, "BallotCounts", None, &cells, problems);
-    check_sums(tree, "BallotsRejected", None, &rejected_ballots, problems);
+    check_sums(tree, "BallotsRejected", None, &rejected, problems);
     let attendees = cells.get(&("other", ATTENDEES));
     let attendees = attendees.and_then(|it| it.0.get(&Breakdown::default()));
     for unit in tree.units() {

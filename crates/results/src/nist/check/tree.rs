@@ -18,9 +18,8 @@ impl<'a> UnitTree<'a> {
     /// Devices are left out, because they count votes for units but are not units.
     pub(super) fn new(file: &'a File<'a>) -> Self {
         let contests = file.election.iter().flat_map(|it| &it.contest);
-        let mut districts: BTreeSet<&str> = contests
-            .map(|contest| contest.election_district_id.as_str())
-            .collect();
+        let district_ids = contests.map(|contest| contest.election_district_id.as_str());
+        let mut districts: BTreeSet<&str> = district_ids.collect();
         let scopes = file.election.iter().map(|it| &it.election_scope_id);
         let children = file.gp_unit.iter().flat_map(|it| &it.composing_gp_unit_ids);
         for id in scopes.chain(children) {
