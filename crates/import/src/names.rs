@@ -22,10 +22,9 @@ pub fn parse_rules(text: &str) -> Result<ElectionRules, LineError> {
     let rules = ElectionRules::parse(text)?;
     let groups = rules.contests_in_order().flat_map(|it| it.groups());
     check_names(text, groups.map(|group| group.name.as_str()))?;
-    let contests = rules
-        .contests_in_order()
-        .filter_map(|it| it.contest_heading());
-    check_names(text, contests.map(|it| it.name.as_str()))?;
+    let contests = rules.contests_in_order();
+    let headings = contests.filter_map(|it| it.contest_heading());
+    check_names(text, headings.map(|it| it.name.as_str()))?;
     check_names(text, rules.pools().iter().map(|pool| pool.name.as_str()))?;
     Ok(rules)
 }

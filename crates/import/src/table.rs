@@ -116,9 +116,7 @@ impl GuessedColumns {
         let unused_columns = filled_columns(table).filter(|index| !columns.uses(*index));
         Self {
             found: column_descriptions.collect(),
-            unused_names: unused_columns
-                .map(|index| Columns::label(table, index))
-                .collect(),
+            unused_names: unused_columns.map(|it| Columns::label(table, it)).collect(),
         }
     }
 }

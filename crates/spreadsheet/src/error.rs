@@ -19,11 +19,10 @@ pub struct Location {
 impl fmt::Display for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "`{}`, line {}", self.file, self.line)?;
-        if self.field.is_empty() {
-            Ok(())
-        } else {
-            write!(f, ", field `{}`", self.field)
+        if !self.field.is_empty() {
+            write!(f, ", field `{}`", self.field)?;
         }
+        Ok(())
     }
 }
 

@@ -396,9 +396,6 @@ fn parse_count(text: &str, mark: DecimalMark) -> Result<u64, FieldError> {
             FieldError::NotACount(text.to_owned())
         }
     })?;
-    let count = digits
-        .parse()
-        .ok()
-        .filter(|count| *count <= MAX_WRITTEN_COUNT);
+    let count = digits.parse().ok().filter(|it| *it <= MAX_WRITTEN_COUNT);
     count.ok_or_else(|| FieldError::TooLarge(text.to_owned()))
 }

@@ -89,10 +89,9 @@ fn rankings(
     published: &PublishedSheets,
     differing_units: &[DifferingUnit<'_>],
 ) -> Result<[Option<Ranking>; 2], TotalsError> {
-    let claimed_sheets: BTreeMap<_, _> = differing_units
-        .iter()
-        .map(|it| (&it.unit.id, &it.effect.resulting_sheet))
-        .collect();
+    let claims = differing_units.iter();
+    let claims = claims.map(|it| (&it.unit.id, &it.effect.resulting_sheet));
+    let claimed_sheets: BTreeMap<_, _> = claims.collect();
     let mut sheets: Vec<_> = published.unit_sheets().collect();
     let published_ranking = ranking(published, &sheets)?;
     for (unit, sheet) in &mut sheets {

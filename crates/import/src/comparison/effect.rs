@@ -169,13 +169,8 @@ pub(super) fn ranking(
     let doubtful_sheets = doubtful_sheets
         .iter()
         .map(|(unit, sdes, it)| (*unit, sdes, *it));
-    let rank = |contest| {
-        Ranking::of_contest(
-            (contest, roster),
-            &results,
-            &published.withdrawn,
-            doubtful_sheets,
-        )
-    };
+    let withdrawn = &published.withdrawn;
+    let rank =
+        |contest| Ranking::of_contest((contest, roster), &results, withdrawn, doubtful_sheets);
     Ok(rules.only_contest().map(AsRef::as_ref).map(rank))
 }

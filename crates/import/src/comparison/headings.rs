@@ -93,9 +93,8 @@ impl Headings {
         }
         let mut headings = Self::default();
         let mut contests = Vec::new();
-        for (contest_rules, contest) in rules
-            .contests_in_order()
-            .filter_map(|it| Some((it, it.contest_heading()?)))
+        let in_order = rules.contests_in_order();
+        for (contest_rules, contest) in in_order.filter_map(|it| Some((it, it.contest_heading()?)))
         {
             let keys = [heading_key(contest.id.as_str()), heading_key(&contest.name)];
             let contest_headings = Self::for_contest(contest_rules, &keys);

@@ -205,10 +205,8 @@ impl<'a> Layout<'a> {
 
     /// The names of the columns that have values and no known meaning.
     pub fn unread_columns(&self) -> Vec<String> {
-        let unread_indexes = self.other_columns().into_iter();
-        unread_indexes
-            .map(|index| self.column_label(index))
-            .collect()
+        let indexes = self.other_columns().into_iter();
+        indexes.map(|index| self.column_label(index)).collect()
     }
 }
 

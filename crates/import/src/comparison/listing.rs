@@ -275,10 +275,8 @@ impl<'a> ContestListing<'a> {
         let effect = &differing_unit.effect;
         let area = area_name(&self.published.roster, self.rules(), unit);
         let area = (area != unit.name).then(|| format!(", {area}"));
-        let contest = self
-            .rules()
-            .contest_heading()
-            .map(|it| format!(": {}", it.name));
+        let heading = self.rules().contest_heading();
+        let contest = heading.map(|it| format!(": {}", it.name));
         let title = format!("{}{} ({})", unit.name, area.unwrap_or_default(), unit.id);
         let mut lines = vec![title + &contest.unwrap_or_default()];
         for difference in &differing_unit.cells {
@@ -337,10 +335,9 @@ impl<'a> ContestListing<'a> {
         let different = figures_text(differing_cells, differing_units.len());
         let top_remark = (self.listed_units.len() < differing_units.len())
             .then(|| format!("; --top lists {}", self.listed_units.len()));
-        let [published, claimed] = comparison
-            .rankings
-            .each_ref()
-            .map(|ranking| ranking.as_ref().map_or_default(Ranking::headline_text));
+        let rankings = comparison.rankings.each_ref();
+        let [published, claimed] =
+            rankings.map(|it| it.as_ref().map_or_default(Ranking::headline_text));
         lines.extend([
             format!("Different: {different}{}.", top_remark.unwrap_or_default()),
             format!("Published: {published}"),
@@ -363,9 +360,8 @@ impl<'a> ContestListing<'a> {
     }
 
     fn measure_name(&self) -> &'static str {
-        self.rules()
-            .award()
-            .map_or("votes", |_| "delegate equivalents")
+        let award = self.rules().award();
+        award.map_or("votes", |_| "delegate equivalents")
     }
 
     const fn rules(&self) -> &ElectionRules {

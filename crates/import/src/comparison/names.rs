@@ -21,12 +21,8 @@ impl Name {
     pub(super) fn parse(name: &str) -> Self {
         let (outside_brackets, _) = split_brackets(name);
         let plain_name = outside_brackets.to_lowercase().replace(" and ", "/");
-        Self(
-            plain_name
-                .split(['/', '&'])
-                .filter_map(Person::parse)
-                .collect(),
-        )
+        let people = plain_name.split(['/', '&']);
+        Self(people.filter_map(Person::parse).collect())
     }
 
     /// Whether nothing in one name contradicts the other. A running mate may be missing.

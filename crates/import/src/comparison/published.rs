@@ -97,26 +97,23 @@ impl PublishedSheets {
             sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.of_contest(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
         let withdrawn = self.withdrawn.iter();
-        let contest_rules = contest
-            .contest_heading()
-            .and_then(|it| self.rules.with_only_contest(it.id));
+        let withdrawn = withdrawn.filter_map(|id| contest.group_in_contest(id));
+        let heading = contest.contest_heading();
+        let contest_rules = heading.and_then(|it| self.rules.with_only_contest(it.id));
         Self {
             rules: contest_rules.unwrap_or_else(|| self.rules.clone()),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),
             under_review: self.under_review.clone(),
-            withdrawn: withdrawn
-                .filter_map(|id| contest.group_in_contest(id))
-                .collect(),
+            withdrawn: withdrawn.collect(),
             roster,
         }
     }
 
     pub(super) fn unit_sheets(&self) -> impl Iterator<Item = (&Unit, &Worksheet)> {
-        self.sheets
-            .iter()
-            .filter_map(|(id, sheet)| Some((self.roster.unit(id)?, sheet)))
+        let sheets = self.sheets.iter();
+        sheets.filter_map(|(id, sheet)| Some((self.roster.unit(id)?, sheet)))
     }
 }
 

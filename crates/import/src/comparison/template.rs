@@ -18,10 +18,8 @@ pub fn contest_template(
     roster: &Roster,
     contest: &ContestRules,
 ) -> csv::Result<Vec<u8>> {
-    let cells: Vec<Cell> = contest
-        .cells()
-        .map(|it| contest.cell_in_report(&it))
-        .collect();
+    let cells = contest.cells().map(|it| contest.cell_in_report(&it));
+    let cells: Vec<Cell> = cells.collect();
     write_csv(rules, &roster.of_contest(rules, contest), &cells)
 }
 

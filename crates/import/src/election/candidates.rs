@@ -119,13 +119,11 @@ pub fn guess_line_kind(name: &str) -> LineKind {
                    anyone vote votes minor party parties write in ins writein combined total not listed";
     let is_others = |word: &String| is_listed_word(word, others) || is_listed_word(word, fillers);
     let none_words = "none nota nobody neither ninguno ninguna nadie";
+    let first_word = words.first();
+    let begins_with_none = first_word.is_some_and(|it| is_listed_word(it, none_words));
     if is_write_ins(name) || has_listed_word(&words, others) && words.iter().all(is_others) {
         LineKind::SeveralPeople
-    } else if words
-        .first()
-        .is_some_and(|it| is_listed_word(it, none_words))
-        || is_listed_word(&words.concat(), "noone nocandidate")
-    {
+    } else if begins_with_none || is_listed_word(&words.concat(), "noone nocandidate") {
         LineKind::NeverWins
     } else {
         LineKind::Candidate

@@ -53,10 +53,8 @@ pub fn read_chairs(
     let mut parsed = ParsedChairs::default();
     let reader = PrecinctReader::new(table, columns);
     let classified_rows = classify_rows(table, columns);
-    let precincts: Vec<_> = classified_rows
-        .iter()
-        .map(|it| reader.read_classified(it))
-        .collect();
+    let precincts = classified_rows.iter().map(|it| reader.read_classified(it));
+    let precincts: Vec<_> = precincts.collect();
     let (sums, _) = sums::split_off_sums(&precincts);
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (classified_row, precinct) in classified_rows.iter().zip(&precincts) {

@@ -117,10 +117,9 @@ impl Columns {
         overrides: &[ColumnChoice],
     ) -> Option<HeaderMatch> {
         let header = header_words(cell);
-        let has_likeness = |likeness| {
-            kinds
-                .iter()
-                .any(|it| it.header_match(&header) == Some(likeness))
+        let has_likeness = |likeness: HeaderMatch| {
+            let mut matches = kinds.iter().filter_map(|it| it.header_match(&header));
+            matches.any(|it| it == likeness)
         };
         if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(HeaderMatch::Exact) {
             return Some(HeaderMatch::Exact);

@@ -67,9 +67,8 @@ impl Contest {
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {
-            let ids = sheet
-                .contests_in_order()
-                .filter_map(|part| Some(part.contest_heading()?.id));
+            let parts = sheet.contests_in_order();
+            let ids = parts.filter_map(|part| Some(part.contest_heading()?.id));
             (id.clone(), ids.collect())
         });
         (contests.collect(), sheets.collect())

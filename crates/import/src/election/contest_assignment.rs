@@ -99,13 +99,10 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
     let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
     let mut matches: Vec<_> = districts.collect();
     matches.retain(|(_, district)| district.fits_heading(heading));
-    let statewide = matches
-        .iter()
-        .filter(|(it, _)| !it.is_limited_to_counties());
+    let all = matches.iter();
+    let statewide = all.clone().filter(|(it, _)| !it.is_limited_to_counties());
     let offices: BTreeSet<_> = statewide.map(|(_, it)| &it.shared_words).collect();
-    let numbers = matches
-        .iter()
-        .map(|(contest, it)| (contest.id, it.number.clone()));
+    let numbers = all.map(|(contest, it)| (contest.id, it.number.clone()));
     let is_used = |cell: &&str| {
         let in_cell = numbers_in(cell);
         matches.iter().any(|(_, it)| in_cell.contains(&it.number))

@@ -157,9 +157,8 @@ impl ContestColumns {
         let mut names = rows.iter().map(|row| row.name.as_str());
         let office = names.find(|it| !it.is_empty());
         let mut warnings = Vec::from_iter(office.and_then(unsupported_method_warning));
-        warnings.extend(seats_warning(
-            office.map(|it| (it, winning_rule)).into_iter(),
-        ));
+        let races = office.map(|it| (it, winning_rule)).into_iter();
+        warnings.extend(seats_warning(races));
         let contest = office.unwrap_or("the contest");
         let doubts = self.with_column_doubts(warnings, table, &rows, |_| (contest, winning_rule));
         Ok((winning_rule, delegates, doubts))
@@ -227,11 +226,8 @@ impl ContestColumns {
         let optional = [&labels[..], &self.winning, &self.delegates].concat();
         let mut used_columns: Vec<usize> = optional.into_iter().flatten().collect();
         used_columns.extend(self.candidate.0.iter().chain(&self.blank_ballots));
-        let unused_columns =
-            (0..table.header().len()).filter(|index| !used_columns.contains(index));
-        unused_columns
-            .filter(|index| table.has_values(*index))
-            .collect()
+        let is_unused = |index: &usize| !used_columns.contains(index) && table.has_values(*index);
+        (0..table.header().len()).filter(is_unused).collect()
     }
 
     /// The rows, in which each county's contest has a name of its own.

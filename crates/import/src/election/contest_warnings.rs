@@ -160,11 +160,8 @@ fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
     for (cell, row) in cells.iter().filter(|(cell, row)| {
         is_electable_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
-        let seats = row
-            .winning_rule
-            .seats
-            .or(row.winning_rule.marks)
-            .unwrap_or(1);
+        let rule = row.winning_rule;
+        let seats = rule.seats.or(rule.marks).unwrap_or(1);
         let subgroup = (row.contest, name_key(cell));
         let (people, _) = subgroups.entry(subgroup).or_insert((0, seats));
         *people = people.saturating_add(1);

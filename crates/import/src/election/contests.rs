@@ -130,11 +130,8 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 /// Adds what the contest's name says about how it is won.
 fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
-    let names: Vec<String> = contest
-        .candidates
-        .iter()
-        .map(|(_, name)| name.clone())
-        .collect();
+    let names = contest.candidates.iter().map(|(_, name)| name.clone());
+    let names: Vec<String> = names.collect();
     let mut from_name = WinningRule::of_name(&contest.name);
     let stated = contest.winning;
     if is_question(&names) {
@@ -142,16 +139,14 @@ fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
         from_name.seats = None;
         from_name.marks = None;
         if stated.seats.max(stated.marks) > Some(1) {
-            return Err(problem(
-                "a question has several seats or marks; leave those cells empty",
-            ));
+            let what = "a question has several seats or marks; leave those cells empty";
+            return Err(problem(what));
         }
     }
     let combined = stated.merge(from_name).map_err(|what| problem(&what))?;
     if combined.seats.is_some() && combined.marks > combined.seats {
-        return Err(problem(
-            "a voter has more marks than there are seats; correct one of the numbers",
-        ));
+        let what = "a voter has more marks than there are seats; correct one of the numbers";
+        return Err(problem(what));
     }
     contest.winning = combined;
     Ok(())

@@ -125,13 +125,11 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
     let spellings: BTreeMap<_, _> = by_count.into_iter().map(|(it, key)| (key, *it)).collect();
     let mut unclear = Vec::new();
     for precinct in precincts.iter_mut().filter(|it| !it.district.is_empty()) {
+        let line = precinct.line;
         let text = std::mem::take(&mut precinct.district);
         match keys.get(&text).and_then(|key| spellings.get(key)) {
             Some(spelling) => precinct.district.clone_from(spelling),
-            None => unclear.push(NamedLine {
-                line: precinct.line,
-                text,
-            }),
+            None => unclear.push(NamedLine { line, text }),
         }
     }
     unclear

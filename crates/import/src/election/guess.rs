@@ -96,10 +96,8 @@ impl<'a> ColumnGuesser<'a> {
 
     /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
     fn guess_first_names(&mut self) {
-        let has_precincts = !self.lacks(Id)
-            || self
-                .unused_columns()
-                .any(|it| it.has_fallback_heading(Name));
+        let may_name_precincts = |it: &ColumnProfile<'_>| it.has_fallback_heading(Name);
+        let has_precincts = !self.lacks(Id) || self.unused_columns().any(may_name_precincts);
         if has_precincts
             && self.may_guess(Name)
             && self.may_guess(Chair)
@@ -215,11 +213,9 @@ impl<'a> ColumnGuesser<'a> {
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
             revisions.extend(self.with_other_columns());
         }
-        let scored_revisions = revisions
-            .into_iter()
-            .map(|it| (it.repeated_row_count(self.table), it));
-        if let Some((repeats_left, columns)) =
-            scored_revisions.min_by_key(|(repeats_left, _)| *repeats_left)
+        let revisions = revisions.into_iter();
+        let scored = revisions.map(|it| (it.repeated_row_count(self.table), it));
+        if let Some((repeats_left, columns)) = scored.min_by_key(|(repeats_left, _)| *repeats_left)
             && (repeats_left.saturating_mul(2) < repeats
                 || !has_one_row_each && repeats_left < repeats)
         {
@@ -246,9 +242,8 @@ impl<'a> ColumnGuesser<'a> {
         let areas = self.unused_columns().filter(|it| it.is_about_area());
         let areas = areas.filter(|it| it.index < key_index || it.header_has("ward"));
         // `Ward` passes for the name if the precinct has only a number.
-        let ward = self
-            .column_for(Name)
-            .filter(|it| kind == Id && it.is_about_area());
+        let name_column = self.column_for(Name);
+        let ward = name_column.filter(|it| kind == Id && it.is_about_area());
         let areas = areas.take(MAX_TRIED_COLUMNS).chain(ward);
         let areas: Vec<usize> = areas.map(|area| area.index).collect();
         let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, key_index]).collect();
@@ -322,9 +317,8 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     fn unused_columns(&self) -> impl Iterator<Item = &'a ColumnProfile<'a>> {
-        self.profiles
-            .iter()
-            .filter(|it| !self.columns.uses(it.index))
+        let profiles = self.profiles.iter();
+        profiles.filter(|it| !self.columns.uses(it.index))
     }
 }
 

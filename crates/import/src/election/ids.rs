@@ -70,14 +70,9 @@ pub fn first_unusable_code(precincts: &[Precinct]) -> Option<Problem> {
 /// The ids that a precinct of a list may have in an election that was made from such a list, the
 /// likeliest first.
 pub(super) fn possible_ids(precinct: &Precinct) -> impl Iterator<Item = UnitId> {
-    [
-        code_as_id(&precinct.code),
-        code_as_id(&precinct.name),
-        hashed_id(precinct),
-        generate_id(precinct),
-    ]
-    .into_iter()
-    .flatten()
+    let stated_ids = [code_as_id(&precinct.code), code_as_id(&precinct.name)];
+    let made_ids = [hashed_id(precinct), generate_id(precinct)];
+    stated_ids.into_iter().chain(made_ids).flatten()
 }
 
 /// A code that can be an id without changes.

@@ -142,9 +142,8 @@ impl<'a> RowsByPrecinct<'a> {
                 },
             }
             for part in row_set.iter().skip(1) {
-                precinct
-                    .contests_text
-                    .extend([";", part.contests_text.as_str()]);
+                precinct.contests_text.push(';');
+                precinct.contests_text.push_str(&part.contests_text);
                 precinct.convention_delegates =
                     precinct.convention_delegates.or(part.convention_delegates);
                 precinct.state_delegates = precinct.state_delegates.or(part.state_delegates);
@@ -181,9 +180,8 @@ impl<'a> RowsByPrecinct<'a> {
 
 /// The number that the rows of one precinct repeat. Rows without a number are ignored.
 fn repeated_size(row_set: &[&Precinct]) -> Result<Option<u64>, Problem> {
-    let mut sizes = row_set
-        .iter()
-        .filter_map(|it| Some((it.delegates_or_voters?, *it)));
+    let rows = row_set.iter();
+    let mut sizes = rows.filter_map(|it| Some((it.delegates_or_voters?, *it)));
     let Some((size, first_row)) = sizes.next() else {
         return Ok(None);
     };

@@ -151,9 +151,8 @@ fn row_fault(
     let Precinct { name, county, .. } = precinct;
     let has_county = columns.index_of(ColumnKind::County).is_some();
     if name.is_empty() {
-        return Some(
-            "it has no name; write one, or delete the line if it is not a precinct".to_owned(),
-        );
+        let what = "it has no name; write one, or delete the line if it is not a precinct";
+        return Some(what.to_owned());
     }
     if has_county && county.is_empty() {
         return Some(format!(

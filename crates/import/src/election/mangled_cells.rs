@@ -55,9 +55,7 @@ fn is_date(cell: &str) -> bool {
 fn is_time(cell: &str) -> bool {
     let is_number = |text: &str| text.parse::<u16>().is_ok();
     let is_under_sixty = |text: &str| text.len() == 2 && text.parse::<u8>().is_ok_and(|it| it < 60);
-    let without_am_pm = cell
-        .strip_suffix(" AM")
-        .or_else(|| cell.strip_suffix(" PM"));
+    let without_am_pm = [" AM", " PM"].iter().find_map(|it| cell.strip_suffix(it));
     match *without_am_pm.unwrap_or(cell).split(':').collect::<Vec<_>>() {
         [hour, minute, second] => {
             is_number(hour) && is_under_sixty(minute) && is_under_sixty(second)

@@ -32,10 +32,8 @@ pub(super) struct ColumnProfile<'a> {
 impl<'a> ColumnProfile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
         let profile = |(index, name): (usize, &String)| {
-            let mut values: Vec<&str> = table
-                .column_values(index)
-                .filter(|it| !it.is_empty())
-                .collect();
+            let mut values: Vec<&str> = table.column_values(index).collect();
+            values.retain(|it| !it.is_empty());
             if values.iter().all(|it| is_placeholder(it)) {
                 values.clear();
             }

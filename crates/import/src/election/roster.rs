@@ -17,10 +17,7 @@ pub fn roster(
     night_kind: NightTemplate,
     previous: Option<&Roster>,
 ) -> Result<Roster, Vec<Problem>> {
-    let ids = previous.map_or_else(
-        || precinct_ids(precincts),
-        |previous| reuse_ids(precincts, previous),
-    )?;
+    let ids = previous.map_or_else(|| precinct_ids(precincts), |it| reuse_ids(precincts, it))?;
     let mut by_county: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
     for (precinct, id) in precincts.iter().zip(ids) {
         let members = by_county.entry(county_words(&precinct.county)).or_default();
@@ -110,9 +107,8 @@ impl<'a> ListedCounty<'a> {
         }
         let mut elected_total: u64 = 0;
         for precinct in &self.precincts {
-            let size = precinct
-                .delegates_or_voters
-                .filter(|it| (1..=MAX_DELEGATES).contains(it));
+            let is_possible = |size: &u64| (1..=MAX_DELEGATES).contains(size);
+            let size = precinct.delegates_or_voters.filter(is_possible);
             let size = size.ok_or_else(|| {
                 let what = "has no number of delegates from 1 to 10000; write how many it elects";
                 Problem::new(precinct.line, format!("`{}` {what}", precinct.name))

@@ -66,13 +66,12 @@ impl<'a> ClassifiedRow<'a> {
         let filled_cells: Vec<(usize, &String)> = header
             .filter(|(column, _)| Some(*column) != tab_column && !row.cell(*column).is_empty())
             .collect();
-        let column_names = filled_cells
-            .iter()
-            .take_while(|(column, name)| row.cell(*column).eq_ignore_ascii_case(name));
+        let cells = || filled_cells.iter();
+        let column_names =
+            cells().take_while(|(column, name)| row.cell(*column).eq_ignore_ascii_case(name));
         let is_header = column_names.count() > filled_cells.len() / 2;
-        let is_ruler = filled_cells
-            .iter()
-            .all(|(column, _)| row.cell(*column).chars().all(|it| "-=_".contains(it)));
+        let is_ruler =
+            cells().all(|(column, _)| row.cell(*column).chars().all(|it| "-=_".contains(it)));
         let column = filled_cells.first().map_or(0, |(column, _)| *column);
         Self {
             row,

@@ -95,13 +95,9 @@ fn precinct_name_choices(
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for column in unused_columns
-        .iter()
-        .filter(|it| it.has_fallback_heading(Name))
-    {
-        let areas = unused_columns
-            .iter()
-            .filter(|it| is_local_area(it) && it.index < column.index);
+    let unused = || unused_columns.iter();
+    for column in unused().filter(|it| it.has_fallback_heading(Name)) {
+        let areas = unused().filter(|it| is_local_area(it) && it.index < column.index);
         choices.extend(areas.map(|area| vec![area.index, column.index]));
         choices.push(vec![column.index]);
     }

@@ -117,10 +117,8 @@ pub fn unassigned_districts<'c>(
     };
     offices(contests).into_iter().find_map(|office| {
         let mut shared_offices = office.into_iter().filter(is_everywhere);
-        Some([
-            shared_offices.next()?.name.as_str(),
-            shared_offices.next()?.name.as_str(),
-        ])
+        let mut next_name = || Some(shared_offices.next()?.name.as_str());
+        Some([next_name()?, next_name()?])
     })
 }
 

@@ -65,9 +65,8 @@ pub(super) fn split_off_sums(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>)
     let is_labelled = |row: &Precinct| is_labelled_sum(row, &counties);
     let mut sum_lines = sums_of_runs(rows.iter(), is_labelled);
     sum_lines.extend(sums_of_runs(rows.iter().rev(), is_labelled));
-    let (labelled_sums, rows): (Vec<_>, Vec<_>) = rows
-        .iter()
-        .partition(|row| is_labelled(row) || sum_lines.contains(&row.line));
+    let is_sum_row = |row: &&Precinct| is_labelled(row) || sum_lines.contains(&row.line);
+    let (labelled_sums, rows): (Vec<_>, Vec<_>) = rows.iter().partition(is_sum_row);
     let named_rows = rows.iter().filter(|row| !row.name.is_empty());
     let sums = Sums::new(named_rows.copied());
     let is_unnamed_sum = |row: &&Precinct| {

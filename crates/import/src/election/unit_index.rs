@@ -51,10 +51,8 @@ impl<'a> UnitIndex<'a> {
         };
         let mut coded_units = units_named(&format!("{full_name} {code}"));
         coded_units.retain(|unit| unit.name.ends_with(&format!("({code})")));
-        [coded_units, units_named(name), units_named(&full_name)]
-            .into_iter()
-            .find(|units| !units.is_empty())
-            .unwrap_or_default()
+        let mut matches = [coded_units, units_named(name), units_named(&full_name)].into_iter();
+        matches.find(|units| !units.is_empty()).unwrap_or_default()
     }
 
     pub(super) fn find(&self, precinct: &Precinct) -> Result<UnitId, String> {

@@ -67,10 +67,8 @@ impl WinningRule {
             let number = plain_number.as_deref().unwrap_or(cell);
             let integer = number.trim_end_matches(".0").trim_end_matches(",0");
             let parts = words(integer);
-            let counts: Vec<u8> = parts
-                .iter()
-                .filter_map(|it| parse_small_number(it))
-                .collect();
+            let counts = parts.iter().filter_map(|it| parse_small_number(it));
+            let counts: Vec<u8> = counts.collect();
             match counts[..] {
                 _ if words(cell).is_empty() => Ok(None),
                 [count] => Ok(Some(count)),

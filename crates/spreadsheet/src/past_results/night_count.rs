@@ -213,11 +213,9 @@ impl NameRegistry {
         let registered_voters: BTreeMap<&UnitId, u64> = precincts()
             .filter_map(|(unit, precinct)| Some((unit, precinct.turnout.registered?)))
             .collect();
-        let rules = build_rules(
-            &self.groups,
-            has_figure(|it| it.attended),
-            has_figure(|it| it.rejected),
-        )?;
+        let has_attended = has_figure(|it| it.attended);
+        let has_rejected = has_figure(|it| it.rejected);
+        let rules = build_rules(&self.groups, has_attended, has_rejected)?;
         let counties = self.counties.into_iter().map(|(id, name)| County {
             id,
             worth: CountyWorth::Votes,

@@ -52,10 +52,9 @@ fn best_attendance(rules: &SheetRules, pool: &Pool, sites: &[&PublishedUnit]) ->
     let mut best_count = 0;
     let mut best_attendance = head_count;
     for distance in 0..=radius {
-        for attendance in [
-            head_count.saturating_sub(distance),
-            head_count.saturating_add(distance),
-        ] {
+        let below = head_count.saturating_sub(distance);
+        let above = head_count.saturating_add(distance);
+        for attendance in [below, above] {
             let is_explained = |site: &&&PublishedUnit| fits_site(rules, pool, attendance, site);
             let count = sites.iter().filter(is_explained).count();
             if count > best_count {

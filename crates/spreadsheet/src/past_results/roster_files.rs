@@ -85,13 +85,11 @@ impl RosterFiles {
             path: dir.join("precincts.csv").display().to_string(),
             source: std::io::Error::other(what),
         })?;
-        let tables = [&county_table, &table].into_iter();
+        let skipped_lines = [&county_table, &table].map(|it| it.skipped_lines.clone());
         Ok(Self {
             roster,
             labels,
-            skipped_lines: tables
-                .filter_map(|table| table.skipped_lines.clone())
-                .collect(),
+            skipped_lines: skipped_lines.into_iter().flatten().collect(),
         })
     }
 
@@ -128,10 +126,9 @@ fn parse_unit(
     counties: &BTreeMap<CountyId, County>,
 ) -> Result<Unit, TableError> {
     let satellite = |field: &str, pool: &str| {
-        let id = PoolId::parse(pool)
-            .ok()
-            .filter(|id| rules.pool(id).is_some());
-        let kind = id.map(|pool| UnitKind::Satellite { pool });
+        let id = PoolId::parse(pool).ok();
+        let known_id = id.filter(|id| rules.pool(id).is_some());
+        let kind = known_id.map(|pool| UnitKind::Satellite { pool });
         kind.ok_or_else(|| row.error(field, FieldError::UnknownPlace(pool.to_owned())))
     };
     let kind = match row.text("kind") {

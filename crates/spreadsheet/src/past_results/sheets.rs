@@ -30,24 +30,16 @@ impl InferredSheets {
         for (id, published_unit) in &snapshot.units {
             let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
                 _ if snapshot.equivalents == Equivalents::Absent => {
-                    let sheet = worksheet(
-                        published_unit,
-                        None,
-                        nearest_delegates(None, published_unit),
-                    );
-                    Some((sheet, None))
+                    let delegates = nearest_delegates(None, published_unit);
+                    Some((worksheet(published_unit, None, delegates), None))
                 }
                 UnitKind::Precinct { county, .. } => {
                     Some(infer_precinct(roster.section(county)?, published_unit))
                 }
                 UnitKind::Satellite { pool } => {
                     let attendance = pool_attendance.get(pool).copied().unwrap_or_default();
-                    Some(infer_site(
-                        rules,
-                        rules.pool(pool)?,
-                        attendance,
-                        published_unit,
-                    ))
+                    let pool = rules.pool(pool)?;
+                    Some(infer_site(rules, pool, attendance, published_unit))
                 }
             });
             // This always succeeds: a roster has the counties of its precincts, and satellites were

@@ -75,9 +75,8 @@ impl Header {
 /// Whether a row is more than a title, and has a known word above a cell that has none.
 fn looks_like_header(record: &Record, next: &Record, matcher: HeaderMatcher<'_>) -> bool {
     let is_title = record.values().count() == 1 && next.values().count() > 1;
-    let mut pairs = record
-        .values()
-        .filter_map(|(column, name)| Some((name, next.cells.get(column)?)));
+    let names = record.values();
+    let mut pairs = names.filter_map(|(column, name)| Some((name, next.cells.get(column)?)));
     !is_title && pairs.any(|(name, value)| matcher(name).is_some() && matcher(value).is_none())
 }
 

@@ -89,11 +89,8 @@ pub(super) fn check_text(text: &str, separator: u8) -> Result<(), ExceededLimit>
     let rows = text.lines().count();
     check_limit(rows, MAX_ROWS, ExceededLimit::Rows)?;
     let separators = text.bytes().filter(|byte| *byte == separator).count();
-    check_limit(
-        rows.saturating_add(separators),
-        MAX_CSV_CELLS,
-        ExceededLimit::Cells,
-    )
+    let cells = rows.saturating_add(separators);
+    check_limit(cells, MAX_CSV_CELLS, ExceededLimit::Cells)
 }
 
 #[cfg(test)]

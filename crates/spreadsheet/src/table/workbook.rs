@@ -70,9 +70,8 @@ fn read(bytes: &[u8], matcher: HeaderMatcher<'_>) -> Result<Workbook, WorkbookEr
         let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
-            workbook
-                .hidden_sheet_names
-                .extend(has_cells.then_some(name));
+            let hidden_name = has_cells.then_some(name);
+            workbook.hidden_sheet_names.extend(hidden_name);
             continue;
         }
         number = number.saturating_add(1);

@@ -81,12 +81,8 @@ impl<'a> SnapshotChecks<'a> {
             }
         }
         self.add_duplicates(&mut by_code);
-        for (id, finding) in self
-            .sheets
-            .sde_findings
-            .iter()
-            .chain(self.series.changed_units())
-        {
+        let sde_findings = self.sheets.sde_findings.iter();
+        for (id, finding) in sde_findings.chain(self.series.changed_units()) {
             self.add_finding(&mut by_code, id, finding.clone());
         }
         self.add_pool_findings(&mut by_code);

@@ -73,10 +73,8 @@ fn clear_sum_precinct(
             let (_, votes) = precinct.votes.get(candidate)?;
             votes.checked_mul(2)
         };
-        precinct_count > 1
-            && totals
-                .iter()
-                .all(|(name, sum)| doubled_votes(name) == Some(*sum))
+        let mut sums = totals.iter();
+        precinct_count > 1 && sums.all(|(name, sum)| doubled_votes(name) == Some(*sum))
     };
     let halves = area.iter_mut().filter(is_half);
     let Some(sum) = halves.max_by_key(|it| is_named_as_area(it)) else {

@@ -28,11 +28,8 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
         }
     }
     let precincts = votes.precincts.iter();
-    let unchecked_precincts =
-        precincts.filter(|it| it.turnout.unwrap_or_default().attended.is_none());
-    let unchecked_precincts = unchecked_precincts
-        .map(|precinct| precinct.row.line())
-        .collect();
+    let unchecked = precincts.filter(|it| it.turnout.unwrap_or_default().attended.is_none());
+    let unchecked_lines = unchecked.map(|precinct| precinct.row.line()).collect();
     let no_match_text = format!(
         "not used, because no single precinct of `{}` has this county, id and name",
         votes.name
@@ -44,11 +41,7 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
     warnings.extend(table.warnings());
     warnings.extend(line_warning(&name, sum_lines, "left out as totals"));
     warnings.extend(line_warning(&name, unmatched_rows, &no_match_text));
-    warnings.extend(line_warning(
-        &votes.name,
-        unchecked_precincts,
-        &unchecked_text,
-    ));
+    warnings.extend(line_warning(&votes.name, unchecked_lines, &unchecked_text));
     Ok(())
 }
 
