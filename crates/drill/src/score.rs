@@ -156,6 +156,7 @@ impl DrillScore {
         let refused_steps = results().filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged_units = units.iter().filter(|unit| unit.escaped_review());
+        let unflagged_ids = unflagged_units.map(|it| it.plan.unit.id.to_string());
         let first_contest = records.rules.first_contest();
         let mut score = Self {
             system: Verdict::Unfinished,
@@ -170,9 +171,7 @@ impl DrillScore {
             receipt_longest_ms: waits().max(),
             refused: refused_steps.cloned().collect(),
             outages: journal.outages(),
-            unflagged_contradictions: unflagged_units
-                .map(|it| it.plan.unit.id.to_string())
-                .collect(),
+            unflagged_contradictions: unflagged_ids.collect(),
             totals,
             kinds: by_task(&units),
             flagged_without_mistake: count(|it| {
@@ -236,9 +235,8 @@ fn by_task(units: &[StartedUnit<'_>]) -> Vec<TaskScore> {
     let tasks = planted_tasks.chain([Task::Call, Task::Photograph]);
     let scores = tasks.map(|kind| {
         let units_of_kind = || units.iter().filter(|unit| unit.task() == Some(kind));
-        let repairs: Vec<u64> = units_of_kind()
-            .filter_map(StartedUnit::repair_seconds)
-            .collect();
+        let repairs = units_of_kind().filter_map(StartedUnit::repair_seconds);
+        let repairs: Vec<u64> = repairs.collect();
         let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
         let flagged_units = units_of_kind().filter(|unit| unit.was_ever_under_review());
         TaskScore {

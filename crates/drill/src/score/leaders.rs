@@ -48,10 +48,8 @@ pub struct ContestDelegates {
 
 impl ContestDelegates {
     pub(super) fn all(records: &Records, papers: &Sheets<'_>, reports: &Sheets<'_>) -> Vec<Self> {
-        let parts = records
-            .rules
-            .contests_in_order()
-            .filter(|it| it.delegate_rule_of_count().is_some());
+        let contests = records.rules.contests_in_order();
+        let parts = contests.filter(|it| it.delegate_rule_of_count().is_some());
         let describe = |part, sheets| {
             let ranking = records.ranking(part, sheets);
             with_full_stops(ranking.iter().flat_map(|it| it.national_sentences(true)))

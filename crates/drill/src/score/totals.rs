@@ -37,10 +37,8 @@ impl TotalsCheck {
     /// the same size of the log.
     pub fn for_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
         let rules = &records.rules;
-        let part = contest
-            .and_then(|id| rules.contest_rules(id))
-            .map(AsRef::as_ref);
-        let part = part.unwrap_or_else(|| rules.first_contest());
+        let part = contest.and_then(|id| rules.contest_rules(id));
+        let part = part.map_or_else(|| rules.first_contest(), AsRef::as_ref);
         let (reports, sums) = sum_reports(records, part);
         let mut differences = compare(sums, export)
             .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);

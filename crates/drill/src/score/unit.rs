@@ -68,10 +68,8 @@ impl StartedUnit<'_> {
     }
 
     pub(super) fn is_under_review(&self) -> bool {
-        self.record
-            .versions
-            .last()
-            .is_some_and(is_version_under_review)
+        let latest = self.record.versions.last();
+        latest.is_some_and(is_version_under_review)
     }
 
     /// Whether a contradiction was recorded without starting a review. A later review does not excuse that.

@@ -43,10 +43,8 @@ pub fn to_worksheet(
     let attendee_columns: Vec<ColumnId> = inputs.attendees.columns().collect();
     if let [early_column, later_column, ..] = *attendee_columns {
         let remaining_people = counts.attendees.get().saturating_sub(early_total);
-        cells.insert(
-            Cell::total(early_column),
-            counts.attendees.get() - remaining_people,
-        );
+        let early_people = counts.attendees.get() - remaining_people;
+        cells.insert(Cell::total(early_column), early_people);
         cells.insert(Cell::total(later_column), remaining_people);
     }
     Worksheet::new(cells, counts.ties.clone())

@@ -50,19 +50,17 @@ impl Generator<'_> {
         for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
             for _ in 0..sheet.sum_of_group(part.form().result_sum(), &group.id) {
                 let mut weights = strengths.clone();
-                let mut marked_count = first_mark;
-                for _ in 1..self
-                    .random
-                    .between(1, part.method().marks_per_ballot().into())
-                {
-                    weights.get_mut(marked_count).map(std::mem::take);
+                let mut last_mark = first_mark;
+                let max_marks = part.method().marks_per_ballot();
+                for _ in 1..self.random.between(1, max_marks.into()) {
+                    weights.get_mut(last_mark).map(std::mem::take);
                     let Some(next) = self.random.weighted_index(&weights) else {
                         break;
                     };
                     if let Some(marks) = extra.get_mut(next) {
                         *marks += 1;
                     }
-                    marked_count = next;
+                    last_mark = next;
                 }
             }
         }

@@ -77,9 +77,8 @@ impl<'r> SeatRace<'r> {
         else {
             return;
         };
-        let yes_group = rules
-            .answer_in_favour()
-            .map(|it| rules.group_in_report(&it.id));
+        let yes_answer = rules.answer_in_favour();
+        let yes_group = yes_answer.map(|it| rules.group_in_report(&it.id));
         let mut pair = [&self.ahead, &self.behind];
         pair.sort_by_key(|group| Some(*group) != yes_group.as_ref());
         let mut base_votes = 0;
@@ -89,22 +88,20 @@ impl<'r> SeatRace<'r> {
             .filter_map(|(_, sheet)| Some((sheet.of_contest(rules)?, sheet)));
         for ((part, sheet), bias) in parts.zip([0, 1, 2].into_iter().cycle()) {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
-            let combined_votes = votes + other;
+            let pair_votes = votes + other;
             base_votes += rules.threshold_base_of(&part);
             tested_group_votes += sheet.sum_of_group(rules.form().result_sum(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let missing_votes = threshold
-                .votes_needed(base_votes)
-                .saturating_sub(tested_group_votes)
-                + combined_votes * bias / 12;
+            let needed_votes = threshold.votes_needed(base_votes);
+            let missing_votes =
+                needed_votes.saturating_sub(tested_group_votes) + pair_votes * bias / 12;
             let new_votes = missing_votes
-                .saturating_sub(combined_votes / 12)
-                .min(combined_votes);
+                .saturating_sub(pair_votes / 12)
+                .min(pair_votes);
             tested_group_votes += new_votes;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
-            *sheet = sheet
-                .clone()
-                .with(cells.zip([new_votes, combined_votes - new_votes]));
+            let new_cells = cells.zip([new_votes, pair_votes - new_votes]);
+            *sheet = sheet.clone().with(new_cells);
         }
     }
 }

@@ -50,9 +50,8 @@ pub fn simulate_caucus(
     let awards = award_delegates(random, rules, unit, &mut counts);
     let delegates_of = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
     let groups = rules.groups().iter();
-    counts.reported_delegates = groups
-        .map(|it| (it.id.clone(), delegates_of(&it.id)))
-        .collect();
+    let reported = groups.map(|it| (it.id.clone(), delegates_of(&it.id)));
+    counts.reported_delegates = reported.collect();
     counts
 }
 

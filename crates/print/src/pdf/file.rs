@@ -58,10 +58,8 @@ impl File {
     pub(crate) fn finish(mut self, fonts: &Fonts) -> Result<Vec<u8>, Error> {
         let count = i32::try_from(self.page_ids.len()).map_err(|_| Error::TooMany)?;
         self.pdf.catalog(CATALOG_ID).pages(PAGE_TREE_ID);
-        self.pdf
-            .pages(PAGE_TREE_ID)
-            .kids(self.page_ids)
-            .count(count);
+        let page_ids = self.page_ids;
+        self.pdf.pages(PAGE_TREE_ID).kids(page_ids).count(count);
         let font_ids = fonts.write(&mut self.pdf, &mut self.next_id)?;
         self.pdf.indirect(FONTS_ID).dict().pairs(font_ids);
         Ok(self.pdf.finish())

@@ -39,13 +39,10 @@ impl DifferingRecords {
         for record in contrary_records {
             let contest_changes = changed_contests(source, std::iter::once(&record))?;
             changed_by_any.extend(contest_changes.keys());
-            for (contest, moves) in contest_changes
-                .iter()
-                .filter(|_| record.settled_by.is_none())
-            {
-                changed_by_unsettled
-                    .entry(*contest)
-                    .or_insert_with(|| moves.clone());
+            if record.settled_by.is_none() {
+                for (contest, moves) in contest_changes.clone() {
+                    changed_by_unsettled.entry(contest).or_insert(moves);
+                }
             }
             records.push((record, contest_changes));
         }
@@ -79,10 +76,8 @@ impl DifferingRecords {
         } else if open_count > 0 && source.contests.iter().any(|it| it.announcement.can_change) {
             "The result above says what can still change".to_owned()
         } else if !self.changed_by_any.is_empty() {
-            let contests = self
-                .changed_by_any
-                .iter()
-                .filter_map(|it| source.contests.get(*it));
+            let positions = self.changed_by_any.iter();
+            let contests = positions.filter_map(|it| source.contests.get(*it));
             let outcome = source.outcome_phrase(&contests.collect::<Vec<_>>());
             format!("Figures that were corrected or overruled would have changed {outcome}")
         } else {

@@ -43,10 +43,8 @@ impl History {
             ranking: contest.announcement.ranking.clone(),
         });
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
-        for index in (0..source.night.log_head.size.get())
-            .rev()
-            .map(LeafIndex::new)
-        {
+        let log_size = source.night.log_head.size.get();
+        for index in (0..log_size).rev().map(LeafIndex::new) {
             let leaf = source.leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
             let is_after_close = close_leaf.is_some_and(|it| index >= it);

@@ -60,9 +60,8 @@ impl<'r> Measure<'r> {
     }
 
     fn cell_text(self, rules: &SheetRules, rows: &[ResultRow], line: &Line) -> String {
-        let row = rows
-            .iter()
-            .find(|it| it.group.as_ref() == Some(&line.group));
+        let group = Some(&line.group);
+        let row = rows.iter().find(|it| it.group.as_ref() == group);
         let number = row.and_then(|row| match self {
             Self::Column(position, _) => row.numbers.get(position).map(with_commas),
             Self::RankingSum => Some(with_commas(&row.sum_of(rules, rules.form().result_sum()))),
@@ -85,11 +84,8 @@ pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>)
     let mut measures = Measure::all(rules);
     measures.push(Measure::Share(ranking));
     measures.extend(national.as_ref().map(Measure::Delegates));
-    let name_heading = if rules.is_question() {
-        "Answer"
-    } else {
-        "Candidate"
-    };
+    let is_question = rules.is_question();
+    let name_heading = if is_question { "Answer" } else { "Candidate" };
     let heading = rules.contest_heading().map_or("Totals", |_| &contest.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
     for measures in measures.chunks(MAX_COLUMNS) {
@@ -350,17 +346,14 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
         return Vec::new();
     };
     let used_areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
-    let counties = roster
-        .counties()
-        .filter(|it| used_areas.contains(it.id.as_str()));
+    let counties = roster.counties();
+    let counties = counties.filter(|it| used_areas.contains(it.id.as_str()));
     let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
     let pools = summary.rules().pools().iter();
     let pools = pools.filter(|it| used_areas.contains(it.id.as_str()));
     let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
-    let areas = counties.chain(pools);
-    areas
-        .map(|(name, rows)| (name, rows.cloned().unwrap_or_default()))
-        .collect()
+    let sums = |(name, rows): (_, Option<&Vec<_>>)| (name, rows.cloned().unwrap_or_default());
+    counties.chain(pools).map(sums).collect()
 }
 
 fn line_name(line: &Line) -> String {

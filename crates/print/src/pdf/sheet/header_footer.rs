@@ -56,14 +56,8 @@ impl SheetPage<'_> {
             let line = heading_line(46.0, 19.0);
             draw_field(canvas, line, 100.0, "Precinct / Precinto");
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
-            if self
-                .election
-                .latest_version()
-                .rules()
-                .sheets()
-                .next()
-                .is_some()
-            {
+            let all_rules = self.election.latest_version().rules();
+            if all_rules.sheets().next().is_some() {
                 let line = heading_line(89.0, 20.0);
                 canvas.text(Typeface::Bold, SMALL_TYPE, line, words::SPARE_SHEET_WARNING);
             }
@@ -133,12 +127,8 @@ impl SheetPage<'_> {
         canvas.draw_cutting_line(area);
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
-        canvas.text(
-            Typeface::Plain,
-            SMALL_TYPE,
-            advice,
-            words::STUB_INSTRUCTIONS,
-        );
+        let instructions = words::STUB_INSTRUCTIONS;
+        canvas.text(Typeface::Plain, SMALL_TYPE, advice, instructions);
         let check_text = match self.sheet.site_url {
             Some(url) => format!("{url}/check"),
             None => words::CHECK_WITHOUT_HOST.to_owned(),
@@ -155,11 +145,8 @@ fn heading_line(y: f32, height: f32) -> Rect {
 
 fn draw_field(canvas: &mut Canvas<'_>, area: Rect, label_width: f32, label: &str) {
     let (left, line) = area.split_left(label_width);
-    let size = if label.contains('\n') {
-        SMALL_TYPE
-    } else {
-        10.0
-    };
+    let is_two_lines = label.contains('\n');
+    let size = if is_two_lines { SMALL_TYPE } else { 10.0 };
     canvas.text(Typeface::Plain, size, left, label);
     canvas.underline(GREY, line.inset(4.0, 0.0));
 }

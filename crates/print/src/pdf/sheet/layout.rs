@@ -209,14 +209,11 @@ fn paginate(
         });
         first_row += rows;
     }
-    let pages = len_u16(&grids);
+    let page_count = len_u16(&grids);
+    for grid in &mut grids {
+        grid.page_count = page_count;
+    }
     grids
-        .iter()
-        .map(|&grid| Grid {
-            page_count: pages,
-            ..grid
-        })
-        .collect()
 }
 
 // A later page always takes the last candidate, so `paginate` ends.

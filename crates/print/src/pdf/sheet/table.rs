@@ -141,9 +141,8 @@ impl SheetPage<'_> {
     }
 
     fn is_blotted(&self, column: ColumnId, group: Option<&GroupId>) -> bool {
-        self.sheet
-            .blotted_cell
-            .is_some_and(|cell| cell.column == column && cell.group.as_ref() == group)
+        let blotted_cell = self.sheet.blotted_cell;
+        blotted_cell.is_some_and(|cell| cell.column == column && cell.group.as_ref() == group)
     }
 
     pub(super) fn figure(&self, column: ColumnId, group: Option<&GroupId>) -> Option<u64> {

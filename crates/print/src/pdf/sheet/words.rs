@@ -111,10 +111,8 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
         }
     }
     if rules.award().is_none() {
-        if rules
-            .contests_in_order()
-            .all(|it| skips_sum_check(rules, it))
-        {
+        let mut contests = rules.contests_in_order();
+        if contests.all(|it| skips_sum_check(rules, it)) {
             footnotes.clear();
         }
         let exceptions = exception_notes(rules).into_iter().map(str::to_owned);
@@ -124,10 +122,8 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
         footnotes.splice(..0, lines.map(|line| printable_name(fonts, &line, "")));
         return footnotes;
     }
-    if let Some(delegates) = unit
-        .and_then(Unit::delegates_or_voters)
-        .and_then(Delegates::new)
-    {
+    let size = unit.and_then(Unit::delegates_or_voters);
+    if let Some(delegates) = size.and_then(Delegates::new) {
         footnotes.extend(viability_note(rules, delegates));
     } else {
         footnotes.extend(unit.map(|_| satellite_delegates(rules)));
@@ -159,12 +155,10 @@ fn check_sentences(fonts: &Fonts, rules: &ElectionRules, check: &Check) -> [Stri
     };
     let left = describe_sum(&check.left);
     let right = describe_sum(&check.right);
+    let mut contests = rules.contests_in_order();
     let opening = if is_per_row {
         ("Check in each row", "Compruebe en cada fila")
-    } else if rules
-        .contests_in_order()
-        .any(|it| skips_sum_check(rules, it))
-    {
+    } else if contests.any(|it| skips_sum_check(rules, it)) {
         (
             "Check in each other contest",
             "Compruebe en cada otra contienda",
