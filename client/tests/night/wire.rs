@@ -270,8 +270,8 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     assert_eq!(second_answer["effect"], "already_recorded");
     // The receipt verifies offline, with the bundle that the program has fetched and stored.
     let receipt = answer["receipt"].as_str().unwrap();
-    let fingerprint = night.lock().unwrap().keyed_election.fingerprint;
-    let bundle = format!("box/bundle-{}", fingerprint.short_code());
+    let expected = night.lock().unwrap().keyed_election.fingerprint;
+    let bundle = format!("box/bundle-{}", expected.short_code());
     let (exit, verified) = run_json_in(
         folder.path(),
         &[
@@ -298,7 +298,7 @@ async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
     let node = start(&night, &authority, NodeBehaviour::SameReceipt(Vec::new()));
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let fingerprint = night.lock().unwrap().keyed_election.fingerprint;
+    let expected = night.lock().unwrap().keyed_election.fingerprint;
     let options = format!(
         "--outbox box --nodes {} --ca ca.crt --fingerprint {fingerprint} --yes",
         node.address
