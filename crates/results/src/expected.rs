@@ -14,7 +14,6 @@ use caucus::{
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
-use crate::cells::columns_of;
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, UnitRow};
@@ -393,7 +392,11 @@ impl<'a> ExpectedValues<'a> {
         for basis in Basis::ALL {
             for row in area_rows(publication, basis, place).unwrap_or_default() {
                 let name = row.group.as_ref().map_or("", GroupId::as_str);
-                let columns = columns_of(&publication.rules, row);
+                let form = publication.rules.form();
+                let columns = match &row.group {
+                    Some(_) => form.group_columns(),
+                    None => form.room_columns(),
+                };
                 for (column, number) in columns.iter().zip(&row.numbers) {
                     self.add(place, Column::Cell(basis, column.id, name), number);
                 }
