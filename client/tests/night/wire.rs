@@ -298,7 +298,7 @@ async fn outbox_send_reports_no_earlier_attempt_as_an_earlier_report() {
     let node = start(&night, &authority, NodeBehaviour::SameReceipt(Vec::new()));
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let expected = night.lock().unwrap().keyed_election.fingerprint;
+    let fingerprint = night.lock().unwrap().keyed_election.fingerprint;
     let options = format!(
         "--outbox box --nodes {} --ca ca.crt --fingerprint {fingerprint} --yes",
         node.address

@@ -172,7 +172,7 @@ pub struct Outlook {
     pub unbounded_count: u64,
     /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in
     /// a district. Otherwise the questions are sized against the last seat or the threshold.
-    pub decision_with_seats: Option<Decision>,
+    pub outcome_decision: Option<Decision>,
     /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
     /// cannot change.
     pub can_change: bool,
@@ -181,7 +181,7 @@ pub struct Outlook {
 impl Outlook {
     /// The decision that people read.
     pub fn outcome_decision(&self) -> Decision {
-        self.decision_with_seats.unwrap_or(self.lead_decision)
+        self.outcome_decision.unwrap_or(self.lead_decision)
     }
 
     /// The groups that share the largest total; empty if one group leads.
@@ -360,7 +360,7 @@ impl<'a> OutlookInput<'a> {
             questions: questions.unwrap_or_default(),
             unbounded_count,
             area,
-            decision_with_seats: None,
+            outcome_decision: None,
             can_change: false,
         })
     }

@@ -195,7 +195,7 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
     assert_eq!(seats, [Seat::Winning, Seat::Tied, Seat::Tied]);
     let outlook = poll.outlook(&sheet);
     assert_eq!(outlook.lead_decision, Decision::Decided);
-    assert_eq!(outlook.decision_with_seats, Some(Decision::NotDecidableYet));
+    assert_eq!(outlook.outcome_decision, Some(Decision::NotDecidableYet));
 }
 
 #[test]

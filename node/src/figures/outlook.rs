@@ -175,9 +175,7 @@ fn encode_area(
     v1::ContestOutlook {
         headline: ranking.map_or_default(|it| it.headline_text()),
         questions: count_open_units(outlook, rules, roster, open_units),
-        outcome_decided: outlook
-            .decision_with_seats
-            .map(|it| it == Decision::Decided),
+        outcome_decided: outlook.outcome_decision.map(|it| it == Decision::Decided),
         id,
         name,
         leader: leader.unwrap_or_default(),

@@ -69,7 +69,7 @@ impl OutlookInput<'_> {
                     || can_end_tie
                     || outlook.unbounded_count > 0
                     || outlook.rivals.iter().any(is_open),
-                decision_with_seats: national
+                outcome_decision: national
                     .map(|it| Decision::decided_if(is_decided && it.open_seats().get() == 0)),
                 ..outlook
             };
@@ -99,7 +99,7 @@ impl OutlookInput<'_> {
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
         Outlook {
-            decision_with_seats: (!is_simple_plurality || national.is_some()).then_some(outcome),
+            outcome_decision: (!is_simple_plurality || national.is_some()).then_some(outcome),
             can_change,
             ..outlook
         }
@@ -111,11 +111,11 @@ impl OutlookInput<'_> {
         };
         self.count_unbounded(area) > 0
             || trailing.iter().any(|line| {
-                let open = self.swing(area, top, line);
+                let swing = self.swing(area, top, line);
                 // A tie also ends if the first of the tied gains, or another of them loses.
                 let ends_tie =
                     top.total == line.total && self.swing(area, line, top) > Score::zero();
-                ends_tie || open > Score::zero() && top.total <= line.total.plus(&open)
+                ends_tie || swing > Score::zero() && top.total <= line.total.plus(&swing)
             })
     }
 
@@ -126,8 +126,8 @@ impl OutlookInput<'_> {
         let pairs = seated_lines.iter().filter(|_| ranking.yes_line().is_none());
         let pairs = pairs.flat_map(|ahead| trailing.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
-            let open = self.swing(&OutlookArea::Statewide, ahead, behind);
-            let best_case = behind.total.plus(&open).floor();
+            let swing = self.swing(&OutlookArea::Statewide, ahead, behind);
+            let best_case = behind.total.plus(&swing).floor();
             i128::from(ahead.total.floor()).saturating_sub(best_case.into())
         })
     }

@@ -39,7 +39,7 @@ impl<'a> CellFinder<'a> {
         heading: &Heading,
     ) -> Result<Cell, CellError> {
         let columns = [
-            layout.contest_heading_column,
+            layout.office_column,
             layout.district_column,
             layout.group_column,
             layout.column_name_column,

@@ -41,7 +41,7 @@ pub struct Layout<'a> {
     pub(super) column_name_column: Option<usize>,
     pub(super) contest_column: Option<usize>,
     /// The same column, which a table may also have if the election has no contests.
-    pub(super) contest_heading_column: Option<usize>,
+    pub(super) office_column: Option<usize>,
     pub(super) district_column: Option<usize>,
     pub(super) breakdown: BreakdownColumns,
     /// The sheet's column if neither heading nor row names one.
@@ -86,7 +86,7 @@ impl<'a> Layout<'a> {
             group_column: index_of(Heading::GroupNames),
             column_name_column: index_of(Heading::ColumnNames),
             contest_column: index_of(Heading::ContestNames),
-            contest_heading_column: None,
+            office_column: None,
             district_column: None,
             breakdown: BreakdownColumns::default(),
             default_sheet_column: default_sheet_column(headings, rules, choices)?,
@@ -111,7 +111,7 @@ impl<'a> Layout<'a> {
             indexes.find(|index| header.get(*index).is_some_and(|name| is_match(name)))
         };
         let contest_column = self.contest_column;
-        self.contest_heading_column = contest_column.or_else(|| find_heading(is_contest_heading));
+        self.office_column = contest_column.or_else(|| find_heading(is_contest_heading));
         self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
             self.breakdown = BreakdownColumns::new(self.table, self.other_columns().into_iter());

@@ -185,11 +185,11 @@ impl FigureResolver<'_> {
             let mut values = repeats.iter().map(|it| it.row.cell(index));
             values.any(|value| value != first_value && !is_equal(first_value, value))
         };
-        let contest_heading_column = layout.contest_heading_column.filter(|index| {
+        let office_column = layout.office_column.filter(|index| {
             layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
         });
         let name_column = layout.group_column.filter(|_| !self.may_repeat);
-        contest_heading_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
+        office_column.or_else(|| name_column.filter(|index| differs(*index, is_same_name)))
     }
 
     fn leave_out_unclear(&mut self, occurrences: &[Occurrence<'_>], column: usize) {
