@@ -117,7 +117,7 @@ pub(crate) fn wrong_sum(awarded: Delegates, to_elect: Delegates) -> String {
     format!("together that is {awarded}, and there are {to_elect} to give: {gap} too {comparison}")
 }
 
-/// A group gives one delegate up (R6). It had `over / attendees` more than its share, which may be negative.
+/// A group gives one delegate up (R6). It had `excess / attendees` more than its share, which may be negative.
 pub(crate) fn loss_text(group: &GroupId, excess: i128, attendees: People, to: Delegates) -> String {
     let share = share_difference(excess, attendees);
     let comparison = if excess < 0 { "less" } else { "more" };
@@ -126,7 +126,7 @@ pub(crate) fn loss_text(group: &GroupId, excess: i128, attendees: People, to: De
     )
 }
 
-/// A group is given one more delegate (R7). It had `under / attendees` less than its share, which may be negative.
+/// A group is given one more delegate (R7). It had `shortfall / attendees` less than its share, which may be negative.
 pub(crate) fn gain_text(
     group: &GroupId,
     shortfall: i128,

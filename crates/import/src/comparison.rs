@@ -5,8 +5,8 @@
 //! a node's results ─► PublishedSheets ─────────────────┴─► Comparison, with an Effect for each unit
 //! ```
 //!
-//! With contests, headings and counts have the cells of whole reports. [`ClaimedFigures::part`] gives one contest's share, and
-//! each contest has its own published sheets and its own comparison.
+//! With contests, headings and counts have the cells of whole reports. [`ClaimedFigures::for_contest`] gives one
+//! contest's share, and each contest has its own published sheets and its own comparison.
 //!
 //! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
 //! are added up.

@@ -66,7 +66,7 @@ pub(crate) fn record<T: Tables>(
     txn.finish_act(act, leaf)
 }
 
-/// Keeps the decisions about other records and about the whole sheet, and those about the errors in `kept_codes`.
+/// Keeps the decisions about other records and about the whole sheet, and those about the errors in `lasting_codes`.
 fn keep_settlements(status: &mut StatusRow, lasting_codes: &[FindingCode], leaf: LeafIndex) {
     use FindingCode::{
         AttestDiffers, DuplicateSheet, HeldByReview, KeyDoubted, MissingGroup, QuestionOpen,

@@ -7,7 +7,7 @@
 //!
 //! ```abnf
 //! order       = %s"precinct-tally/order/v1" LF header
-//!               %s"until " num LF               ; seconds; the order's expiry, see `Order::until`
+//!               %s"until " num LF               ; seconds; the order's expiry, see `Order::expires_at`
 //!               %s"expects " num LF             ; what the signer saw, see `Order::expected_value`
 //!               (%s"found " hash               ; a cluster; hash of its first members (`founders`)
 //!               / %s"add " ordinal SP incarnation SP address SP address      ; peers', public API

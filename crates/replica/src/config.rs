@@ -77,7 +77,7 @@ pub struct ReplicaConfig {
     /// A snapshot is made after this many entries.
     pub entries_per_snapshot: u64,
     /// Entries kept although a snapshot covers them, so that a node can catch up from the log after
-    /// a short absence. At least `snapshot_every`.
+    /// a short absence. At least `entries_per_snapshot`.
     pub keep_entries: u64,
 }
 

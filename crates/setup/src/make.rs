@@ -36,7 +36,7 @@ pub struct KeyedElection {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest_note: SignedNote,
-    /// The parsed text of `manifest`.
+    /// The parsed text of `manifest_note`.
     pub parsed_manifest: Manifest,
     /// Everything a verifier needs.
     pub bundle: Bundle,

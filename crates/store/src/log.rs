@@ -243,7 +243,7 @@ impl LogDb {
     /// Removes every entry up to and including `last_position`, and keeps its term and `caller_data` instead.
     ///
     /// `last_position` may lie beyond the end. A snapshot then replaces the whole log, which continues at
-    /// `upto.index + 1`. The caller must have that snapshot on disk before the call.
+    /// `last_position.index + 1`. The caller must have that snapshot on disk before the call.
     pub fn purge_to(&self, last_position: Position, caller_data: Bytes, on_done: Callback) {
         let purge_point = PurgePoint {
             position: last_position,

@@ -56,7 +56,7 @@ pub struct Fixture {
     pub election: ElectionId,
     /// The signed manifest, version 1.
     pub manifest_note: SignedNote,
-    /// The parsed text of `manifest`.
+    /// The parsed text of `manifest_note`.
     pub parsed_manifest: Manifest,
     /// Roll, roster, rules, receipt policy and final policy, as bytes.
     pub files: Vec<Vec<u8>>,

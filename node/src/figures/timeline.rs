@@ -24,7 +24,7 @@ const MAX_MOMENTS: usize = 360;
 /// The period over which the current pace is measured, in seconds. A longer one would keep the pace of a burst that has ended.
 const PACE_WINDOW_SECONDS: u64 = 10 * 60;
 
-/// The history of the log up to `size`.
+/// The history of the log up to `tree_size`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Timeline {
     pub(crate) tree_size: TreeSize,
