@@ -117,7 +117,7 @@ impl ReplicaConfig {
 
     pub(crate) fn to_openraft(&self) -> Result<Config, Error> {
         if self.keep_entries < self.entries_per_snapshot {
-            let what = "keep_entries must be at least snapshot_every";
+            let what = "keep_entries must be at least entries_per_snapshot";
             return Err(Error::invalid(what));
         }
         let config = Config {
