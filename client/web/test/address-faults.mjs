@@ -143,6 +143,8 @@ export const FAULTS = {
     firstVisit: "other election",
   },
   "runs the last release": {
+    // If all nodes were new, they would begin a rule level that the last release refuses.
+    programs: { n3: RELEASED_NODE },
     cause: downgrade,
     skip: !existsSync(RELEASED_NODE) && "needs the last release's node: run ./ops/test --only cluster",
   },

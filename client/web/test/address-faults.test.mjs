@@ -27,9 +27,9 @@ before(async () => {
 });
 after(() => browser?.close());
 
-function test(name, options, body) {
-  nodeTest(name, options, async (context) => {
-    const night = new CardElection();
+function test(name, { skip, programs = {} }, body) {
+  nodeTest(name, { skip }, async (context) => {
+    const night = Object.assign(new CardElection(), { programs });
     await withPages(context, () => night.start().then(() => body(night))).finally(() => night.remove());
   });
 }
@@ -167,7 +167,7 @@ const drawn = ["has an empty disk", names[Number(process.env.TALLY_SEED ?? 0) % 
 for (const name of IS_WHOLE ? names : new Set(drawn)) {
   const fault = FAULTS[name];
 
-  test(`n1 ${name}, and a phone in each state gets its receipt`, { skip: fault.skip }, async (night) => {
+  test(`n1 ${name}, and a phone in each state gets its receipt`, fault, async (night) => {
     await fault.prepare?.(night);
     // A restored node lacks this report, so its forms are older than the phones' own.
     night.send("submit", "P-9", [1, 2]);
@@ -177,7 +177,7 @@ for (const name of IS_WHOLE ? names : new Set(drawn)) {
     holdLimit(name, "phone", Object.fromEntries(waits));
   });
 
-  test(`n1 ${name}, and a desk in each state records a call`, { skip: fault.skip }, async (night) => {
+  test(`n1 ${name}, and a desk in each state records a call`, fault, async (night) => {
     await fault.prepare?.(night);
     const people = night.printCards(OPERATORS).map((code, at) => ({ code, unit: `P-${at + 1}` }));
     const desks = await Promise.all(STATES.map((state, at) => prepareDesk(night, state, people[at], fault)));

@@ -33,6 +33,9 @@ export class NewElection {
   /** Changes the text of each node's configuration. */
   configure = (text) => text;
 
+  /** The programs of the nodes that do not run this build, by their ids. */
+  programs = {};
+
   /** The first node's address for clients, if it is not to be a free one. */
   firstAddress = null;
 
@@ -58,7 +61,7 @@ export class NewElection {
     this.nodes = readdirSync(this.path(`${folder}/nodes`)).map((id) => {
       const config = this.path(`${folder}/nodes/${id}/node.toml`);
       writeFileSync(config, this.configure(readFileSync(config, "utf8") + SLOWER_RAFT));
-      return startNode(config);
+      return startNode(config, this.programs[id]);
     });
     for (const [, , operations] of addresses) {
       await until("a node listens", () => fetch(`http://${operations}/readyz`).catch(() => false));
