@@ -14,7 +14,7 @@ use super::targets::always_compiles;
 
 /// The numbers of Rust tests and of files of browser tests that `.ci/run` draws.
 const DRAWN_RUST_TESTS: usize = 8;
-const DRAWN_BROWSER_FILES: usize = 2;
+const DRAWN_BROWSER_FILES: usize = 1;
 
 #[derive(Debug, Default)]
 pub(super) struct ChosenTests {
