@@ -175,7 +175,8 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     stage.cluster.start_node(3).unwrap();
     let wait = stage.cluster.wait("the node to stop", TIMEOUT, async || {
         let (_, node) = cosigning_status(&stage, 3).await;
-        (node["cosigns"] == false).then_some(node)
+        // The node first only pauses, without a kind, until it has heard from a majority.
+        (node["cosigns"] == false && node["kind"].is_string()).then_some(node)
     });
     let node = wait.await.unwrap();
     assert_eq!(node["kind"], "other-state", "{node}");
