@@ -17,7 +17,7 @@ use tests::{ports, programs};
 use self::Step::{Continues, Serves, Shell, Tolerates, Whole};
 use crate::laptop::write_sheet;
 use crate::no_answer::nights::{self, Recovery, WitnessedNight};
-use crate::no_answer::outcome::Outcome;
+use crate::no_answer::outcome::CommandEnd;
 
 /// Lines of a shell, with the variables of [`Scene::program`].
 #[derive(Clone, Copy)]
@@ -442,7 +442,7 @@ impl Scene {
             | Serves(name, arguments)
             | Tolerates(name, arguments) => self.run_until_done(step, name, arguments),
             Shell(line) => {
-                let Outcome { code, printed } = Outcome::of(self.program(line));
+                let CommandEnd { code, printed } = CommandEnd::of(self.program(line));
                 Vec::from_iter((code != 0).then(|| format!("`{line}` ends with {code}\n{printed}")))
             }
         }
@@ -457,9 +457,9 @@ impl Scene {
         for disk in DISKS.into_iter().filter(is_tried) {
             let program = self.program(&format!("{disk} tally {name} {arguments}"));
             let outcome = if matches!(step, Serves(..)) {
-                Outcome::of_first_result(program)
+                CommandEnd::of_first_result(program)
             } else {
-                Outcome::of(program)
+                CommandEnd::of(program)
             };
             let mut files = files_in(&self.work);
             let hidden: Vec<_> = files.extract_if(.., |path, _| is_hidden(path)).collect();
@@ -478,7 +478,7 @@ impl Scene {
                 kept.extend(files.filter(|(path, bytes)| before.get(path) != Some(bytes)));
             }
             if !problems.is_empty() {
-                let Outcome { code, printed } = outcome;
+                let CommandEnd { code, printed } = outcome;
                 let problems = problems.join("; ");
                 faults.push(format!(
                     "{name}, after `{disk}`, code {code}: {problems}\n{printed}"
@@ -492,7 +492,7 @@ impl Scene {
     }
 }
 
-fn exit_problem(step: Step, disk: &str, outcome: &Outcome) -> Option<&'static str> {
+fn exit_problem(step: Step, disk: &str, outcome: &CommandEnd) -> Option<&'static str> {
     let printed = &outcome.printed;
     if outcome.code == 0 {
         let must_fail = disk == FULL_AT_ONCE && !matches!(step, Tolerates(..));

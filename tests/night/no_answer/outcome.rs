@@ -8,14 +8,14 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use testkit::Program;
 
-pub(crate) struct Outcome {
+pub(crate) struct CommandEnd {
     /// As in a shell: after a signal, its number plus 128.
     pub(crate) code: i32,
     /// The messages and then the result.
     pub(crate) printed: String,
 }
 
-impl Outcome {
+impl CommandEnd {
     pub(crate) fn of(program: Program) -> Self {
         Self::from_output(&program.into_command().output().unwrap())
     }

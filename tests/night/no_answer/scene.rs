@@ -9,7 +9,7 @@ use testkit::{MailProvider, MailServer, Program};
 use tests::programs;
 use tests::stage::Stage;
 
-use super::outcome::Outcome;
+use super::outcome::CommandEnd;
 use super::relays::{AnswerSource, FAULT_MESSAGE, Relays, Traffic};
 use super::steps::Step;
 use crate::laptop::{key_files, write_sheet};
@@ -64,11 +64,11 @@ struct Case {
     arguments: &'static str,
     source: AnswerSource,
     /// Runs the program to its end.
-    runner: fn(Program) -> Outcome,
+    runner: fn(Program) -> CommandEnd,
 }
 
 struct Run {
-    outcome: Outcome,
+    outcome: CommandEnd,
     traffic: Traffic,
 }
 
@@ -150,12 +150,12 @@ impl<'s> Scene<'s> {
             name,
             arguments,
             source,
-            runner: Outcome::of,
+            runner: CommandEnd::of,
         };
         let case = match step {
             Step::Repeatable(name, arguments) => case(name, arguments, AnswerSource::Nodes),
             Step::LongRunning(name, arguments) => Case {
-                runner: Outcome::of_first_result,
+                runner: CommandEnd::of_first_result,
                 ..case(name, arguments, AnswerSource::Nodes)
             },
             Step::ChangesCluster(name, arguments) => {
@@ -204,7 +204,7 @@ impl<'s> Scene<'s> {
 
     async fn run_sound(&self, case: Case) -> Result<Run, String> {
         let run = self.run(case, 0).await;
-        let Outcome { code, printed } = &run.outcome;
+        let CommandEnd { code, printed } = &run.outcome;
         if *code == 0 {
             return Ok(run);
         }
@@ -240,8 +240,8 @@ impl<'s> Scene<'s> {
     async fn prepare(&self, line: &str) -> Result<(), String> {
         let shell = self.shell(line, &self.path(""), self.stage.folder());
         self.relays.begin_run(AnswerSource::Nodes, 0);
-        let task = tokio::task::spawn_blocking(move || Outcome::of(shell));
-        let Outcome { code, printed } = task.await.unwrap();
+        let task = tokio::task::spawn_blocking(move || CommandEnd::of(shell));
+        let CommandEnd { code, printed } = task.await.unwrap();
         if code == 0 {
             return Ok(());
         }
@@ -280,7 +280,7 @@ fn failing_numbers(paths: &[String]) -> Vec<usize> {
 impl Run {
     /// What is wrong with this run, in which a request has failed.
     fn fault(&self, case: Case, baseline: &Self) -> Option<String> {
-        let Outcome { code, printed } = &self.outcome;
+        let CommandEnd { code, printed } = &self.outcome;
         if CRASH_CODES.contains(code) {
             return Some(format!(
                 "it panics or hangs, and ends with {code}\n{printed}"

@@ -25,7 +25,7 @@ pub struct ApiClient {
 
 /// The envelope of Prometheus's answers.
 #[derive(Deserialize)]
-struct Answer<T> {
+struct Envelope<T> {
     data: T,
 }
 
@@ -72,7 +72,7 @@ impl ApiClient {
         &self,
         address_override: Option<&Url>,
     ) -> Result<Option<Self>, String> {
-        let answer: Answer<Alertmanagers> = self.get_json("api/v1/alertmanagers", &[]).await?;
+        let answer: Envelope<Alertmanagers> = self.get_json("api/v1/alertmanagers", &[]).await?;
         let active = answer.data.active.first();
         let active = active.and_then(|it| reachable_base(&it.url, &self.address));
         Ok(active.map(|active| Self {
@@ -114,7 +114,7 @@ impl ApiClient {
     }
 
     async fn query(&self, query: &str) -> Result<Vec<Sample>, String> {
-        let answer: Answer<Samples> = self.get_json("api/v1/query", &[("query", query)]).await?;
+        let answer: Envelope<Samples> = self.get_json("api/v1/query", &[("query", query)]).await?;
         Ok(answer.data.result)
     }
 
