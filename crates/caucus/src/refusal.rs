@@ -164,7 +164,7 @@ refusals! {
         leaf: u64,
     }, Unfit, "voucher_used",
         "the telephone code was used before, in entry {leaf} of the log",
-        "use another code; if nobody here used this one, tell headquarters";
+        "use another code; if you have not used this one, tell headquarters";
     /// The act names a report that is no longer the unit's head. With safeguards also: a record, a hold or a recovery
     /// has followed its signing, or it certifies totals that are outdated.
     Stale, Conflict, "stale",
@@ -178,7 +178,7 @@ refusals! {
     /// The sheet does not list exactly the contest's groups.
     WrongGroups, Unfit, "wrong_groups",
         "the sheet does not list exactly the candidates of this precinct",
-        "fetch the election's files again and give figures for every candidate, 0 where there is nobody";
+        "fetch the election's files again and give figures for every candidate, 0 for those without votes";
     EvidenceMissing, Unfit, "evidence_missing",
         "a report from paper or a photograph needs its evidence",
         "attach the photograph or scan of the sheet";

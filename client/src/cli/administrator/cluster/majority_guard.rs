@@ -53,7 +53,7 @@ impl MajorityGuard {
         }
         let advice = match loss {
             VoterLoss::Replacement => {
-                "replace or start the other node first; --force goes on anyway"
+                "replace or start the other node first; --force skips this check"
             }
             VoterLoss::Stop | VoterLoss::Removal => {
                 "start, resume or fix the other node first; --force goes on, and stops reporting"
