@@ -119,7 +119,7 @@ pub struct KnownKeys(Arc<Vec<KnownKey>>);
 #[derive(Debug, Clone)]
 struct KnownKey {
     key: VerifierKey,
-    /// The form that the state has, whatever form the text was read in.
+    /// The key's canonical text, as the state stores it.
     vkey: Arc<str>,
 }
 

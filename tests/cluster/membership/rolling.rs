@@ -109,7 +109,8 @@ async fn a_rolling_restart_fails_no_report() {
     let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
     let ((restarts, total_time, longest), measurements) = under_load(&stage, 4, async |progress| {
-        let (started, from) = (Instant::now(), stage.client.clock.monotonic());
+        let started = Instant::now();
+        let from = stage.client.clock.monotonic();
         let mut restarts = Vec::new();
         let restart_future = admin.restart(&plan, |step| {
             if let restart::RestartStep::Healthy { node, elapsed, .. } = step {

@@ -59,7 +59,7 @@ impl VerifierKey {
         Self::parse_unchecked(text)?.validate()
     }
 
-    /// As [`VerifierKey::parse`] for each text. For thousands of keys it takes a fifth of the time.
+    /// As [`VerifierKey::parse`] for each text. It checks all keys for torsion at once.
     pub fn parse_all(texts: &[&str]) -> Vec<Result<Self, KeyError>> {
         let parse = |text: &&str| Self::parse_unchecked(text)?.check_encoding();
         let keys: Vec<Result<Self, KeyError>> = texts.iter().map(parse).collect();
