@@ -1,8 +1,6 @@
 //! The roll file: whose key may report for which unit, and the hashes of paper vouchers. `docs/formats.md` has the
 //! grammar. Keys stay text here, because this crate does not verify signatures.
 
-use alloc::collections::btree_map::Entry;
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
@@ -12,8 +10,6 @@ use crate::line_reader::{LineError, Lines, field};
 
 const KEY_MAX: usize = 256;
 const HASH_LEN: usize = 44;
-
-const LISTED_TWICE: &str = "a unit has one key for each slot, and each voucher only once";
 
 crate::words! {
     /// Who has a unit's key. The chair's key and the spare count as one signer, the secretary's key as another.
@@ -30,9 +26,12 @@ crate::words! {
 /// All entries of the roll, in the file's order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Roll {
-    keys: BTreeMap<(UnitId, Slot), String>,
-    vouchers: BTreeSet<(UnitId, String)>,
+    // INVARIANT: their sort keys ascend strictly.
+    entries: Vec<RollEntry>,
 }
+
+/// An entry's unit, and its voucher or its slot. These have the order of the file's lines.
+type SortKey<'e> = (&'e UnitId, Option<&'e str>, Option<Slot>);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RollEntry {
@@ -56,71 +55,65 @@ impl Roll {
     /// Reads a roll file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
-        // Maps are built from sorted lists several times as fast as entry by entry.
-        let mut keys: Vec<((UnitId, Slot), String)> = Vec::new();
-        let mut vouchers = Vec::new();
+        let mut roll = Self::default();
         let mut last: Option<&str> = None;
         while let Some(line) = lines.peek() {
             if last.is_some_and(|last| last >= line) {
                 return Err(lines.error("lines must ascend, each once"));
             }
             let entry = RollEntry::parse_line(line).map_err(|what| lines.error(what))?;
-            match entry.kind {
-                RollKind::Key { slot, vkey } => {
-                    let owner = (entry.unit, slot);
-                    // The lines ascend, so two keys of one slot are neighbours.
-                    if keys.last().is_some_and(|(previous, _)| *previous == owner) {
-                        return Err(lines.error(LISTED_TWICE));
-                    }
-                    keys.push((owner, vkey));
-                }
-                RollKind::Voucher { hash } => vouchers.push((entry.unit, hash)),
-            }
+            roll.insert(entry).map_err(|what| lines.error(what))?;
             last = Some(line);
             lines.advance();
         }
-        Ok(Self {
-            keys: BTreeMap::from_iter(keys),
-            vouchers: BTreeSet::from_iter(vouchers),
-        })
+        Ok(roll)
     }
 
-    /// Adds an entry. A second key for one slot, or a voucher that the roll already has, is an error.
+    /// Adds an entry. A second key for one slot, or a voucher that the roll already has, is an error. It is fast if the
+    /// units come in ascending order.
     pub fn insert(&mut self, entry: RollEntry) -> Result<(), String> {
-        let RollEntry { unit, kind } = entry;
-        let is_new = match kind {
-            RollKind::Key { slot, vkey } => match self.keys.entry((unit, slot)) {
-                Entry::Vacant(vacant) => {
-                    vacant.insert(vkey);
-                    true
-                }
-                Entry::Occupied(_) => false,
-            },
-            RollKind::Voucher { hash } => self.vouchers.insert((unit, hash)),
+        let Err(position) = self.search(entry.sort_key()) else {
+            let what = "a unit has one key for each slot, and each voucher only once";
+            return Err(what.to_string());
         };
-        is_new.then_some(()).ok_or_else(|| LISTED_TWICE.to_string())
+        self.entries.insert(position, entry);
+        Ok(())
     }
 
     pub fn key(&self, unit: &UnitId, slot: Slot) -> Option<&str> {
-        self.keys.get(&(unit.clone(), slot)).map(String::as_str)
+        let position = self.search((unit, None, Some(slot))).ok()?;
+        match &self.entries.get(position)?.kind {
+            RollKind::Key { vkey, .. } => Some(vkey),
+            RollKind::Voucher { .. } => None,
+        }
     }
 
     /// All keys, ascending by unit and slot.
     pub fn keys(&self) -> impl Iterator<Item = (&UnitId, Slot, &str)> {
-        self.keys
-            .iter()
-            .map(|((unit, slot), vkey)| (unit, *slot, vkey.as_str()))
+        self.entries.iter().filter_map(|entry| match &entry.kind {
+            RollKind::Key { slot, vkey } => Some((&entry.unit, *slot, vkey.as_str())),
+            RollKind::Voucher { .. } => None,
+        })
     }
 
     /// All vouchers, ascending by unit and hash.
     pub fn vouchers(&self) -> impl Iterator<Item = (&UnitId, &str)> {
-        self.vouchers
-            .iter()
-            .map(|(unit, hash)| (unit, hash.as_str()))
+        self.entries.iter().filter_map(|entry| match &entry.kind {
+            RollKind::Key { .. } => None,
+            RollKind::Voucher { hash } => Some((&entry.unit, hash.as_str())),
+        })
     }
 
-    pub fn line_count(&self) -> usize {
-        self.keys.len().saturating_add(self.vouchers.len())
+    pub const fn line_count(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// The position of an entry, or else the position at which it belongs. Each line of a file belongs at the end.
+    fn search(&self, key: SortKey<'_>) -> Result<usize, usize> {
+        if self.entries.last().is_none_or(|last| last.sort_key() < key) {
+            return Err(self.entries.len());
+        }
+        self.entries.binary_search_by(|it| it.sort_key().cmp(&key))
     }
 }
 
@@ -147,6 +140,13 @@ impl RollEntry {
         };
         Ok(Self { unit, kind })
     }
+
+    fn sort_key(&self) -> SortKey<'_> {
+        match &self.kind {
+            RollKind::Key { slot, .. } => (&self.unit, None, Some(*slot)),
+            RollKind::Voucher { hash } => (&self.unit, Some(hash.as_str()), None),
+        }
+    }
 }
 
 fn parse_ascii_word(text: &str, max_len: usize) -> Option<String> {
@@ -157,11 +157,13 @@ fn parse_ascii_word(text: &str, max_len: usize) -> Option<String> {
 /// The canonical text: [`Roll::parse`] of it gives the same roll.
 impl fmt::Display for Roll {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let key_line = |(unit, slot, vkey)| alloc::format!("{unit} {slot} {vkey}");
-        let voucher_line = |(unit, hash)| alloc::format!("{unit} v {hash}");
-        let mut lines: BTreeSet<String> = self.keys().map(key_line).collect();
-        lines.extend(self.vouchers().map(voucher_line));
-        lines.iter().try_for_each(|line| writeln!(f, "{line}"))
+        for RollEntry { unit, kind } in &self.entries {
+            match kind {
+                RollKind::Key { slot, vkey } => writeln!(f, "{unit} {slot} {vkey}")?,
+                RollKind::Voucher { hash } => writeln!(f, "{unit} v {hash}")?,
+            }
+        }
+        Ok(())
     }
 }
 
@@ -187,6 +189,17 @@ mod tests {
         assert_eq!(roll.key(&unit, Slot::B), Some("e/19-1/b+04264857+ASZn"));
         assert_eq!(roll.vouchers().count(), 1);
         assert_eq!(Roll::parse("").unwrap(), Roll::default());
+    }
+
+    #[test]
+    fn insert_sorts_entries_and_refuses_repeated_ones() {
+        let mut roll = Roll::default();
+        for line in text().lines().rev() {
+            let entry = RollEntry::parse_line(line).unwrap();
+            assert_eq!(roll.insert(entry.clone()), Ok(()));
+            assert!(roll.insert(entry).is_err(), "{line}");
+        }
+        assert_eq!(roll.to_string(), text());
     }
 
     #[test]
