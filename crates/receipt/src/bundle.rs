@@ -81,8 +81,21 @@ impl Bundle {
 impl Election {
     /// Verifies a bundle against the pinned fingerprint.
     pub fn open(bundle: &Bundle, fingerprint: Fingerprint) -> Result<Self, BundleError> {
+        Self::open_reusing(bundle, fingerprint, None)
+    }
+
+    /// Gives the result of [`Election::open`], but does not parse the files again that `known` has. The bundle must
+    /// still contain them, and their hashes are checked.
+    pub fn open_reusing(
+        bundle: &Bundle,
+        fingerprint: Fingerprint,
+        known: Option<&Self>,
+    ) -> Result<Self, BundleError> {
         let links = chain::verify(bundle, fingerprint)?;
         let mut files = files::FileCache::new(bundle)?;
+        if let Some(known) = known {
+            files.add_files_of(known);
+        }
         let versions = links.into_iter().map(|link| files.load_version(link));
         let versions = versions.collect::<Result<Vec<_>, BundleError>>()?;
         let mut election = Self::from_chain(versions).ok_or(BundleError::NoManifest)?;

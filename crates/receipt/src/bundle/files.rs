@@ -6,13 +6,13 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{ElectionRules, LineError, Roll, Roster};
+use caucus::{ElectionId, ElectionRules, LineError, Roll, Roster};
 use tlog::{Hash, sha256};
 
 use super::chain::ChainLink;
 use super::{Bundle, BundleError};
-use crate::election::Version;
-use crate::leaf::manifest::Manifest;
+use crate::election::{Election, Version};
+use crate::leaf::manifest::{Manifest, PersonKey};
 use crate::policy::Policy;
 
 /// The files by hash, and the parsed ones, because most versions share their files.
@@ -21,6 +21,27 @@ pub(super) struct FileCache<'b> {
     rolls: BTreeMap<Hash, Arc<Roll>>,
     rosters: BTreeMap<Hash, Arc<Roster>>,
     rules: BTreeMap<Hash, Arc<ElectionRules>>,
+    checked_rolls: Vec<RollContext>,
+}
+
+/// All inputs of [`check_chair_keys`].
+#[derive(PartialEq, Eq)]
+struct RollContext {
+    election: ElectionId,
+    people_keys: Vec<PersonKey>,
+    roll: Hash,
+    roster: Hash,
+}
+
+impl RollContext {
+    fn of(manifest: &Manifest) -> Self {
+        Self {
+            election: manifest.header.election.clone(),
+            people_keys: manifest.keys.clone(),
+            roll: manifest.roll.hash,
+            roster: manifest.roster.hash,
+        }
+    }
 }
 
 impl<'b> FileCache<'b> {
@@ -34,7 +55,25 @@ impl<'b> FileCache<'b> {
             rolls: BTreeMap::new(),
             rosters: BTreeMap::new(),
             rules: BTreeMap::new(),
+            checked_rolls: Vec::new(),
         })
+    }
+
+    /// Adds the parsed files of an election that was opened before.
+    pub(super) fn add_files_of(&mut self, election: &Election) {
+        for version in election.versions() {
+            let manifest = &version.manifest;
+            let roll = Arc::clone(&version.roll);
+            self.rolls.insert(manifest.roll.hash, roll);
+            self.checked_rolls.push(RollContext::of(manifest));
+            // After an amendment, the rules and the roster differ from their files.
+            if election.edits().is_empty() {
+                let roster = Arc::clone(&version.roster);
+                self.rosters.insert(manifest.roster.hash, roster);
+                let rules = Arc::clone(&version.rules);
+                self.rules.insert(manifest.rules_hash, rules);
+            }
+        }
     }
 
     pub(super) fn load_version(&mut self, link: ChainLink) -> Result<Version, BundleError> {
@@ -106,7 +145,11 @@ impl<'b> FileCache<'b> {
         let file = self.open(manifest, "roll", manifest.roll.hash)?;
         let roll = file.parse_once(&mut self.rolls, Roll::parse)?;
         file.check_count(manifest.roll.count, roll.line_count(), "lines")?;
-        check_chair_keys(manifest, &roll, roster).map_err(|why| file.invalid(why))?;
+        let context = RollContext::of(manifest);
+        if !self.checked_rolls.contains(&context) {
+            check_chair_keys(manifest, &roll, roster).map_err(|why| file.invalid(why))?;
+            self.checked_rolls.push(context);
+        }
         Ok(roll)
     }
 }

@@ -18,7 +18,11 @@ fn text(edits: &str) -> String {
 }
 
 /// The name of P-1 in a bundle with the receipts of two amendments, which these people signed and these nodes cosigned.
-fn name_after(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) -> String {
+fn name_after(bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) -> String {
+    first_name(&amended_election(bundle, role, signer_count, nodes))
+}
+
+fn amended_election(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) -> Election {
     let keys: Vec<_> = (1..=signer_count)
         .map(|number| person_key(role, number))
         .collect();
@@ -29,7 +33,10 @@ fn name_after(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) 
             .to_bytes()
     });
     bundle.files.extend(Bundle::from_files(receipts).files);
-    let election = Election::open(&bundle, Fingerprint::of(genesis())).unwrap();
+    Election::open(&bundle, Fingerprint::of(genesis())).unwrap()
+}
+
+fn first_name(election: &Election) -> String {
     let first = election.latest_version().roster().units().next();
     first.unwrap().name.clone()
 }
@@ -45,6 +52,18 @@ fn open_applies_only_amendments_that_the_authority_signed_and_the_nodes_recorded
         let name = name_after(bundle(&[(&manifest(), None)]), role, signer_count, nodes);
         assert_eq!(name, expected, "{signer_count} {role} {nodes:?}");
     }
+}
+
+#[test]
+fn open_reusing_takes_no_amendment_and_no_missing_file_from_the_known_election() {
+    let mut original = bundle(&[(&manifest(), None)]);
+    let known = amended_election(original.clone(), Role::Authority, 2, &["n1", "n2"]);
+    let fingerprint = Fingerprint::of(genesis());
+    let reopened = Election::open_reusing(&original, fingerprint, Some(&known)).unwrap();
+    assert_eq!(first_name(&reopened), "First church");
+
+    original.files.remove(&manifest().roll.hash).unwrap();
+    assert!(Election::open_reusing(&original, fingerprint, Some(&known)).is_err());
 }
 
 #[test]
