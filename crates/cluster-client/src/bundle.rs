@@ -158,7 +158,16 @@ pub async fn fetch(
     connections: &Connections,
     fingerprint: Fingerprint,
 ) -> Result<(Bundle, Election), FetchError> {
-    fetch_matching(connections, fingerprint, |_| true).await
+    fetch_reusing(connections, fingerprint, None).await
+}
+
+/// As [`fetch`], but does not parse the files again that `known` has.
+pub async fn fetch_reusing(
+    connections: &Connections,
+    fingerprint: Fingerprint,
+    known: Option<&Election>,
+) -> Result<(Bundle, Election), FetchError> {
+    fetch_matching(connections, fingerprint, known, |_| true).await
 }
 
 /// Fetches a bundle in which more versions are in force than in `known_election`, if any node has one. The first
@@ -170,7 +179,7 @@ pub async fn fetch_newer(
     let is_newer =
         |election: &Election| election.versions_in_force() > known_election.versions_in_force();
     let fingerprint = Fingerprint::of(*known_election.genesis());
-    let fetched = fetch_matching(connections, fingerprint, is_newer).await?;
+    let fetched = fetch_matching(connections, fingerprint, Some(known_election), is_newer).await?;
     Ok(Some(fetched).filter(|(_, election)| is_newer(election)))
 }
 
@@ -179,11 +188,12 @@ pub async fn fetch_newer(
 async fn fetch_matching(
     connections: &Connections,
     fingerprint: Fingerprint,
+    known: Option<&Election>,
     is_enough: impl Fn(&Election) -> bool,
 ) -> Result<(Bundle, Election), FetchError> {
     let mut best: Option<(Bundle, Election)> = None;
     let mut rejection = None;
-    let accept = |wire| match open(wire, fingerprint) {
+    let accept = |wire| match open(wire, fingerprint, known) {
         Ok((bundle, election)) if is_enough(&election) => Ok((bundle, election)),
         Ok(fetched) => {
             let versions = |(_, election): &(Bundle, Election)| election.versions().len();
@@ -212,9 +222,13 @@ async fn fetch_matching(
     }
 }
 
-fn open(wire: v1::Bundle, fingerprint: Fingerprint) -> Result<(Bundle, Election), FetchError> {
+fn open(
+    wire: v1::Bundle,
+    fingerprint: Fingerprint,
+    known: Option<&Election>,
+) -> Result<(Bundle, Election), FetchError> {
     let bundle = from_wire(wire).ok_or(FetchError::Malformed)?;
-    let election = Election::open(&bundle, fingerprint)?;
+    let election = Election::open_reusing(&bundle, fingerprint, known)?;
     Ok((bundle, election))
 }
 
@@ -237,7 +251,8 @@ pub async fn with_manifest_receipts(
                 bundled.leaf_index = Some(index);
                 bundled.receipt = Some(receipt);
             }
-            if let Ok(newer) = Election::open(&extended_bundle, fingerprint)
+            if let Ok(newer) =
+                Election::open_reusing(&extended_bundle, fingerprint, Some(&election))
                 && newer.versions_in_force() > election.versions_in_force()
             {
                 bundle = extended_bundle;

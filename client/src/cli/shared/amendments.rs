@@ -88,7 +88,8 @@ pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> CliResult<Arc<Elect
     let saved_election = trust::open_bundle(&remote.bundle_flags)?.election;
     let answer = block_on(async {
         let connections = remote.network.connect()?;
-        let request = bundle::fetch(&connections, Fingerprint::of(*saved_election.genesis()));
+        let fingerprint = Fingerprint::of(*saved_election.genesis());
+        let request = bundle::fetch_reusing(&connections, fingerprint, Some(&*saved_election));
         Ok(tokio::time::timeout(FETCH_TIMEOUT, request).await)
     });
     match answer {

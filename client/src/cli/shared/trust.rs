@@ -94,7 +94,9 @@ pub(crate) async fn open_for_sending(
         other => other,
     };
     let connections = network.connect()?;
-    match (bundle::fetch(&connections, expected).await, saved) {
+    let known = saved.as_ref().map(|it| &*it.election);
+    let fetched = bundle::fetch_reusing(&connections, expected, known).await;
+    match (fetched, saved) {
         (Ok((bundle, election)), _) => {
             if has_room_for_reports(outbox, &bundle) {
                 // The copy is for use without a network. An error is ignored, because the bundle can be fetched again.
