@@ -116,13 +116,13 @@ impl LogSource {
     ) -> CliResult<(Folder, Bundle, Election)> {
         let trust = &self.remote.bundle_flags;
         trust.warn_if_short_fingerprint(output);
-        let folder = match self.local_folder() {
-            Some(path) => std::fs::read_dir(path)
-                .map(|_| Folder::at(path))
-                .or_unreadable(path)
-                .advise("give a folder that `tally log archive` wrote")?,
-            None => self.fetch(output).await?,
+        let Some(path) = self.local_folder() else {
+            return self.fetch(output).await;
         };
+        let folder = std::fs::read_dir(path)
+            .map(|_| Folder::at(path))
+            .or_unreadable(path)
+            .advise("give a folder that `tally log archive` wrote")?;
         let open_result = if folder.has_folder(BUNDLE_FOLDER) || trust.bundle.is_none() {
             folder_bundle::open(&folder, trust::expected_fingerprint(trust)?)
         } else {
@@ -136,7 +136,7 @@ impl LogSource {
         Ok((folder, bundle, election))
     }
 
-    async fn fetch(&self, output: Output) -> CliResult<Folder> {
+    async fn fetch(&self, output: Output) -> CliResult<(Folder, Bundle, Election)> {
         let fingerprint = source::expected_fingerprint(&self.remote.bundle_flags, None)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
@@ -146,7 +146,10 @@ impl LogSource {
         let names: Vec<String> = sources.iter().map(LogLocation::name).collect();
         let folder = Folder::in_memory(names.join(","));
         let archive = download(folder, &sources, &bundle, &election).await?;
-        Ok(archive.folder().clone())
+        let folder = archive.folder();
+        let (bundle, election) = folder_bundle::open_reusing(folder, &election)
+            .map_err(|error| verify_failure(folder.path(), &error))?;
+        Ok((folder.clone(), bundle, election))
     }
 }
 

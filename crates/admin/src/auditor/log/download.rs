@@ -28,6 +28,15 @@ pub async fn fetch_bundle(
     fingerprint: Fingerprint,
     proof: ActivationProof,
 ) -> CliResult<(Bundle, Election)> {
+    fetch_bundle_reusing(sources, fingerprint, proof, None).await
+}
+
+async fn fetch_bundle_reusing(
+    sources: &[LogLocation],
+    fingerprint: Fingerprint,
+    proof: ActivationProof,
+    known: Option<&Election>,
+) -> CliResult<(Bundle, Election)> {
     let mut failure = CliError::new(Exit::NoAnswer, "no source sent the election bundle");
     for source in sources {
         let bundle = match source.bundle().await {
@@ -37,7 +46,7 @@ pub async fn fetch_bundle(
                 continue;
             }
         };
-        match Election::open(&bundle, fingerprint) {
+        match Election::open_reusing(&bundle, fingerprint, known) {
             Ok(election) => {
                 // Only nodes send the receipts of later versions apart from the bundle.
                 let (bundle, election) = match source {
@@ -48,7 +57,8 @@ pub async fn fetch_bundle(
                 };
                 // The first version needs no proof.
                 if proof == ActivationProof::ByReplay && election.versions().len() > 1 {
-                    let unproven = Election::open(&without_receipts(&bundle), fingerprint);
+                    let copy = without_receipts(&bundle);
+                    let unproven = Election::open_reusing(&copy, fingerprint, Some(&election));
                     return Ok((bundle, unproven.unwrap_or(election)));
                 }
                 return Ok((bundle, election));
@@ -125,7 +135,7 @@ pub async fn download_longest(
         let folder = Folder::in_memory(source.name());
         let source = std::slice::from_ref(source);
         // Its own bundle has every manifest version among its leaves.
-        let archive = match fetch_bundle(source, fingerprint, proof).await {
+        let archive = match fetch_bundle_reusing(source, fingerprint, proof, Some(election)).await {
             Ok((bundle, election)) => download(folder, source, &bundle, &election).await,
             Err(failure) => Err(failure),
         };

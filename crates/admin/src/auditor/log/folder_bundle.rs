@@ -19,12 +19,19 @@ pub fn open(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
-    open_own(folder, fingerprint).map_err(|error| error.or_incomplete(folder))
+    open_own(folder, fingerprint, None).map_err(|error| error.or_incomplete(folder))
+}
+
+/// As [`open`], for an archive that must be of the election `known`. It does not parse that election's files again.
+pub fn open_reusing(folder: &Folder, known: &Election) -> Result<(Bundle, Election), VerifyError> {
+    let fingerprint = Fingerprint::of(*known.genesis());
+    open_own(folder, Some(fingerprint), Some(known)).map_err(|error| error.or_incomplete(folder))
 }
 
 fn open_own(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
+    known: Option<&Election>,
 ) -> Result<(Bundle, Election), VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     let files = folder.bundle_files()?;
@@ -42,7 +49,7 @@ fn open_own(
             return Err(bundle_file_error(&bundle::file_name(kind, manifest.version), what).into());
         }
     }
-    let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
+    let election = Election::open_reusing(&with_leaf_indices(&bundle, &tree), expected, known)?;
     for (name, receipt) in &receipts {
         verify_checkpoint(receipt.checkpoint(), &election).map_err(|error| {
             bundle_file_error(name, format!("its checkpoint is not valid: {error}"))
