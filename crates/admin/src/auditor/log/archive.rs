@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
+use futures::stream::{self, StreamExt as _};
 use receipt::leaf::Amend;
 use receipt::{Bundle, Election, UnverifiedReceipt};
 use tlog::{
@@ -26,6 +27,10 @@ use super::hashes::HashTree;
 use super::readme;
 use super::source::LogLocation;
 use super::verify::{VerifyError, verify_checkpoint};
+
+/// The source prepares one file of leaves while the other is hashed and written. With more, a slow line would not deliver
+/// each within its timeout.
+const FILES_IN_FLIGHT: usize = 2;
 
 /// A folder with a log in it, and the tree over the leaves that its checkpoint covers.
 #[derive(Debug)]
@@ -220,9 +225,13 @@ impl Archive {
         let known_leaves = tree.size().get();
         let full_entry_bundles = known_leaves / u64::from(TILE_WIDTH);
         let files = EntryBundle::all_of(size).into_iter();
-        for entry_bundle in files.filter(|it| it.index >= full_entry_bundles) {
-            let entries = self.entries(source, &entry_bundle, leftovers).await?;
-            for (index, entry) in entry_bundle.leaves().zip(entries) {
+        let files = files.filter(|it| it.index >= full_entry_bundles);
+        let requests = files.map(|file: EntryBundle| async move {
+            (file, self.entries(source, &file, leftovers).await)
+        });
+        let mut answers = stream::iter(requests).buffered(FILES_IN_FLIGHT);
+        while let Some((entry_bundle, entries)) = answers.next().await {
+            for (index, entry) in entry_bundle.leaves().zip(entries?) {
                 let hash = leaf_hash(&entry);
                 // The folder's last file of leaves may be partial, so the new one begins with known
                 // leaves. Their hashes in the tree are ours, so the root would not show a difference.
