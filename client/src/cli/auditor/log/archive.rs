@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use admin::auditor::log::download::{ActivationProof, download, fetch_bundle};
 use admin::auditor::log::folder::{Folder, RESULTS_FOLDER};
 use clap::Args;
+use receipt::Election;
 use serde::Serialize;
 
 use super::results_page::{self, PageError};
@@ -74,7 +75,7 @@ impl Archive {
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await? {
             time_zone::write(archive.folder(), &zone).or_unwritable(&self.folder)?;
         }
-        let has_page = write_page(archive.folder(), fingerprint);
+        let has_page = write_page(archive.folder(), &election);
         drop(progress);
         let mut replaced_files = archive.repaired_files();
         // After a failure the old page is still there.
@@ -113,9 +114,9 @@ impl Archive {
 }
 
 /// Whether the archive has a results page. The log is worth keeping even if this program cannot show its results.
-fn write_page(folder: &Folder, fingerprint: receipt::Fingerprint) -> CliResult<bool> {
+fn write_page(folder: &Folder, election: &Election) -> CliResult<bool> {
     let what = "the log was archived, but the results page was not renewed";
-    match results_page::write(folder, fingerprint) {
+    match results_page::write(folder, election) {
         Ok(()) => Ok(true),
         Err(PageError::Write(error)) => Err(file_io::write_failure(what, &error)),
         Err(error)

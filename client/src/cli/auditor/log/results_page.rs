@@ -21,7 +21,7 @@ use caucus::Unit;
 use files::whole::{self, Access, Unfinished};
 use ledger::{Fault, Tables, View, WorthInputs};
 use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
-use receipt::{Fingerprint, ShortCode};
+use receipt::{Election, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
@@ -87,18 +87,22 @@ pub(super) fn is_page_file(file: &str) -> bool {
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
-pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), PageError> {
+pub(super) fn write(folder: &Folder, election: &Election) -> Result<(), PageError> {
     let page = Unfinished::begin_folder(folder.path(), Access::Everyone)?;
     let documents = Documents {
         archive: folder,
         staging_folder: page.path(),
     };
-    let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
+    let (bundle, election) = folder_bundle::open_reusing(folder, election)?;
     let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
         // When the first signer cosigned the checkpoint.
         let times = verified.cosigners.iter().map(|(_, time)| time.get());
         let as_of = times.min().unwrap_or_default();
-        write_documents(&documents, state, as_of).map(|()| as_of)
+        let (overviews, precincts) = rayon::join(
+            || write_overviews(&documents, state, as_of),
+            || write_precincts(&documents, &View::new(state)),
+        );
+        overviews.and(precincts).map(|()| as_of)
     })??;
     let Some(html) = PageFiles::get("board.html") else {
         page.replace_without_flush()?;
@@ -114,7 +118,8 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
     Ok(page.replace_without_flush()?)
 }
 
-fn write_documents(
+/// Writes all documents but those of single precincts.
+fn write_overviews(
     documents: &Documents<'_>,
     state: &State<'_>,
     as_of: u64,
@@ -136,21 +141,21 @@ fn write_documents(
     let contests = view.contest_views()?;
     let write_whole_election = || {
         write_lists(documents, "", view, &history)?;
-        write_codes(documents, state)?;
-        // As on a node, a table without the name of a contest is that of the first.
-        write_tables(documents, "", contests.first().unwrap_or(view), as_of)
+        write_codes(documents, state)
     };
+    let first_contest = contests.first().and_then(View::contest);
     let write_contest = |contest_view: &View<'_, State<'_>>| {
-        let Some(id) = contest_view.contest() else {
-            return Ok(());
-        };
-        let prefix = format!("contest/{id}/");
-        write_lists(documents, &prefix, contest_view, &history)?;
-        write_tables(documents, &prefix, contest_view, as_of)
+        let contest = contest_view.contest();
+        let prefix = contest.map_or_default(|id| format!("contest/{id}/"));
+        if contest.is_some() {
+            write_lists(documents, &prefix, contest_view, &history)?;
+        }
+        // As on a node, a table without the name of a contest is that of the first.
+        let is_default = contest.is_some() && contest == first_contest;
+        write_tables(documents, &prefix, is_default, contest_view, as_of)
     };
     let (whole_election, parts) = rayon::join(write_whole_election, || {
-        contests.par_iter().try_for_each(write_contest)?;
-        write_precincts(documents, view)
+        contests.par_iter().try_for_each(write_contest)
     });
     whole_election.and(parts)
 }
@@ -213,9 +218,11 @@ fn write_lists<T: Tables>(
     Ok(documents.write_json(&path_of("disputes"), &disputes)?)
 }
 
+/// The two tables of the default contest are also written without `prefix`.
 fn write_tables<T: Tables>(
     documents: &Documents<'_>,
     prefix: &str,
+    is_default: bool,
     view: &View<'_, T>,
     as_of: u64,
 ) -> Result<(), PageError> {
@@ -223,13 +230,15 @@ fn write_tables<T: Tables>(
         Moment::from_unix(as_of).map(|at| Publication::of(view, publication_info(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
-            let name = format!("{prefix}{}.csv", table.as_str());
-            documents.write(&name, &table.write_checked(&publication)?)?;
+            let name = format!("{}.csv", table.as_str());
+            let bytes = table.write_checked(&publication)?;
+            documents.write(&format!("{prefix}{name}"), &bytes)?;
+            if is_default {
+                documents.write(&name, &bytes)?;
+            }
         }
-        if view.contest().is_none() || !prefix.is_empty() {
-            let results = Download::Data(Format::Json).write_checked(&publication)?;
-            documents.write(&format!("{prefix}results.json"), &results)?;
-        }
+        let results = Download::Data(Format::Json).write_checked(&publication)?;
+        documents.write(&format!("{prefix}results.json"), &results)?;
     }
     Ok(())
 }
