@@ -6,7 +6,7 @@ use crate::pdf::statement::Block;
 use caucus::{
     Cell, ElectionRules, SheetRules, UnitId, count_with_plural, list_in_words, with_commas,
 };
-use ledger::{ContraryRecord, Fault, RecordKind};
+use ledger::{ContraryRecord, Fault, RecordKind, Tables};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind, YesNo};
 use tlog::LeafIndex;
@@ -29,7 +29,7 @@ pub(crate) struct DifferingRecords {
 }
 
 impl DifferingRecords {
-    pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
+    pub(crate) fn read(source: &StatementFacts<'_, impl Tables>) -> Result<Self, Fault> {
         let contrary_records = source.view.contrary_records()?;
         let unsettled_records = contrary_records.iter().filter(|it| it.settled_by.is_none());
         let mut changed_by_unsettled = changed_contests(source, unsettled_records)?;
@@ -58,7 +58,7 @@ impl DifferingRecords {
     }
 
     /// The sentences of the first page.
-    pub(crate) fn summary(&self, source: &StatementFacts<'_>) -> String {
+    pub(crate) fn summary(&self, source: &StatementFacts<'_, impl Tables>) -> String {
         if self.records.is_empty() {
             return "No signed record differs from the figures that count.".to_owned();
         }
@@ -88,7 +88,10 @@ impl DifferingRecords {
         )
     }
 
-    pub(crate) fn table(&self, source: &StatementFacts<'_>) -> Result<Vec<Block>, Fault> {
+    pub(crate) fn table(
+        &self,
+        source: &StatementFacts<'_, impl Tables>,
+    ) -> Result<Vec<Block>, Fault> {
         let mut rows = Vec::new();
         for (record, contest_changes) in &self.records {
             let mut settlement = match record.settled_by {
@@ -129,7 +132,7 @@ impl DifferingRecords {
 
 /// What changes if all these records are right.
 fn changed_contests<'r>(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     records: impl Iterator<Item = &'r ContraryRecord>,
 ) -> Result<OutcomeChanges, Fault> {
     let mut changes = OutcomeChanges::new();
@@ -172,7 +175,10 @@ fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     }
 }
 
-fn unsettled_text(source: &StatementFacts<'_>, record: &ContraryRecord) -> Result<String, Fault> {
+fn unsettled_text(
+    source: &StatementFacts<'_, impl Tables>,
+    record: &ContraryRecord,
+) -> Result<String, Fault> {
     let state = match record.kind {
         RecordKind::UpheldDispute => "A reviewer upheld it, but the precinct was not corrected.",
         RecordKind::Dispute => "It has no answer.",
@@ -194,7 +200,7 @@ fn unsettled_text(source: &StatementFacts<'_>, record: &ContraryRecord) -> Resul
 
 /// Who has signed a leaf that settles a record, when, and why.
 fn describe_settlement(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     record: &ContraryRecord,
     index: LeafIndex,
 ) -> Result<String, Fault> {

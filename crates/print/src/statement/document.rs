@@ -4,7 +4,7 @@ use crate::pdf::Paper;
 use crate::pdf::statement::{Block, Statement};
 use files::dates::{in_words, zone_name};
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, View};
+use ledger::{Fault, Tables, View};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 use results::canvass::Canvass;
 use results::{Announcement, OfficialStatus, Visibility};
@@ -20,8 +20,8 @@ const MAX_SIGNED_TABLES: usize = 2;
 
 /// A statement before it is drawn.
 #[derive(Debug)]
-pub struct Document<'v> {
-    source: StatementFacts<'v>,
+pub struct Document<'v, T> {
+    source: StatementFacts<'v, T>,
     manifest: Manifest,
     fingerprint: Fingerprint,
     /// The comparison with the signed paper sheets.
@@ -36,18 +36,23 @@ pub struct Document<'v> {
     new_outcomes: Option<&'v [Announcement]>,
 }
 
-impl<'v> Document<'v> {
+impl<'v, T: Tables> Document<'v, T> {
     /// `view` shows the state after the `covered_log` part. `None` before the first manifest.
     pub fn read(
-        view: &'v View<'v, Memory>,
+        view: &'v View<'v, T>,
         covered_log: &'v CoveredLog,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
+        let size = view.tree_size()?;
+        let canvass = match &covered_log.canvass {
+            Some(latest) if latest.tree_size == size.get() => Some(latest.clone()),
+            Some(_) | None => Canvass::read(view, Visibility::Everything)?,
+        };
         let (Some(manifest), Some(genesis), Some(source), Some(canvass)) = (
-            view.manifest_at(view.tree_size()?)?,
+            view.manifest_at(size)?,
             view.genesis()?,
             StatementFacts::read(view, zone)?,
-            Canvass::read(view, Visibility::Everything)?,
+            canvass,
         ) else {
             return Ok(None);
         };
@@ -147,7 +152,7 @@ impl<'v> Document<'v> {
         }
         blocks.extend(contests.flat_map(|it| totals::delegate_section(source, it)));
         let area_tables =
-            totals::area_tables(source, self.lists_precincts, &differing_records.units());
+            totals::area_tables(source, self.lists_precincts, &differing_records.units())?;
         blocks.extend(area_tables);
         blocks.extend(differing_records.table(source)?);
         blocks.extend(first_page::unchecked_precincts(source, &self.canvass)?);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::pdf::statement::{Block, LabelledRow};
 use caucus::{OpenReason, Standing, count_with_noun, count_with_plural, with_commas};
-use ledger::{Fault, PaperState};
+use ledger::{Fault, PaperState, Tables};
 use results::canvass::Canvass;
 use results::{Announcement, Summary, Visibility};
 
@@ -14,7 +14,7 @@ use crate::statement::source::{Contest, StatementFacts};
 
 /// `new_outcomes` are the outcomes after a correction.
 pub(crate) fn outcome_section(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     new_outcomes: &[Announcement],
 ) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
@@ -58,7 +58,7 @@ pub(crate) fn outcome_section(
 }
 
 pub(crate) fn evidence_section(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     canvass: &Canvass,
     differing_records: &DifferingRecords,
     history: &History,
@@ -88,7 +88,7 @@ fn labelled_section(
     [heading, Block::LabelledRows(rows.collect())]
 }
 
-fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
+fn precincts_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fault> {
     let progress = |visibility| {
         Ok::<_, Fault>(Summary::read(source.view, visibility)?.map(|it| it.progress()))
     };
@@ -122,7 +122,7 @@ fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
 }
 
 /// Names the precincts for which no card and no code vouches.
-fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
+fn calls_text(source: &StatementFacts<'_, impl Tables>) -> Result<String, Fault> {
     let mut names = Vec::new();
     for unit in source.night.roster.real_units() {
         if let Some(report) = source.view.head(&unit.id)?
@@ -140,7 +140,7 @@ fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     })
 }
 
-fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
+fn paper_text(source: &StatementFacts<'_, impl Tables>, canvass: &Canvass) -> String {
     let counts = canvass.counts;
     if !canvass.has_paper {
         return "No signed paper sheet was typed, so no report was checked against paper."
@@ -154,7 +154,7 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
         sentences.push(format!("Reviewers overruled {sheets}"));
     }
     if counts.checked < counts.units {
-        let is_open = |contest: &&Contest<'_>| {
+        let is_open = |contest: &&Contest| {
             let id = contest.announcement.contest;
             let mut contests = canvass.contests.iter();
             let contest = contests.find(|it| id.is_some_and(|id| id.as_str() == it.contest));
@@ -179,14 +179,15 @@ fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
 /// The precincts that have not reported, are under review or disputed, or lack agreeing paper although others have it. Paper that
 /// differs is among the contrary records.
 pub(crate) fn unchecked_precincts(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     canvass: &Canvass,
 ) -> Result<Vec<Block>, Fault> {
     let papers = canvass.units.iter().map(|it| (it.unit.as_str(), it.paper));
     let papers: BTreeMap<&str, PaperState> = papers.collect();
     let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for row in source.night.units.iter().flatten().map(|it| &it.row) {
-        let label = match (row.standing, papers.get(row.unit.as_str())) {
+    for unit in source.night.roster.units() {
+        let standing = source.view.standing(&unit.id)?;
+        let label = match (standing, papers.get(unit.id.as_str())) {
             (_, None) => continue,
             (Standing::NotReported, _) => "No report",
             (Standing::UnderReview, _) => "Under review",
@@ -194,9 +195,7 @@ pub(crate) fn unchecked_precincts(
             (_, Some(PaperState::Photograph)) => "With only a photograph",
             _ => continue,
         };
-        let unit = source.night.roster.unit(&row.unit);
-        let name = unit.map(|it| source.unit_name(it));
-        names.entry(label).or_default().extend(name);
+        names.entry(label).or_default().push(source.unit_name(unit));
     }
     for unit in source.view.closed_units()? {
         let closed_names = names.entry("Did not meet").or_default();

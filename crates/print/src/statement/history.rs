@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::pdf::statement::Block;
 use caucus::{Ranking, count_with_plural};
-use ledger::{Fault, Scenario, UnitChange, UnitEvent};
+use ledger::{Fault, Scenario, Tables, UnitChange, UnitEvent};
 use receipt::leaf::{Earlier, RosterEdit, YesNo};
 use receipt::{Leaf, ShortCode};
 use tlog::LeafIndex;
@@ -23,16 +23,19 @@ pub(crate) struct History {
     stolen_keys: u64,
 }
 
+/// Most leaves are reports and second entries. Before the close they are no events, so they are not parsed.
+const ROUTINE_HEADINGS: [&[u8]; 2] = [b"precinct-tally/submission/", b"precinct-tally/attest/"];
+
 /// One contest while its leaves are taken back.
 struct ContestRewind<'p> {
-    contest: &'p Contest<'p>,
+    contest: &'p Contest,
     scenario: Scenario,
     ranking: Ranking,
 }
 
 impl History {
     /// Walks from the newest leaf to the oldest.
-    pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
+    pub(crate) fn read(source: &StatementFacts<'_, impl Tables>) -> Result<Self, Fault> {
         let view = source.view;
         let mut history = Self::default();
         let close_leaf = view.first_close()?;
@@ -45,9 +48,13 @@ impl History {
         let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
         let log_size = source.night.log_head.size.get();
         for index in (0..log_size).rev().map(LeafIndex::new) {
+            let is_after_close = close_leaf.is_some_and(|it| index >= it);
+            let entry = view.leaf(index)?.unwrap_or_default();
+            if !is_after_close && ROUTINE_HEADINGS.iter().any(|it| entry.starts_with(it)) {
+                continue;
+            }
             let leaf = source.leaf(index)?;
             let mut events = history.describe_act(source, index, &leaf)?;
-            let is_after_close = close_leaf.is_some_and(|it| index >= it);
             if is_after_close && Some(index) != certification_leaf {
                 events.extend(history.describe_close(source, index, &leaf, &rewinds)?);
                 events.extend(undo_and_describe(source, index, &leaf, &mut rewinds)?);
@@ -95,7 +102,7 @@ impl History {
     /// The words for an amendment, a change of the roster, a stolen key or a recovery.
     fn describe_act(
         &mut self,
-        source: &StatementFacts<'_>,
+        source: &StatementFacts<'_, impl Tables>,
         index: LeafIndex,
         leaf: &Leaf,
     ) -> Result<Vec<String>, Fault> {
@@ -126,7 +133,7 @@ impl History {
     /// The words for a close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
     fn describe_close(
         &mut self,
-        source: &StatementFacts<'_>,
+        source: &StatementFacts<'_, impl Tables>,
         index: LeafIndex,
         leaf: &Leaf,
         rewinds: &[ContestRewind<'_>],
@@ -168,7 +175,7 @@ impl History {
 
 /// Takes a leaf back. Returns the words for the precincts that it changed, and for its effect on the outcomes.
 fn undo_and_describe(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     index: LeafIndex,
     leaf: &Leaf,
     rewinds: &mut [ContestRewind<'_>],
@@ -176,7 +183,8 @@ fn undo_and_describe(
     let mut units = BTreeSet::new();
     let mut changes = OutcomeChanges::new();
     for (position, rewind) in rewinds.iter_mut().enumerate() {
-        let undone = rewind.contest.view.undo_leaf(&mut rewind.scenario, index)?;
+        let view = source.view.of_contest(rewind.contest.announcement.contest);
+        let undone = view.undo_leaf(&mut rewind.scenario, index)?;
         if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
             && let Some(before) = rewind.scenario.ranking()
         {
@@ -236,7 +244,10 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
     }
 }
 
-fn describe_roster_change(source: &StatementFacts<'_>, edit: &RosterEdit) -> Result<String, Fault> {
+fn describe_roster_change(
+    source: &StatementFacts<'_, impl Tables>,
+    edit: &RosterEdit,
+) -> Result<String, Fault> {
     Ok(match edit {
         RosterEdit::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
         RosterEdit::Close(unit) => {

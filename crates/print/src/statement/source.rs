@@ -6,7 +6,7 @@ use std::sync::Arc;
 use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, list_in_words};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, Scenario, Table, View};
+use ledger::{Fault, Scenario, Table, Tables, View};
 use receipt::Leaf;
 use results::page::area_name;
 use results::{Announcement, Night, Summary, Visibility};
@@ -14,13 +14,13 @@ use tlog::{LeafIndex, UnixSeconds};
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 #[derive(Debug)]
-pub(crate) struct StatementFacts<'v> {
-    pub(crate) view: &'v View<'v, Memory>,
+pub(crate) struct StatementFacts<'v, T> {
+    pub(crate) view: &'v View<'v, T>,
     pub(crate) zone: &'v TimeZone,
-    /// The whole election. Its sums mix all contests.
+    /// The whole election. Its sums mix all contests. It lacks the units, whose figures few statements print.
     pub(crate) night: Night,
     /// One for each contest, or one in all if the election has none.
-    pub(crate) contests: Vec<Contest<'v>>,
+    pub(crate) contests: Vec<Contest>,
     /// Whether the precincts lie in more than one county or pool.
     pub(crate) is_multi_area: bool,
 }
@@ -36,8 +36,7 @@ pub(crate) fn outcome_change(position: usize, before: &Ranking, after: &Ranking)
 
 /// One count, with all reports.
 #[derive(Debug)]
-pub(crate) struct Contest<'v> {
-    pub(crate) view: View<'v, Memory>,
+pub(crate) struct Contest {
     pub(crate) name: String,
     pub(crate) rules: Arc<ContestRules>,
     pub(crate) summary: Summary,
@@ -45,13 +44,10 @@ pub(crate) struct Contest<'v> {
     pub(crate) scenario: Scenario,
 }
 
-impl<'v> StatementFacts<'v> {
+impl<'v, T: Tables> StatementFacts<'v, T> {
     /// `None` before the first manifest.
-    pub(crate) fn read(
-        view: &'v View<'v, Memory>,
-        zone: &'v TimeZone,
-    ) -> Result<Option<Self>, Fault> {
-        let with_units = true;
+    pub(crate) fn read(view: &'v View<'v, T>, zone: &'v TimeZone) -> Result<Option<Self>, Fault> {
+        let with_units = false;
         let Some(night) = Night::read(view, Visibility::Everything, with_units)? else {
             return Ok(None);
         };
@@ -67,7 +63,6 @@ impl<'v> StatementFacts<'v> {
                     .map_or_else(|| rules.title(), |it| &it.name)
                     .to_owned();
                 contests.push(Contest {
-                    view,
                     name,
                     rules,
                     summary,
@@ -112,7 +107,7 @@ impl<'v> StatementFacts<'v> {
     }
 
     /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
-    pub(crate) fn outcome_phrase(&self, contests: &[&Contest<'_>]) -> String {
+    pub(crate) fn outcome_phrase(&self, contests: &[&Contest]) -> String {
         const MAX_NAMES: usize = 4;
         let names: Vec<String> = contests.iter().map(|it| format!("“{}”", it.name)).collect();
         match names.len() {

@@ -8,7 +8,8 @@ use caucus::{
     Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, SheetRules, Unit,
     UnitId,
 };
-use results::{District, Figures, Summary, with_commas};
+use ledger::{Fault, Tables};
+use results::{District, Figures, Night, Summary, Visibility, with_commas};
 
 use crate::statement::source::{Contest, StatementFacts, capitalise};
 
@@ -74,7 +75,10 @@ impl<'r> Measure<'r> {
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn contest_tables(
+    source: &StatementFacts<'_, impl Tables>,
+    contest: &Contest,
+) -> Vec<Block> {
     let summary = &contest.summary;
     let ranking = &contest.announcement.ranking;
     let rules = &*contest.rules;
@@ -106,7 +110,10 @@ pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>)
 }
 
 /// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
-pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn delegate_section(
+    source: &StatementFacts<'_, impl Tables>,
+    contest: &Contest,
+) -> Vec<Block> {
     let rules = &*contest.rules;
     let Some(rule) = rules.national_rule() else {
         return Vec::new();
@@ -154,7 +161,7 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
     blocks
 }
 
-fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<Block> {
+fn delegate_table(contest: &Contest, delegates: &NationalDelegates) -> Vec<Block> {
     let lines = contest.announcement.ranking.lines().iter();
     let winning_lines = lines.filter(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
     let districts = delegates.districts.iter().map(|(id, it)| {
@@ -184,8 +191,8 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
 }
 
 fn footnotes(
-    source: &StatementFacts<'_>,
-    contest: &Contest<'_>,
+    source: &StatementFacts<'_, impl Tables>,
+    contest: &Contest,
     totals: &[ResultRow],
 ) -> Vec<String> {
     let rules = &*contest.rules;
@@ -224,13 +231,18 @@ fn footnotes(
 
 /// The tables by county and by precinct. The `contradicted_units` precincts have a contrary record.
 pub(crate) fn area_tables(
-    source: &StatementFacts<'_>,
+    source: &StatementFacts<'_, impl Tables>,
     lists_precincts: bool,
     contradicted_units: &BTreeSet<&UnitId>,
-) -> Vec<Block> {
+) -> Result<Vec<Block>, Fault> {
     let night = &source.night;
     let mut blocks = Vec::new();
     let is_large = night.roster.real_units().count() > MAX_PRECINCTS && source.is_multi_area;
+    let with_units = lists_precincts || !is_large;
+    let listed_night =
+        with_units.then(|| Night::read(source.view, Visibility::Everything, with_units));
+    let listed_night = listed_night.transpose()?.flatten();
+    let listed_units = listed_night.and_then(|it| it.units).unwrap_or_default();
     let mut has_asterisks = false;
     for contest in &source.contests {
         let roster = night.roster.of_contest(&night.rules, &contest.rules);
@@ -238,7 +250,7 @@ pub(crate) fn area_tables(
         if is_large && counties.len() > 1 {
             blocks.extend(place_tables("County", contest, &counties));
         }
-        let units = night.units.iter().flatten();
+        let units = listed_units.iter();
         let units =
             units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
         let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
@@ -249,7 +261,7 @@ pub(crate) fn area_tables(
             (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
-        if (lists_precincts || !is_large) && precincts.len() > 1 {
+        if precincts.len() > 1 {
             has_asterisks |= !contradicted_units.is_empty();
             blocks.extend(place_tables("Precinct", contest, &precincts));
         }
@@ -260,11 +272,11 @@ pub(crate) fn area_tables(
         .then_some("With --precincts, the command at the end also prints each precinct.");
     let notes = note.into_iter().chain(advice);
     blocks.extend(notes.map(|it| Block::SmallPrint(it.to_owned())));
-    blocks
+    Ok(blocks)
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
+fn place_tables(noun: &str, contest: &Contest, places: &[NamedSums]) -> Vec<Block> {
     let rules = &*contest.rules;
     let lines = contest.announcement.ranking.lines();
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
