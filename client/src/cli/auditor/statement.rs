@@ -2,11 +2,11 @@
 
 use std::path::PathBuf;
 
-use admin::auditor::log::verify::{verify_failure, verify_with_certified};
+use admin::auditor::log::verify::{State, verify_failure, verify_with_certified};
 use clap::Args;
 use files::dates::zone_name;
 use jiff::tz::TimeZone;
-use ledger::{Memory, View};
+use ledger::View;
 use print::statement::{CoveredLog, Document};
 use results::OfficialStatus;
 use results::canvass::CanvassContest;
@@ -78,10 +78,32 @@ struct PrintedStatement<'d> {
 
 impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (log, state, progress) = self.replay_to_certification(output).await?;
-        let view = View::new(&state);
-        let zone = self.zone().await?;
-        let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
+        let (folder, bundle, election) = self.source.open(output).await?;
+        // An invalid log is reported before a missing zone.
+        let zone = self.read_zone().await;
+        let progress = source::progress(output, "verifying", &election);
+        verify_with_certified(&folder, &bundle, &election, |latest, certified| {
+            let (log, state) = self.covered_part(latest, certified)?;
+            let zone = zone?.unwrap_or_else(|| {
+                warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
+                TimeZone::UTC
+            });
+            self.draw_and_write(output, &log, state, &zone, progress)
+        })
+        .map_err(|error| verify_failure(folder.path(), &error))?
+    }
+
+    /// The progress goes on while the statement is drawn.
+    fn draw_and_write(
+        &self,
+        output: Output,
+        log: &CoveredLog,
+        state: &State<'_>,
+        zone: &TimeZone,
+        progress: Progress,
+    ) -> CliResult {
+        let view = View::new(state);
+        let document = Document::read(&view, log, zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
@@ -95,7 +117,7 @@ impl PrintStatement {
             names::warn_of_unprintable_rules(&rules);
         }
         let official = log.official_status;
-        self.write(&pdf, &log)?;
+        self.write(&pdf, log)?;
         let printed = PrintedStatement {
             file: self.out.display().to_string(),
             sha256: tlog::sha256(&pdf).to_hex(),
@@ -103,7 +125,7 @@ impl PrintStatement {
             certified: official != OfficialStatus::Unofficial,
             corrected: official == OfficialStatus::Corrected,
             official: official.as_str(),
-            time_zone: zone_name(&zone),
+            time_zone: zone_name(zone),
             summary: &document.canvass.summary,
             outlook: &document.canvass.lead.outlook,
             contests: &document.canvass.contests,
@@ -122,26 +144,18 @@ impl PrintStatement {
         if document.site_url.is_none() {
             output.say(WITHOUT_READERS);
         }
-        warn_of_later_records(&log, &document);
-        if log.is_embargoed {
-            warn(
-                "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
-            );
-        }
+        warn_of_later_records(log, &document);
+        warn_of_embargo(log);
         Ok(Exit::Failed.or_done_if(official != OfficialStatus::Corrected))
     }
 
-    /// Verifies the whole log, and returns the state at its latest certification, or else at its end. The progress goes
-    /// on while the statement is drawn.
-    async fn replay_to_certification(
+    /// The log up to its latest certification, or else to its end, and the state there.
+    fn covered_part<'s>(
         &self,
-        output: Output,
-    ) -> CliResult<(CoveredLog, Memory, Progress)> {
-        let (folder, bundle, election) = self.source.open(output).await?;
-        let progress = source::progress(output, "verifying", &election);
-        let (latest, certified) = verify_with_certified(&folder, &bundle, &election)
-            .map_err(|error| verify_failure(folder.path(), &error))?;
-        let view = View::new(&latest);
+        latest: &'s State<'s>,
+        certified: Option<&'s State<'s>>,
+    ) -> CliResult<(CoveredLog, &'s State<'s>)> {
+        let view = View::new(latest);
         let log = CoveredLog::read(&view).or_fail(Exit::Failed, READ_ERROR)?;
         let size = view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
         if self.source.has_later_leaves(size) {
@@ -149,10 +163,10 @@ impl PrintStatement {
         }
         // A certification that has ended covers nothing.
         let state = certified.filter(|_| log.size < size).unwrap_or(latest);
-        if View::new(&state).root().ok() != log.root {
+        if View::new(state).root().ok() != log.root {
             return Err(CliError::new(Exit::Failed, READ_ERROR));
         }
-        Ok((log, state, progress))
+        Ok((log, state))
     }
 
     fn write(&self, pdf: &[u8], log: &CoveredLog) -> CliResult<()> {
@@ -178,21 +192,25 @@ impl PrintStatement {
     }
 
     /// The machine's own zone is never used, because the bytes would depend on it.
-    async fn zone(&self) -> CliResult<TimeZone> {
+    async fn read_zone(&self) -> CliResult<Option<TimeZone>> {
         let LogSource { from, remote, .. } = &self.source;
         if let Some(zone) = &self.time_zone {
-            return Ok(zone.clone());
+            return Ok(Some(zone.clone()));
         }
         let zone = time_zone::read(from.as_deref(), &remote.network).await;
-        let zone = zone.advise("run the command again, or give --time-zone")?;
-        Ok(zone.unwrap_or_else(|| {
-            warn("the election's time zone is unknown, so times are in UTC: give --time-zone");
-            TimeZone::UTC
-        }))
+        zone.advise("run the command again, or give --time-zone")
     }
 }
 
-fn warn_of_later_records(log: &CoveredLog, document: &Document<'_>) {
+fn warn_of_embargo(log: &CoveredLog) {
+    if log.is_embargoed {
+        warn(
+            "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
+        );
+    }
+}
+
+fn warn_of_later_records(log: &CoveredLog, document: &Document<'_, State<'_>>) {
     let certified = &document.canvass;
     if let Some(latest) = &log.canvass
         && (!log.later_records.is_empty()
@@ -207,7 +225,7 @@ fn warn_of_later_records(log: &CoveredLog, document: &Document<'_>) {
 }
 
 /// How official the results are at the end of the log, and what that means for the statement.
-fn status_text(official: OfficialStatus, document: &Document<'_>) -> String {
+fn status_text(official: OfficialStatus, document: &Document<'_, State<'_>>) -> String {
     let status_text = document.status();
     if official == OfficialStatus::Certified {
         return status_text;

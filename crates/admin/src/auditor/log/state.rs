@@ -31,7 +31,7 @@ pub(super) enum History {
 }
 
 /// The state during the replay of a folder's leaves.
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct State<'f> {
     memory: Memory,
     history: History,
@@ -54,7 +54,7 @@ pub struct State<'f> {
     /// The roster in force, once it was read.
     roster: OnceLock<Arc<Roster>>,
     /// `None` during the replay, which reads few leaves twice.
-    cache: Option<LeafCache>,
+    cache: Option<Arc<LeafCache>>,
 }
 
 #[derive(Debug, Default)]
@@ -91,7 +91,7 @@ impl<'f> State<'f> {
 
     /// Call this after the last leaf was replayed.
     pub(super) fn finish_replay(&mut self) {
-        self.cache = Some(LeafCache::default());
+        self.cache = Some(Arc::default());
     }
 
     /// The hash of each leaf, and the unit that it is about. This reads no leaf again.

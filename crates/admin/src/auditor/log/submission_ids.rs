@@ -10,7 +10,7 @@ use ledger::{Row, Visit};
 const ID_BYTES: usize = 16;
 
 /// The rows of `Table::SignerId`.
-#[derive(Debug, Default)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct SubmissionIds {
     by_signer: BTreeMap<Vec<u8>, BTreeMap<[u8; ID_BYTES], u64>>,
 }

@@ -10,7 +10,7 @@ use std::path::Path;
 
 use caucus::{AppliedEdit, Basis, ResultRow};
 use cluster_client::{CliError, Exit, UPDATE_ADVICE};
-use ledger::{Absorb, ExaminedNote, Fault, Memory, Replay, ReplayError, View};
+use ledger::{ExaminedNote, Fault, Replay, ReplayError, View};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Leaf, LeafKind, ReceiptLevel};
 use tlog::{
@@ -126,32 +126,28 @@ pub fn verify_and_read<R>(
     verify_with(folder, bundle, election, History::Kept, read)
 }
 
-/// Verifies the folder with all leaves in memory. Returns the state at its end, and the state after its latest
-/// certification if the log continues after that.
-pub fn verify_with_certified(
+/// As [`verify_and_read`]. `read` also gets the state after the latest certification, if the log continues after that.
+pub fn verify_with_certified<R>(
     folder: &Folder,
     bundle: &Bundle,
     election: &Election,
-) -> Result<(Memory, Option<Memory>), VerifyError> {
+    read: impl FnOnce(&State<'_>, Option<&State<'_>>) -> R,
+) -> Result<R, VerifyError> {
     let (tree, _) = cosigned_tree(folder, bundle, election)?;
-    let mut certification = None;
-    let empty = Replay::new(&bundle.files, Memory::new());
-    let state = replay(folder, election, &tree, empty, |replay, leaves| {
-        for leaf in leaves {
-            let is_totals = leaf.bytes().starts_with(b"precinct-tally/totals/");
-            replay.push_examined(leaf)?;
-            if is_totals {
-                let view = View::new(replay.state());
-                let size = view.tree_size()?;
-                // The totals follow the close that derives them.
-                if view.is_certification(LeafIndex::new(size.get().saturating_sub(2)))? {
-                    certification = (size < tree.size()).then(|| replay.state().clone());
-                }
-            }
+    let mut certified = None;
+    let latest = replay(folder, bundle, election, &tree, History::Kept, |state| {
+        let view = View::new(state);
+        let size = view.tree_size()?;
+        // The totals follow the close that derives them.
+        if view.is_certification(LeafIndex::new(size.get().saturating_sub(2)))? {
+            certified = (size < tree.size()).then(|| state.clone());
         }
         Ok(())
     })?;
-    Ok((state, certification))
+    if let Some(state) = &mut certified {
+        state.finish_replay();
+    }
+    Ok(read(&latest, certified.as_ref()))
 }
 
 fn verify_with<R>(
@@ -162,17 +158,7 @@ fn verify_with<R>(
     read: impl FnOnce(ValidLog, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
     let (tree, cosignatures) = cosigned_tree(folder, bundle, election)?;
-    let empty = Replay::new(&bundle.files, State::new(folder, &tree, history));
-    let mut state = replay(folder, election, &tree, empty, |replay, leaves| {
-        let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
-        replay.state_mut().begin_file(&leaves);
-        for leaf in leaves {
-            replay.push_examined(leaf)?;
-        }
-        replay.state_mut().finish_file(&lengths);
-        Ok(())
-    })?;
-    state.finish_replay();
+    let state = replay(folder, bundle, election, &tree, history, |_| Ok(()))?;
     let view = View::new(&state);
     let counts = view.unit_counts()?;
     let results = view.results_for_readers(Basis::Reported)?;
@@ -334,14 +320,29 @@ fn check_manifest_positions(
 }
 
 /// Replays the leaves and returns the state that they lead to. Every core reads and examines leaves, and
-/// one core applies them: `push_file` gives the leaves of each file to the replay.
-fn replay<'b, S: Absorb + Send>(
-    folder: &Folder,
+/// one core applies them. `after_totals` gets the state after each leaf with totals.
+fn replay<'f>(
+    folder: &'f Folder,
+    bundle: &Bundle,
     election: &Election,
-    tree: &HashTree,
-    mut replay: Replay<'b, S>,
-    mut push_file: impl FnMut(&mut Replay<'b, S>, Vec<ExaminedNote>) -> Result<(), ReplayError> + Send,
-) -> Result<S, VerifyError> {
+    tree: &'f HashTree,
+    history: History,
+    mut after_totals: impl FnMut(&State<'f>) -> Result<(), Fault> + Send,
+) -> Result<State<'f>, VerifyError> {
+    let mut replay = Replay::new(&bundle.files, State::new(folder, tree, history));
+    let mut push_file = |leaves: Vec<ExaminedNote>| -> Result<(), ReplayError> {
+        let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
+        replay.state_mut().begin_file(&leaves);
+        for leaf in leaves {
+            let is_totals = leaf.bytes().starts_with(b"precinct-tally/totals/");
+            replay.push_examined(leaf)?;
+            if is_totals {
+                after_totals(replay.state())?;
+            }
+        }
+        replay.state_mut().finish_file(&lengths);
+        Ok(())
+    };
     let rule_error = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
         ReplayError::Leaf { index, .. } => {
@@ -352,9 +353,10 @@ fn replay<'b, S: Absorb + Send>(
     };
     let keys = examine::known_keys(election);
     examine::examine_in_order(folder, tree, &keys, |leaves| {
-        push_file(&mut replay, leaves).map_err(rule_error)
+        push_file(leaves).map_err(rule_error)
     })?;
-    let state = replay.finish().map_err(rule_error)?;
+    let mut state = replay.finish().map_err(rule_error)?;
+    state.finish_replay();
     let view = View::new(&state);
     if view.tree_size()? != tree.size() || Some(view.root()?) != tree.root_at(tree.size()) {
         let what = "the state recomputed from the leaves is not the one that it covers";
