@@ -82,7 +82,7 @@ impl ShowCanvass {
 }
 
 /// Fetches the canvass of all recorded figures, published or not.
-pub(crate) async fn fetch(connections: &Connections, local: bool) -> CliResult<Canvass> {
+async fn fetch(connections: &Connections, local: bool) -> CliResult<Canvass> {
     let request = v1::GetCanvassRequest {
         local,
         unreleased: true,

@@ -4,13 +4,14 @@
 use caucus::{ContestId, ContestRules};
 use clap::Args;
 use cluster_client::connection::Connections;
+use futures::future::join;
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, TotalsRef, TotalsRow};
 use tlog::{LeafIndex, leaf_hash};
 
 use super::checked_log;
-use crate::cli::auditor::canvass;
+use crate::cli::auditor::log::source::progress;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::current_report::{fetch_entries, fetch_entry};
 use crate::cli::shared::{ActArgs, CliError, CliResult, SigningSession, trust, warn, warnings};
@@ -147,21 +148,30 @@ async fn show_results(
         CliError::invalid(what).advise("ask another node with --nodes")
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
+    let running_step = progress(session.output, "verifying", &session.election);
     // The check comes second, so it notices every change that the fetched figures include.
+    let check = Box::pin(expect_current_totals(session, connections, certified));
+    let download = Box::pin(checked_log::download(session, connections));
+    let (checked, archive) = join(check, download).await;
+    checked?;
+    let log_summary = checked_log::verify_and_describe(session, archive?.folder(), certified)?;
+    drop(running_step);
+    session.explain(&contests);
+    session.explain(&log_summary);
+    Ok(())
+}
+
+async fn expect_current_totals(
+    session: &SigningSession,
+    connections: &Connections,
+    certified: &TotalsRef,
+) -> CliResult<()> {
     let close = certification(session, certified);
     let effect = connections.effect_of(&close.text()).await;
     let action = "check whether the totals are current";
     let effect = effect.map_err(|error| trust::no_answer_failure(action, &error))?;
     if effect.totals_outdated {
         return Err(no_totals_failure(RESULTS_CHANGED));
-    }
-    let log_summary = checked_log::verify_and_describe(session, connections, certified).await?;
-    session.explain(&contests);
-    session.explain(&log_summary);
-    match canvass::fetch(connections, false).await {
-        Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
-        Ok(_) => {}
-        Err(_) => warn("not checked which precincts agree with paper; `tally canvass` says why"),
     }
     Ok(())
 }

@@ -1,36 +1,45 @@
-//! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
-//! cards have made.
+//! What people must see before they certify: the outcome by a log that this computer has verified, the changes that
+//! cards have made, and how many precincts agree with paper.
 
+use admin::auditor::log::archive::Archive;
 use admin::auditor::log::download::{ActivationProof, download_longest};
+use admin::auditor::log::folder::Folder;
 use admin::auditor::log::folder_bundle;
 use admin::auditor::log::source::LogLocation;
 use admin::auditor::log::verify::{verify_and_read, verify_failure};
 use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
+use rayon::iter::{IntoParallelIterator as _, ParallelIterator as _};
+use receipt::Leaf;
 use receipt::leaf::TotalsRef;
-use receipt::{Fingerprint, Leaf};
+use results::canvass::Canvass;
 use results::{Announcement, Visibility};
 use tlog::{LeafIndex, leaf_hash};
 
-use crate::cli::auditor::log::source::progress;
+use crate::cli::auditor::canvass::summary_text;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Joined, OrFail, SigningSession, Wording, describe,
 };
 
-/// Fetches and verifies the whole log, which must have these totals. Returns what it says.
-pub(super) async fn verify_and_describe(
+/// Copies the longest log of the nodes into memory.
+pub(super) async fn download(
     session: &SigningSession,
     connections: &Connections,
-    totals: &TotalsRef,
-) -> CliResult<String> {
-    let _progress = progress(session.output, "verifying", &session.election);
+) -> CliResult<Archive> {
     let sources = LogLocation::nodes(connections);
     let proof = ActivationProof::ByReplay;
-    let archive = download_longest(session.output, &sources, &session.election, proof).await?;
-    let folder = archive.folder();
+    download_longest(session.output, &sources, &session.election, proof).await
+}
+
+/// Verifies the whole log, which must have these totals. Returns what it says.
+pub(super) fn verify_and_describe(
+    session: &SigningSession,
+    folder: &Folder,
+    totals: &TotalsRef,
+) -> CliResult<String> {
     let failure = |error| verify_failure(folder.path(), &error);
-    let fingerprint = Fingerprint::of(*session.election.genesis());
-    let (bundle, election) = folder_bundle::open(folder, Some(fingerprint)).map_err(failure)?;
+    let (bundle, election) =
+        folder_bundle::open_reusing(folder, &session.election).map_err(failure)?;
     let text = verify_and_read(folder, &bundle, &election, |verified, state| {
         let view = View::new(state);
         if view.leaf(totals.index)?.map(|it| leaf_hash(&it)) != Some(totals.hash) {
@@ -40,13 +49,20 @@ pub(super) async fn verify_and_describe(
             "This computer has verified all {} entries of the log, which most nodes have signed. By them:",
             verified.size
         );
-        let outcomes = Announcement::of_contests(&view, Visibility::Everything)?;
-        let outcomes = outcomes.iter().map(|it| format!("  {}", it.text()));
+        // This parses all leaves on all cores, and the state keeps them for the canvass.
+        let card_changes = card_change_lines(&view)?;
+        let (outcomes, canvass) = rayon::join(
+            || Announcement::of_contests(&view, Visibility::Everything),
+            || Canvass::read(&view, Visibility::Everything),
+        );
+        let outcomes = outcomes?.into_iter().map(|it| format!("  {}", it.text()));
+        let canvass = canvass?.filter(|it| it.has_paper);
         let lines = [heading]
             .into_iter()
             .chain(outcomes)
             .chain(unreported_line(&view)?)
-            .chain(card_change_lines(&view)?);
+            .chain(card_changes)
+            .chain(canvass.as_ref().map(summary_text));
         Ok::<_, Fault>(Some(lines.joined("\n")))
     });
     let text = text.map_err(failure)?;
@@ -70,13 +86,19 @@ fn unreported_line<T: Tables>(view: &View<'_, T>) -> Result<Option<String>, Faul
 }
 
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
-fn card_change_lines<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
-    let mut lines = Vec::new();
-    for leaf_change in view.leaf_changes_from(LeafIndex::new(0), usize::MAX)? {
-        for change in &leaf_change.units {
-            lines.extend(change_text(view, &leaf_change, change)?);
+fn card_change_lines<T: Tables + Sync>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
+    let lines_of_leaf = |index: u64| -> Result<Vec<String>, Fault> {
+        let mut lines = Vec::new();
+        for leaf_change in view.leaf_changes_from(LeafIndex::new(index), 1)? {
+            for change in &leaf_change.units {
+                lines.extend(change_text(view, &leaf_change, change)?);
+            }
         }
-    }
+        Ok(lines)
+    };
+    let leaves = (0..view.tree_size()?.get()).into_par_iter();
+    let lines_by_leaf: Result<Vec<Vec<String>>, Fault> = leaves.map(lines_of_leaf).collect();
+    let mut lines = lines_by_leaf?.concat();
     let heading = match lines.len() {
         0 => "No card has changed a report.",
         _ => "Cards have made these changes. Compare them with the signed paper:",
