@@ -75,8 +75,7 @@ pub(super) fn draw(
         Paper::Letter => PaperSize::Letter,
     };
     let remove = |files: &[&str]| files.iter().try_for_each(|file| folder.remove(file));
-    // Each amendment adds a file to the bundle.
-    let inputs = format!("{addresses:?} {paper:?} {:?}", folder.names_in("bundle"));
+    let inputs = print_inputs(rehearsal, addresses);
     folder.run_if_changed("print", &inputs, || {
         remove(&CARDS_AND_GUIDES)?;
         remove(&SHEETS)
@@ -85,7 +84,11 @@ pub(super) fn draw(
     if changes.is_none() {
         folder.mark_step_undone("sheets")?;
     }
-    folder.run_if_changed("sheets", &format!("{changes:?}"), || remove(&SHEETS))?;
+    // A log without such acts gives an empty text, and no answer must differ from that.
+    let inputs = changes
+        .as_ref()
+        .map_or_else(|| "unknown".to_owned(), |texts| texts.concat());
+    folder.run_if_changed("sheets", &inputs, || remove(&SHEETS))?;
     if !CARDS_AND_GUIDES.iter().all(|file| folder.has(file)) {
         print::write_cards_and_guides(output, folder, "chairs", addresses, paper)?;
         let cards = rehearsal.cards()?;
@@ -100,6 +103,23 @@ pub(super) fn draw(
     let key_file = rehearsal.reader_key_file();
     let read_key = key_file.as_deref();
     print::write_sheets(output, folder, nodes.as_ref(), read_key, addresses, paper)
+}
+
+/// The values that all PDFs depend on, one in each line.
+fn print_inputs(rehearsal: &Rehearsal, addresses: &CardAddresses) -> String {
+    let CardAddresses {
+        first_url,
+        second_url,
+        readers_address,
+        report_telephone,
+    } = addresses;
+    let mut lines = vec![rehearsal.settings.paper.name(), first_url.as_str()];
+    let optional_values = [second_url, readers_address, report_telephone];
+    lines.extend(optional_values.map(|it| it.as_deref().unwrap_or_default()));
+    // Each amendment adds a file to the bundle.
+    let bundle_files = rehearsal.folder.names_in("bundle");
+    lines.extend(bundle_files.iter().map(String::as_str));
+    lines.join("\n")
 }
 
 /// The texts of the acts that change the sheets. Only the log has them all. `None` if no node has sent it.
