@@ -69,10 +69,15 @@ impl Contests {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
+        let units = if rules.has_contests() {
+            precinct_summaries(view, &roster)?
+        } else {
+            Vec::new()
+        };
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             embargoed: view.awaits_first_publication()?,
-            listed: list(view, &rules, &precinct_summaries(view, &roster)?, colours)?,
+            listed: list(view, &rules, &units, colours)?,
         }))
     }
 }
