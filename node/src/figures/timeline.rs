@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use caucus::{ContestId, Standing, UnitId};
+use headquarters::PersonNumber;
 use ledger::{Fault, Tables, UnitChange, View};
 use receipt::Leaf;
 use receipt::leaf::Channel;
@@ -47,7 +48,7 @@ pub(crate) struct SheetHistory {
     pub(crate) standing_since: u64,
     /// How operators received the report; `None` if the chair entered it.
     pub(crate) channel: Option<Channel>,
-    /// The names of the keys that have signed a note about the unit.
+    /// The keys of the people at headquarters who have signed a note about the unit.
     pub(crate) signers: BTreeSet<KeyName>,
 }
 
@@ -105,10 +106,12 @@ impl Timeline {
         Some(now.saturating_sub(unchanged_moments.last()?.time))
     }
 
-    /// Reads on to the tree of `size` leaves, which was published at `time`.
-    pub(crate) fn advance<T: Tables>(
+    /// Reads on to the tree of `size` leaves, which was published at `time`. `entries` keeps the leaves that were read
+    /// ahead for the next call.
+    fn advance<T: Tables>(
         &mut self,
         view: &View<'_, T>,
+        entries: &mut BTreeMap<LeafIndex, Vec<u8>>,
         size: TreeSize,
         time: UnixSeconds,
     ) -> Result<(), Fault> {
@@ -119,7 +122,10 @@ impl Timeline {
         for leaf in (self.tree_size.get()..size.get()).map(LeafIndex::new) {
             let changes = view.unit_changes(leaf)?;
             if !changes.is_empty() {
-                self.add_signers(view, leaf, &changes)?;
+                if !entries.contains_key(&leaf) {
+                    *entries = view.leaves_around(leaf)?;
+                }
+                self.add_signers(leaf, &entries.remove(&leaf).unwrap_or_default(), &changes);
             }
             for change in changes {
                 moment.apply(&change);
@@ -151,16 +157,10 @@ impl Timeline {
     }
 
     /// Records who has signed a leaf about a unit, and how its report was received.
-    fn add_signers<T: Tables>(
-        &mut self,
-        view: &View<'_, T>,
-        index: LeafIndex,
-        changes: &[UnitChange],
-    ) -> Result<(), Fault> {
-        let entry = view.leaf(index)?.unwrap_or_default();
+    fn add_signers(&mut self, index: LeafIndex, entry: &[u8], changes: &[UnitChange]) {
         // Every leaf in the log was parsed when it was recorded, so this cannot fail.
-        let Ok((leaf, note)) = Leaf::parse_entry(&entry) else {
-            return Ok(());
+        let Ok((leaf, note)) = Leaf::parse_entry(entry) else {
+            return;
         };
         if let Some(unit) = leaf.unit() {
             let sheet = self.sheets.entry(unit.clone()).or_default();
@@ -172,9 +172,9 @@ impl Timeline {
                 sheet.channel = report.channel;
             }
             let lines = note.iter().flat_map(SignedNote::signatures);
+            let lines = lines.filter(|line| PersonNumber::of_key(&line.name).is_some());
             sheet.signers.extend(lines.map(|line| line.name.clone()));
         }
-        Ok(())
     }
 
     /// Keeps the last moment of each span. The spans become longer as the night goes on.
@@ -275,6 +275,7 @@ fn read_more<T: Tables>(
 ) -> Result<ControlFlow<()>, Fault> {
     let start = timeline.tree_size.get();
     let applied = view.tree_size()?;
+    let mut entries = BTreeMap::new();
     while timeline.tree_size.get().saturating_sub(start) < LEAVES_PER_READ {
         let next = LeafIndex::new(timeline.tree_size.get());
         let signed = log_if_unreadable(core.disk.checkpoints.first_covering(next));
@@ -282,8 +283,9 @@ fn read_more<T: Tables>(
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));
         };
+        let size = signed.checkpoint().size;
         // A timeline has an entry for every unit, so it is copied only if it changes.
-        Arc::make_mut(timeline).advance(view, signed.checkpoint().size, cosign_time(&signed))?;
+        Arc::make_mut(timeline).advance(view, &mut entries, size, cosign_time(&signed))?;
     }
     Ok(ControlFlow::Continue(()))
 }

@@ -1,6 +1,6 @@
 //! The history of the night, by leaf and by unit. The trace and the feed are made from it.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::ToString as _;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -51,6 +51,14 @@ impl<T: Tables> View<'_, T> {
         let indices = (from.get()..size).take(limit).map(LeafIndex::new);
         let changes = indices.map(|index| self.leaf_change(index, self.unit_changes(index)?));
         changes.collect()
+    }
+
+    /// The bytes of the up to 256 leaves whose indices differ from `index` only in their last byte. A database finds
+    /// them with one search, so callers that read the whole log use this instead of [`View::leaf`].
+    pub fn leaves_around(&self, index: LeafIndex) -> Result<BTreeMap<LeafIndex, Vec<u8>>, Fault> {
+        let [prefix @ .., _] = index.get().to_be_bytes();
+        let leaves = rows::LEAVES.scan(self.tables, &prefix, usize::MAX)?;
+        Ok(leaves.into_iter().map(|(key, it)| (key, it.0)).collect())
     }
 
     /// The content of a leaf of the tree.
