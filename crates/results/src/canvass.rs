@@ -99,15 +99,16 @@ impl Canvass {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let mut units = Vec::with_capacity(roster.unit_count());
-        for precinct in precinct_summaries(view, &roster)? {
-            units.push(UnitRecords::read(view, &rules, &precinct, visibility)?);
+        let precincts = precinct_summaries(view, &roster)?;
+        let mut units = Vec::with_capacity(precincts.len());
+        for precinct in &precincts {
+            units.push(UnitRecords::read(view, &rules, precinct, visibility)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
-        let summaries = Summary::of_contests(view, visibility)?;
+        let summaries = Summary::of_contests_from(view, visibility, &precincts)?;
         let (lead, districts, contests) = match summaries.as_slice() {
             [summary] if !rules.has_contests() => {
-                let areas = lead::area_outlooks(view, summary, &Vec::from_iter(&units))?;
+                let areas = lead::area_outlooks(view, summary, &units)?;
                 (areas.statewide, areas.districts, Vec::new())
             }
             _ => {
@@ -115,7 +116,10 @@ impl Canvass {
                 (lead, Vec::new(), contests)
             }
         };
-        let rows = units.iter().map(|unit| unit.to_row(view, &roster, &rules));
+        let mut rows = Vec::with_capacity(units.len());
+        for unit in &units {
+            rows.push(unit.to_row(view, &roster, &rules)?);
+        }
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             unreleased: visibility == Visibility::Everything,
@@ -126,7 +130,7 @@ impl Canvass {
             districts,
             contests,
             counties: areas(&roster, &rules, &units),
-            units: rows.collect::<Result<_, _>>()?,
+            units: rows,
         }))
     }
 

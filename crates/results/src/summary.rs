@@ -52,9 +52,17 @@ impl Summary {
         let Some(roster) = view.shared_roster()? else {
             return Ok(Vec::new());
         };
-        let units = precinct_summaries(view, &roster)?;
+        Self::of_contests_from(view, visibility, &precinct_summaries(view, &roster)?)
+    }
+
+    /// As [`Self::of_contests`], for a caller that has the [`precinct_summaries`] of this view.
+    pub(crate) fn of_contests_from<T: Tables>(
+        view: &View<'_, T>,
+        visibility: Visibility,
+        precincts: &[UnitSummary<'_>],
+    ) -> Result<Vec<Self>, Fault> {
         let contests = view.contest_views()?.into_iter();
-        let summaries = contests.map(|view| Self::from_precincts(&view, visibility, &units));
+        let summaries = contests.map(|view| Self::from_precincts(&view, visibility, precincts));
         summaries.filter_map(Result::transpose).collect()
     }
 
@@ -67,8 +75,8 @@ impl Summary {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let contest_units = precincts.iter();
-        let contest_units = contest_units.filter(|it| roster.unit(&it.unit.id).is_some());
+        let is_included = |id: &UnitId| view.contest().is_none() || roster.unit(id).is_some();
+        let contest_units = precincts.iter().filter(|it| is_included(&it.unit.id));
         let results = match visibility {
             _ if rules.has_contests() => None,
             Visibility::Everything => view.results_for_readers(Basis::Reported)?,

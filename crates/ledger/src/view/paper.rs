@@ -12,6 +12,7 @@ use receipt::leaf::{Channel, KeyReference, Leaf};
 use tlog::LeafIndex;
 
 use super::View;
+use crate::outcome::LeafRef;
 use crate::rows::{self, Signer, StatusRow};
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -127,9 +128,14 @@ impl<T: Tables> View<'_, T> {
         let keys = |signers: &[Signer]| second_entry::keys_of(signers).cloned().collect();
         let mut keys_by_leaf = self.newest_sheet_entries(&unit.id)?;
         if let Some(head) = &status.head {
-            keys_by_leaf
-                .entry(head.figures_leaf)
-                .or_insert_with(|| keys(&head.signers));
+            // Most heads are a chair's own report. Its hash is at hand, so leaving it out here saves reads.
+            let leaf = LeafRef::new(head.leaf.index, head.leaf.hash);
+            if head.figures_leaf != leaf.index
+                || is_from_sheet(&*rows::parsed_leaf_by_ref(self.tables, &leaf)?)
+            {
+                let entry = keys_by_leaf.entry(head.figures_leaf);
+                entry.or_insert_with(|| keys(&head.signers));
+            }
         }
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             keys_by_leaf.insert(index, keys(&rival.signers));

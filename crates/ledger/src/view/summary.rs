@@ -40,7 +40,8 @@ impl<T: Tables> View<'_, T> {
                 Scope::Unit(id) => unit_gates.extend([(id, gate)]),
             }
         }
-        let summaries = roster.units().map(|unit| {
+        let mut summaries = Vec::with_capacity(roster.unit_count());
+        for unit in roster.units() {
             let county = unit.section().and_then(|county| county_gates.get(county));
             let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
             let status = self.shared_status(&unit.id)?;
@@ -48,15 +49,15 @@ impl<T: Tables> View<'_, T> {
             let settled_codes = settled_codes.filter(|code| !unit.is_excused_once_accepted(**code));
             let mut errors = status.review_codes.iter().chain(settled_codes);
             let is_impossible = errors.any(|code| code.is_impossible());
-            Ok(UnitSummary {
+            summaries.push(UnitSummary {
                 unit,
                 standing: status.standing(),
                 release: gate.map_or(Release::Withheld, |(_, row)| row.release),
                 decided_by: gate.map(|(scope, row)| (scope.clone(), row.leaf)),
                 is_impossible: is_impossible && self.has_impossible_cells(unit)?,
-            })
-        });
-        summaries.collect()
+            });
+        }
+        Ok(summaries)
     }
 
     /// A unit's status without a copy, for reads that visit every unit.

@@ -1,10 +1,10 @@
 //! The outlook in which every unit is open until it is checked against paper, and its sentences.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use caucus::{
     Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, Standing, UnitId, UnitInput,
-    Worksheet, count_with_noun, list_in_words, with_commas,
+    count_with_noun, list_in_words, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
@@ -66,7 +66,7 @@ pub struct CanvassContest {
 
 /// The precincts of one area.
 struct AreaUnits<'u> {
-    by_id: BTreeMap<&'u UnitId, &'u UnitRecords<'u>>,
+    by_id: HashMap<&'u UnitId, &'u UnitRecords<'u>>,
     open_precincts: &'u OpenPrecincts,
 }
 
@@ -89,7 +89,12 @@ pub(super) fn contest_outlooks<T: Tables>(
             continue;
         };
         let has_contest = |it: &&UnitRecords<'_>| summary.roster.unit(&it.unit.id).is_some();
-        let contest_units: Vec<&UnitRecords<'_>> = units.iter().filter(has_contest).collect();
+        let rules = summary.rules();
+        let contest_units = units.iter().filter(has_contest).map(|unit| UnitRecords {
+            sheet: unit.sheet.as_ref().and_then(|it| it.of_contest(rules)),
+            ..*unit
+        });
+        let contest_units: Vec<UnitRecords<'_>> = contest_units.collect();
         let areas = area_outlooks(&view.of_contest(Some(contest.id)), summary, &contest_units)?;
         open_count += usize::from(areas.can_change);
         contests.push(CanvassContest {
@@ -103,22 +108,18 @@ pub(super) fn contest_outlooks<T: Tables>(
     Ok((Lead::from_contests(&contests, open_count), contests))
 }
 
-/// The outlook of one count as a whole, and in each district.
+/// The outlook of one count as a whole, and in each district. The sheets of `units` have only this count's cells.
 pub(super) fn area_outlooks<T: Tables>(
     view: &View<'_, T>,
     summary: &Summary,
-    units: &[&UnitRecords<'_>],
+    units: &[UnitRecords<'_>],
 ) -> Result<AreaOutlooks, Fault> {
     let rules = summary.rules();
     let open_precincts = OpenPrecincts::read(view, summary)?;
-    let sheets = units.iter();
-    let sheets = sheets.map(|unit| unit.sheet.as_ref()?.of_contest(rules));
-    let sheets: Vec<Option<Worksheet>> = sheets.collect();
-    let states = units.iter().zip(&sheets);
     // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-    let states = states.map(|(unit, sheet)| UnitInput {
+    let states = units.iter().map(|unit| UnitInput {
         unit: unit.unit,
-        worksheet: sheet.as_ref(),
+        worksheet: unit.sheet.as_ref(),
         open_reason: (!unit.paper.state.is_checked()).then_some(OpenReason::PaperUnchecked),
     });
     let mut areas = AreaOutlooks {
@@ -127,7 +128,7 @@ pub(super) fn area_outlooks<T: Tables>(
         can_change: false,
     };
     for outlook in &open_precincts.outlooks(summary, states)? {
-        let by_id = units.iter().map(|it| (&it.unit.id, *it));
+        let by_id = units.iter().map(|it| (&it.unit.id, it));
         let mut area_units = AreaUnits {
             by_id: by_id.collect(),
             open_precincts: &open_precincts,
