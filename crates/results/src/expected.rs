@@ -16,7 +16,7 @@ use crate::Format;
 use crate::areas::{Area, area_rows, areas};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Figures, Publication, UnitRow};
+use crate::publication::{Figures, Publication, UnitRow, UnitSdes};
 
 words! {
     /// A value that is not a group's figure.
@@ -461,7 +461,7 @@ impl<'a> ExpectedValues<'a> {
 }
 
 /// A group's equivalents; zero if it has none.
-pub(crate) fn sde_of(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> Score {
+pub(crate) fn sde_of(sdes: &UnitSdes, group: &GroupId) -> Score {
     sdes.get(group).cloned().unwrap_or_default()
 }
 

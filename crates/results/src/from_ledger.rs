@@ -76,7 +76,7 @@ impl Publication {
             results: results.map(|results| (results.basis, results)).collect(),
             outcomes: Announcement::of_contests(view, Visibility::Released)?,
             county_map: whole_roster.and_then(|it| CountyMap::of(&it).ok()),
-            roster: Arc::unwrap_or_clone(night.roster),
+            roster: night.roster,
             rules,
         }))
     }

@@ -60,7 +60,7 @@ pub use open_precincts::OpenPrecincts;
 pub use press_csv::PressFault;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
-    ShownReport, UnitRow,
+    ShownReport, UnitRow, UnitSdes,
 };
 pub use summary::{OfficialStatus, Progress, Summary, current_sheet, precinct_summaries};
 

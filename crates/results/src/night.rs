@@ -10,7 +10,7 @@ use ledger::{
 };
 use receipt::leaf::{Scope, StatedReason};
 
-use crate::publication::{Figures, Head, LogHead, Mark, ShownReport, UnitRow};
+use crate::publication::{Figures, Head, LogHead, Mark, ShownReport, UnitRow, UnitSdes};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Visibility {
@@ -95,10 +95,7 @@ impl Night {
                 rules: Arc::clone(&rules),
                 totals: view.totals(Basis::Reported)?,
             };
-            let units = roster.units();
-            let units = units.filter_map(|unit| view.unit(&unit.id).transpose());
-            let units = units.map(|unit| Ok(NightUnit::of(unit?, &worth_inputs, visibility)));
-            Some(units.collect::<Result<_, _>>()?)
+            Some(NightUnit::all(view, &worth_inputs, visibility)?)
         } else {
             None
         };
@@ -141,6 +138,19 @@ impl Night {
 }
 
 impl NightUnit {
+    fn all<T: Tables>(
+        view: &View<'_, T>,
+        worth_inputs: &WorthInputs,
+        visibility: Visibility,
+    ) -> Result<Vec<Self>, Fault> {
+        let mut units = Vec::with_capacity(worth_inputs.roster.unit_count());
+        for unit in worth_inputs.roster.units() {
+            let unit_view = view.unit(&unit.id)?;
+            units.extend(unit_view.map(|it| Self::of(it, worth_inputs, visibility)));
+        }
+        Ok(units)
+    }
+
     /// A recorded unit, without figures that may not be shown.
     pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, visibility: Visibility) -> Self {
         let UnitView { unit, release, .. } = unit_view;
@@ -153,13 +163,14 @@ impl NightUnit {
         let sheet = unit_view.worksheet.zip(unit_view.recomputed_award);
         let shown_sheet = sheet.filter(|_| may_show);
         let figures = shown_sheet.map(|(worksheet, recomputed_award)| {
-            let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed_award);
             let WorthInputs { roster, totals, .. } = worth_inputs;
             let rules = worth_inputs.rules.of_unit(&unit);
-            let sdes_of = |sheet| caucus::unit_sdes(&unit, sheet, totals, roster, rules);
+            let recompute = |_| worth_inputs.recomputed_sheet(&worksheet, &recomputed_award);
+            let recomputed_sheet = rules.award().map(recompute);
+            let sdes_of = |it| UnitSdes::from(caucus::unit_sdes(&unit, it, totals, roster, rules));
             Box::new(Figures {
                 sde: sdes_of(&worksheet),
-                recomputed_sde: sdes_of(&recomputed_sheet),
+                recomputed_sde: recomputed_sheet.as_ref().map_or_default(sdes_of),
                 worksheet,
                 recomputed_award,
             })

@@ -63,6 +63,8 @@ pub use check::{Problem, ProblemKind, check};
 pub(crate) use read::verify;
 pub(crate) use write::write;
 
+use std::sync::Arc;
+
 use caucus::ColumnId;
 
 use crate::publication::Publication;
@@ -107,7 +109,7 @@ fn column_of(other_type: &str) -> Option<ColumnId> {
 /// lose their mark, because the standard has it only for candidates.
 pub(crate) fn exportable_part(publication: &Publication) -> Publication {
     let mut subset = publication.clone();
-    let roster = publication.roster.without_test_line();
+    let roster = Arc::new(publication.roster.without_test_line());
     subset.units.retain(|row| roster.unit(&row.unit).is_some());
     for results in subset.results.values_mut() {
         results.counties.retain(|id, _| roster.county(id).is_some());

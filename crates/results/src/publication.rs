@@ -6,6 +6,7 @@
 //! figures by subtracting the other units.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use caucus::{
     AwardByRules, Basis, ColumnId, ContestRules, CountyId, Delegates, ElectionId, ElectionRules,
@@ -39,7 +40,7 @@ pub struct Publication {
     pub rules_hash: Hash,
     pub log_head: LogHead,
     /// Counties and units in force.
-    pub roster: Roster,
+    pub roster: Arc<Roster>,
     pub rules: ElectionRules,
     /// The groups that have withdrawn, ascending.
     pub withdrawn_groups: Vec<GroupId>,
@@ -116,9 +117,28 @@ pub struct Head {
 pub struct Figures {
     pub worksheet: Worksheet,
     /// The worth of the reported delegates.
-    pub sde: BTreeMap<GroupId, Score>,
+    pub sde: UnitSdes,
     pub recomputed_award: AwardByRules,
-    pub recomputed_sde: BTreeMap<GroupId, Score>,
+    /// Empty in a count, which has nothing to recompute.
+    pub recomputed_sde: UnitSdes,
+}
+
+/// The worth of a unit's results, ascending by group. A map would take over a kilobyte for each unit, even with two
+/// groups.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct UnitSdes(Box<[(GroupId, Score)]>);
+
+impl UnitSdes {
+    pub fn get(&self, group: &GroupId) -> Option<&Score> {
+        let index = self.0.binary_search_by(|(id, _)| id.cmp(group)).ok()?;
+        self.0.get(index).map(|(_, sde)| sde)
+    }
+}
+
+impl From<BTreeMap<GroupId, Score>> for UnitSdes {
+    fn from(sdes: BTreeMap<GroupId, Score>) -> Self {
+        Self(sdes.into_iter().collect())
+    }
 }
 
 /// One group's national delegates in one part of the delegation.
@@ -176,11 +196,11 @@ impl Figures {
 }
 
 impl Publication {
-    /// How official the results are. It reads every precinct.
+    /// How official the results are. After a certification it reads every precinct.
     pub fn official_status(&self) -> OfficialStatus {
         let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
-        let is_any_withheld = rows.any(|it| it == PublishState::Withheld);
         let is_corrected = self.certification.map(|it| it.is_corrected);
+        let is_any_withheld = is_corrected.is_some() && rows.any(|it| it == PublishState::Withheld);
         OfficialStatus::new(is_corrected, is_any_withheld)
     }
 

@@ -1,10 +1,9 @@
 //! Rows of figures: one for each group, in the order of the rules. Except for the form of Iowa 2020, there is also one
 //! for the whole room. A sheet with several contests also has one for each contest's `each` numbers.
 
-use std::collections::BTreeMap;
-
-use caucus::{Column, ColumnId, ElectionRules, GroupId, ResultRow, Score, SheetRules};
+use caucus::{Column, ColumnId, ElectionRules, GroupId, ResultRow, SheetRules};
 use proto::v1::GroupResult;
+use results::UnitSdes;
 
 use super::SDE_DECIMALS;
 
@@ -50,7 +49,7 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
 pub(crate) fn encode_sheet(
     rules: &ElectionRules,
     number: impl Fn(ColumnId, Option<&GroupId>) -> u64,
-    delegate_equivalents: &BTreeMap<GroupId, Score>,
+    delegate_equivalents: &UnitSdes,
 ) -> Vec<GroupResult> {
     let form = rules.form();
     let row = |group: Option<&GroupId>, columns: &[Column]| ResultRow {

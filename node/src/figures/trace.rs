@@ -333,7 +333,7 @@ fn encode_recount(
         groups: rows::encode_sheet(
             valuation.rules.of_unit(&unit_view.unit),
             |column, group| sheet.number(column, group),
-            &valuation.unit_sdes(&unit_view.unit, sheet),
+            &valuation.unit_sdes(&unit_view.unit, sheet).into(),
         ),
     }
 }

@@ -97,7 +97,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> 
             size: TreeSize::new(2411),
             root: sha256(b"root"),
         },
-        roster: night.roster.clone(),
+        roster: night.roster.clone().into(),
         rules: night.rules.clone(),
         units,
         results,
@@ -192,9 +192,9 @@ fn report(
             };
             let figures = Figures {
                 worksheet: sheet.worksheet.clone(),
-                sde: worth(Basis::Reported, sheet.worksheet),
+                sde: worth(Basis::Reported, sheet.worksheet).into(),
                 recomputed_award: sheet.award.clone(),
-                recomputed_sde: worth(Basis::Recomputed, &sheet.recomputed),
+                recomputed_sde: worth(Basis::Recomputed, &sheet.recomputed).into(),
             };
             ShownReport::Released(head, Box::new(figures))
         }
