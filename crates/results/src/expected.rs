@@ -6,7 +6,8 @@
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, HashMap};
-use std::fmt;
+use std::fmt::{self, Write as _};
+use std::ops::Range;
 
 use caucus::{
     Basis, ColumnId, ContestRules, ElectionRules, GroupId, Score, SheetRules, Unit, words,
@@ -166,11 +167,16 @@ impl Key<'_> {
 pub(crate) struct ExpectedValues<'a> {
     format: Format,
     publication: &'a Publication,
-    values: HashMap<PlaceId<'a>, BTreeMap<Column<'a>, ExpectedValue>>,
+    /// The values of each place, by the numbers of their columns. Columns and texts are stored apart from them, which
+    /// saves half of the memory, and an allocation for each value.
+    values: HashMap<PlaceId<'a>, BTreeMap<usize, ExpectedValue>>,
+    column_numbers: BTreeMap<Column<'a>, usize>,
+    texts: String,
 }
 
 struct ExpectedValue {
-    text: String,
+    /// Its position in [`ExpectedValues::texts`].
+    text: Range<usize>,
     is_matched: Cell<bool>,
 }
 
@@ -180,7 +186,9 @@ impl<'a> ExpectedValues<'a> {
         let mut expected = Self {
             format,
             publication,
-            values: HashMap::new(),
+            values: HashMap::with_capacity(publication.units.len()),
+            column_numbers: BTreeMap::new(),
+            texts: String::new(),
         };
         expected.add_header(publication);
         expected.add_outcomes(&publication.rules);
@@ -213,12 +221,17 @@ impl<'a> ExpectedValues<'a> {
 
     fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl fmt::Display) {
         if format_has_value(self.format, place, column) {
+            let start = self.texts.len();
+            // Writing to a string cannot fail.
+            let _ = write!(self.texts, "{text}");
             let expected = ExpectedValue {
-                text: text.to_string(),
+                text: start..self.texts.len(),
                 is_matched: Cell::new(false),
             };
-            let columns = self.values.entry(place).or_default();
-            columns.insert(column, expected);
+            let next_number = self.column_numbers.len();
+            let number = *self.column_numbers.entry(column).or_insert(next_number);
+            let values = self.values.entry(place).or_default();
+            values.insert(number, expected);
         }
     }
 
@@ -431,15 +444,15 @@ impl<'a> ExpectedValues<'a> {
         written: &str,
     ) -> Result<bool, ExportFault> {
         let key = Key { place, column };
-        let columns = self.values.get(&place);
-        let Some(expected) = columns.and_then(|it| it.get(&column)) else {
+        let number = self.column_numbers.get(&column);
+        let Some(expected) = number.and_then(|it| self.values.get(&place)?.get(it)) else {
             let written = written.to_owned();
             return Err(key.fault(self.format, Difference::Unexpected { written }));
         };
-        if expected.text != written {
+        if self.text_of(expected) != written {
             let what = Difference::Differs {
                 written: written.to_owned(),
-                expected_text: expected.text.clone(),
+                expected_text: self.text_of(expected).to_owned(),
             };
             return Err(key.fault(self.format, what));
         }
@@ -448,15 +461,24 @@ impl<'a> ExpectedValues<'a> {
 
     /// Returns an error for the first expected value that is not in the file.
     pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
-        let missing = self.values.iter().filter_map(|(&place, columns)| {
-            let (&column, expected) = columns.iter().find(|(_, it)| !it.is_matched.get())?;
-            Some((Key { place, column }, expected))
-        });
-        let Some((key, expected)) = missing.min_by_key(|(key, _)| *key) else {
+        let is_missing = |value: &ExpectedValue| !value.is_matched.get();
+        let places = self.values.iter();
+        let incomplete_places = places.filter(|(_, values)| values.values().any(is_missing));
+        let Some((&place, values)) = incomplete_places.min_by_key(|(place, _)| **place) else {
             return Ok(());
         };
-        let expected_text = expected.text.clone();
-        Err(key.fault(self.format, Difference::Missing { expected_text }))
+        for (&column, number) in &self.column_numbers {
+            if let Some(expected) = values.get(number).filter(|it| is_missing(it)) {
+                let expected_text = self.text_of(expected).to_owned();
+                let what = Difference::Missing { expected_text };
+                return Err(Key { place, column }.fault(self.format, what));
+            }
+        }
+        Ok(())
+    }
+
+    fn text_of(&self, value: &ExpectedValue) -> &str {
+        self.texts.get(value.text.clone()).unwrap_or_default()
     }
 }
 
