@@ -32,11 +32,13 @@ pub(crate) enum Detail {
     Units,
 }
 
-/// Bytes for many callers, plain and compressed. They are compressed only once.
+/// Bytes for many callers, plain and compressed. They are compressed and hashed only once.
 #[derive(Debug, Clone)]
 pub(crate) struct CompressedBytes {
     pub(crate) uncompressed: Bytes,
     pub(crate) gzip: Bytes,
+    /// Changes with the content.
+    pub(crate) tag: tlog::Hash,
 }
 
 impl CompressedBytes {
@@ -45,6 +47,7 @@ impl CompressedBytes {
         encoder.write_all(&uncompressed)?;
         Ok(Self {
             gzip: encoder.finish()?.into(),
+            tag: tlog::sha256(&uncompressed),
             uncompressed: uncompressed.into(),
         })
     }

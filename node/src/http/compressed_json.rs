@@ -18,10 +18,7 @@ use crate::front::response::{JSON, NO_CACHE, accepts_encoding, with_etag};
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
-pub(super) struct CompressedJson {
-    tag: tlog::Hash,
-    bytes: CompressedBytes,
-}
+pub(super) struct CompressedJson(CompressedBytes);
 
 impl CompressedJson {
     /// Reads a value of one contest, or of all, from one state and encodes it. Also returns the size of the tree
@@ -41,17 +38,13 @@ impl CompressedJson {
     }
 
     fn json(value: &impl Serialize) -> io::Result<Self> {
-        let json_bytes = serde_json::to_vec(value)?;
-        Ok(Self {
-            tag: tlog::sha256(&json_bytes),
-            bytes: CompressedBytes::new(json_bytes)?,
-        })
+        CompressedBytes::new(serde_json::to_vec(value)?).map(Self)
     }
 
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn respond(&self, headers: &HeaderMap) -> Response {
-        let body = || smallest_encoding(&self.bytes, headers);
-        with_etag(JSON, NO_CACHE, self.tag, headers, body)
+        let body = || smallest_encoding(&self.0, headers);
+        with_etag(JSON, NO_CACHE, self.0.tag, headers, body)
     }
 }
 
@@ -81,7 +74,7 @@ mod tests {
             headers.insert(name, value.parse().unwrap());
             json.respond(&headers)
         };
-        let tag = format!("\"{}\"", json.tag.to_hex());
+        let tag = format!("\"{}\"", json.0.tag.to_hex());
         assert_eq!(respond_to(header::IF_NONE_MATCH, &tag).status(), 304);
         assert_eq!(respond_to(header::IF_NONE_MATCH, "\"other\"").status(), 200);
         for (accepted, encoding) in [

@@ -53,13 +53,11 @@ pub(super) async fn file(
     let disposition = HeaderValue::try_from(format!("attachment; filename=\"{name}\""));
     let disposition = disposition.unwrap_or_else(|_| HeaderValue::from_static("attachment"));
     let size = HeaderValue::from(export_set.publication.log_head.size.get());
-    // The same log always gives the same file, except for the time of its creation.
-    let tag = tlog::sha256(&file.uncompressed);
     let file_headers = [
         (header::CONTENT_DISPOSITION, disposition),
         (TREE_SIZE, size),
     ];
     let body = || smallest_encoding(&file, &headers);
-    let file = with_etag(format.media_type(), NO_CACHE, tag, &headers, body);
+    let file = with_etag(format.media_type(), NO_CACHE, file.tag, &headers, body);
     Ok((file_headers, cache_headers, file).into_response())
 }
