@@ -108,6 +108,8 @@ pub(crate) enum CallError {
     StateUnreadable,
     /// No leader has confirmed this node's state lately.
     MayBeBehind,
+    /// `tally recover start` has not ended, so a hold may be missing.
+    Recovering,
     /// The parameter `local` is neither true nor false.
     BadLocalParameter,
 }

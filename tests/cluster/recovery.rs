@@ -10,6 +10,7 @@ use admin::members::View;
 use cluster_client::Client;
 use cluster_client::connection::Connections;
 use ledger::RuleLevel;
+use proto::v1;
 use receipt::{Election, Receipt};
 use testkit::Program;
 use tests::process::ChildProcess;
@@ -196,8 +197,8 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     drop(nodes);
 }
 
-/// Until all recovered leaves are recorded, no other note is accepted and nothing is signed. An interrupted recovery
-/// can be continued.
+/// Until all recovered leaves are recorded, no other note is accepted, nothing is signed and no figure is shown. An
+/// interrupted recovery can be continued.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nothing_comes_between_the_recovered_leaves() {
     let Loss {
@@ -212,6 +213,10 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let short_copy = &copy[..4];
     let result = try_recover(&stage, &new_nodes, &connections, short_copy).await;
     result.unwrap_err();
+    let request = v1::GetResultsRequest::default();
+    let results = connections.ask_one(0, Duration::from_secs(10), &request);
+    let error = results.await.unwrap_err().to_string();
+    assert!(error.contains("being recovered"), "{error}");
 
     let election = Arc::new(
         Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),

@@ -8,6 +8,7 @@ use axum::extract::Query;
 use axum::http::request::Parts;
 
 use super::CallError;
+use super::policy::{CallPolicy, Disclosure};
 use crate::Core;
 use crate::consensus::read_barrier;
 
@@ -61,6 +62,20 @@ impl Freshness {
             tokio::time::sleep(STREAM_CHECK_INTERVAL).await;
         }
     }
+}
+
+/// Refuses figures during a recovery, even with `local`. An import passes through every publication of the old log, and
+/// a note that is still lost may withhold what the copy has published.
+pub(super) fn check_recovery(core: &Core, policy: &CallPolicy) -> Result<(), CallError> {
+    if policy.disclosure == Disclosure::NoFigures {
+        return Ok(());
+    }
+    let is_importing = core.is_recovering().or(Err(CallError::StateUnreadable))?;
+    let awaits_lost_notes = !policy.is_needed_for_refill && core.disk.recovery_gate.is_closed();
+    if is_importing || awaits_lost_notes {
+        return Err(CallError::Recovering);
+    }
+    Ok(())
 }
 
 /// A log that a recovery has replaced, or is still importing, is behind although it has a leader.

@@ -21,7 +21,7 @@ use tracing::{Instrument as _, trace_span};
 use super::access::Access;
 use super::connections::Connection;
 use super::cross_origin::{self, EXPOSED_HEADERS};
-use super::freshness::{Freshness, is_current};
+use super::freshness::{Freshness, check_recovery, is_current};
 use super::origin::is_own_page;
 use super::policy::{
     ARRIVAL_TIMEOUT, CallPolicy, Class, Disclosure, NoteTransport, OPERATIONS, RequestBody,
@@ -242,6 +242,7 @@ impl Core {
         if policy.needs_election && !self.is_initialized() {
             return Err(CallError::NoElection);
         }
+        check_recovery(self, &policy)?;
         if policy.needs_current_state() {
             let freshness = Freshness::from_request(&parts)?;
             freshness.check(self).await?;

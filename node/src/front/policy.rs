@@ -28,6 +28,8 @@ pub(crate) struct CallPolicy {
     pub(crate) disclosure: Disclosure,
     /// Whether a node that may be behind lets the call in although it can show figures.
     pub(super) is_admitted_if_behind: bool,
+    /// Whether senders of lost notes need the call, so that a recovered node lets it in before these are back.
+    pub(super) is_needed_for_refill: bool,
 }
 
 /// The figures that a response can contain. `tests/cluster/embargo/decisions.txt` lists this for every call.
@@ -119,6 +121,7 @@ const READ: CallPolicy = CallPolicy {
     allows_any_origin: false,
     disclosure: Disclosure::Figures,
     is_admitted_if_behind: false,
+    is_needed_for_refill: false,
 };
 
 const RESULTS: CallPolicy = CallPolicy {
@@ -136,7 +139,7 @@ pub(crate) const CHAIR_READ: CallPolicy = CallPolicy {
 /// A receipt is as true on a node that is behind, and a chair must get it from any node.
 pub(crate) const RECEIPT: CallPolicy = CallPolicy {
     is_admitted_if_behind: true,
-    ..CHAIR_READ.one_unit()
+    ..CHAIR_READ.one_unit().needed_for_refill()
 };
 
 /// A method whose request has the field `local`. Without it, the service asks a majority for each call.
@@ -263,10 +266,19 @@ pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     ),
     ("/tally.v1.Exports/GetFeed", RESULTS.published_files()),
     ("/tally.v1.Canvass/GetCanvass", CONFIRMED_BY_SERVICE),
-    ("/tally.v1.Effects/GetEffect", RESULTS.published_only()),
-    ("/tally.v1.Trace/GetUnit", CONFIRMED_BY_SERVICE.one_unit()),
+    (
+        "/tally.v1.Effects/GetEffect",
+        RESULTS.published_only().needed_for_refill(),
+    ),
+    (
+        "/tally.v1.Trace/GetUnit",
+        CONFIRMED_BY_SERVICE.one_unit().needed_for_refill(),
+    ),
     ("/tally.v1.Transparency/GetCheckpoint", READ.no_figures()),
-    ("/tally.v1.Transparency/GetEntries", READ),
+    (
+        "/tally.v1.Transparency/GetEntries",
+        READ.needed_for_refill(),
+    ),
     (
         "/tally.v1.Transparency/GetInclusionProof",
         READ.no_figures(),
@@ -334,6 +346,11 @@ impl CallPolicy {
 
     const fn disclosing(self, disclosure: Disclosure) -> Self {
         Self { disclosure, ..self }
+    }
+
+    const fn needed_for_refill(mut self) -> Self {
+        self.is_needed_for_refill = true;
+        self
     }
 
     /// Whether a node that may be behind refuses the call. That is so for every new call that can show figures.

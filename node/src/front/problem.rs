@@ -223,6 +223,9 @@ impl From<CallError> for Problem {
             )
             .with_grpc_message("this node may be behind: no leader confirms its state")
             .with_retry_delay(SHORT_RETRY),
+            CallError::Recovering => Self::unavailable(
+                "the log is being recovered and may still lack a hold, so this node gives no figures until `tally recover start` has ended",
+            ),
             CallError::TimedOut => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
