@@ -19,6 +19,9 @@ use crate::laptop::{key_files, write_sheet};
 use crate::recovery::{Folders, laptop, start_new_nodes};
 use crate::safeguards::sign_as;
 
+/// With these lines in its configuration, a node answers reads and takes no note.
+const FULL_DISK: &str = "\n[limits]\nfree_bytes_floor = 9000000000000000000\n";
+
 fn night() -> Night {
     let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::with_units(6));
     night.rules = night.rules.with_newest_safeguards();
@@ -57,6 +60,33 @@ async fn founding_request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitReq
     start
         .init_request(members.collect(), &SystemClock::start())
         .unwrap()
+}
+
+/// Kills the new nodes and starts them again, with these lines after their own configuration.
+async fn restart(stage: &Stage, processes: Vec<ChildProcess>, settings: &str) -> Vec<ChildProcess> {
+    for node in processes {
+        node.kill().await.unwrap();
+    }
+    let binary = programs::path("tally-node").unwrap();
+    let node_folders = std::fs::read_dir(stage.folder().join("recovery/nodes")).unwrap();
+    let start = |folder: std::path::PathBuf| {
+        let own_settings = std::fs::read_to_string(folder.join("node.toml")).unwrap();
+        let config = folder.join("again.toml");
+        std::fs::write(&config, own_settings + settings).unwrap();
+        ChildProcess::start(&[], &binary, &config, &folder.join("again.log")).unwrap()
+    };
+    node_folders.map(|it| start(it.unwrap().path())).collect()
+}
+
+async fn expect_no_figures(connections: &Connections) {
+    let request = v1::GetResultsRequest {
+        local: true,
+        ..v1::GetResultsRequest::default()
+    };
+    for (_, answer) in connections.ask_all(Duration::from_secs(10), &request).await {
+        let error = answer.unwrap_err().to_string();
+        assert!(error.contains("being recovered"), "{error}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -139,21 +169,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
 
     // The log begins, and all nodes restart before the lost notes are back.
     start.recover(manifest, &leaves, &clock).await.unwrap();
-    for node in processes {
-        node.kill().await.unwrap();
-    }
-    let binary = programs::path("tally-node").unwrap();
-    let node_folders = std::fs::read_dir(stage.folder().join("recovery/nodes")).unwrap();
-    let restart = |folder: std::path::PathBuf| {
-        ChildProcess::start(
-            &[],
-            &binary,
-            &folder.join("node.toml"),
-            &folder.join("again.log"),
-        )
-        .unwrap()
-    };
-    let _running: Vec<_> = node_folders.map(|it| restart(it.unwrap().path())).collect();
+    let processes = restart(&stage, processes, FULL_DISK).await;
     let all = wait_for(&stage, connections, |it| it.leader > 0).await;
     assert!(
         all.iter()
@@ -161,12 +177,20 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         "{all:?}"
     );
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let admin = &key_files(&stage, "admin")[0];
+    let start_words = ["recover", "start", "--from", &folders.copy, "--key", admin];
+    let start_words = [&start_words[..], &cluster_options].concat();
+
+    // The lost report gets no receipt. The nodes stay closed, also when their disks have room again.
+    let stopped = laptop.tally(&start_words).exits(3);
+    assert!(stopped.stderr.contains("no receipt in time"), "{stopped:?}");
+    let _running = restart(&stage, processes, "").await;
+    wait_for(&stage, connections, |it| it.leader > 0).await;
+    expect_no_figures(connections).await;
     submit(2, &[&cluster_options[..], &["--wait", "3"]].concat(), 3);
 
-    let admin = &key_files(&stage, "admin")[0];
-    let second_start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
-        let started = laptop.run_json(&[&second_start[..], &cluster_options].concat(), 0);
+        let started = laptop.run_json(&start_words, 0);
         assert_eq!(started["refill"]["recorded"], recorded, "{started}");
     }
     submit(3, &cluster_options, 0);
