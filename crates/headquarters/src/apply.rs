@@ -8,19 +8,20 @@ use crate::old_rules;
 use crate::people::staff::Actor;
 use crate::people::verify_proofs;
 use crate::signed_requests::ChairRequest;
+use crate::state::index;
 use crate::state::person::AdmissionRequest;
 use crate::state::rows::Rows;
 use crate::state::secret::SecretHash;
 
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
 ///
-/// A refusal is a normal answer. An error means that the state cannot be read.
+/// A refusal is a normal answer. An error means that the state cannot be read. If `tables` has a cache, the caller must
+/// write the changes, because an index in that cache follows them.
 pub fn apply<T: Tables>(tables: &T, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {
-    apply_at(
-        tables,
-        View::new(tables).latest_command_time()?.get(),
-        bytes,
-    )
+    let now = View::new(tables).latest_command_time()?.get();
+    let (answer, changes) = apply_at(tables, now, bytes)?;
+    index::record(tables, &changes)?;
+    Ok((answer, changes))
 }
 
 fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {

@@ -2,6 +2,7 @@
 
 pub(crate) mod call_word;
 pub(crate) mod counts;
+pub(crate) mod index;
 pub(crate) mod item;
 pub(crate) mod person;
 pub(crate) mod rows;

@@ -108,7 +108,7 @@ impl<T: Tables> Rows<'_, T> {
     /// call.
     fn new_question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
         let ended_items = if is_only_questions {
-            self.items_mentioning(ENDED_ITEMS, &unit)?
+            self.rows_mentioning(ENDED_ITEMS, &unit)?
         } else {
             Vec::new()
         };

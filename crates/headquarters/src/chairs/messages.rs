@@ -18,9 +18,10 @@ use crate::chairs::phone_list::CHAIRS;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::{Signable, parse_note};
+use crate::state::index::Index;
 use crate::state::item::{Ending, Item};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{RowKind, Rows};
+use crate::state::rows::{RowKind, Rows, number_key};
 
 /// Messages to chairs, by their numbers.
 pub(crate) const MESSAGES: RowKind<SentMessage> = RowKind::new("work/message/");
@@ -183,13 +184,12 @@ impl<T: Tables> Actor<'_, '_, T> {
         let enrolment = self.rows.ledger().enrolment_of(&key)?;
         let enrolment = enrolment.ok_or(Refusal::BadSignature)?.hash.to_hex();
         let to = self.rows.addressed_units(&message.to)?;
-        let sent_messages = self.rows.all(MESSAGES)?;
+        let sent_messages = self.rows.rows_mentioning(MESSAGES, &note)?;
         if sent_messages.iter().any(|it| it.note == note) {
             // The same message came again. Chairs must not get it twice.
             return Ok(DeskReply::DONE);
         }
-        let last_number = sent_messages.last().map(|sent_message| sent_message.number);
-        let number = last_number.unwrap_or_default().saturating_add(1);
+        let number = self.rows.last_message_number()?.saturating_add(1);
         let sent_message = SentMessage {
             number,
             note,
@@ -198,8 +198,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             at: self.rows.now,
             to,
         };
-        self.rows
-            .put(MESSAGES, &format!("{number:020}"), &sent_message);
+        self.rows.put(MESSAGES, &number_key(number), &sent_message);
         match answered_item {
             Some(item) => self.close_questions(item),
             None => Ok(DeskReply::DONE),
@@ -261,6 +260,16 @@ impl<T: Tables> Rows<'_, T> {
         item.chair_questions.push(question);
         self.put_item(&item);
         Ok(item)
+    }
+
+    /// 0 before the first message.
+    fn last_message_number(&self) -> Result<u64, Fault> {
+        if let Some(number) = self.read_index(Index::last_message)?
+            && self.get(MESSAGES, &number_key(number))?.is_some()
+        {
+            return Ok(number);
+        }
+        Ok(self.all(MESSAGES)?.last().map_or(0, |it| it.number))
     }
 
     fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, CommandError> {

@@ -139,8 +139,11 @@ impl<T: Tables> Actor<'_, '_, T> {
             return Err(Refusal::NotYours.into());
         }
         let mut calls = BTreeMap::new();
-        let open_items = self.rows.open_items()?.into_iter();
-        for call in open_items.filter(Item::is_chair_call) {
+        let open_items = match units {
+            [unit] => self.rows.open_items_mentioning(unit)?,
+            _ => self.rows.open_items()?,
+        };
+        for call in open_items.into_iter().filter(Item::is_chair_call) {
             calls.entry(call.unit).or_insert(call.id);
         }
         let mut call = None;

@@ -12,12 +12,17 @@ use crate::state::rows::{OPEN_ITEMS, Rows};
 impl<T: Tables> Rows<'_, T> {
     /// The open items, without those that a new report has ended.
     pub(crate) fn open_items(&self) -> Result<Vec<Item>, Fault> {
-        self.open_items_mentioning("")
+        self.without_answered(self.all(OPEN_ITEMS)?)
     }
 
+    /// The open items of a precinct or a photograph. Others may be among them.
     pub(crate) fn open_items_mentioning(&self, text: &str) -> Result<Vec<Item>, Fault> {
+        self.without_answered(self.rows_mentioning(OPEN_ITEMS, text)?)
+    }
+
+    fn without_answered(&self, items: Vec<Item>) -> Result<Vec<Item>, Fault> {
         let mut open_items = Vec::new();
-        for item in self.items_mentioning(OPEN_ITEMS, text)? {
+        for item in items {
             if !self.is_ended_by_report(&item)? {
                 open_items.push(item);
             }

@@ -36,33 +36,50 @@ const TOTAL_QUOTA: Quota = Quota {
 /// The prefix of `KnownImage::from` for photographs that came by mail.
 const MAIL_PREFIX: &str = "mail ";
 
+/// How much of a quota is used.
+#[derive(Debug, Clone, Copy, Default)]
+pub(crate) struct Usage {
+    images: usize,
+    bytes: u64,
+}
+
+impl Usage {
+    pub(crate) const fn add_image(&mut self, bytes: u64) {
+        self.images = self.images.saturating_add(1);
+        self.bytes = self.bytes.saturating_add(bytes);
+    }
+}
+
 impl<T: Tables> Rows<'_, T> {
+    /// Call this before the command writes an image, because the index does not count that one yet.
     pub(crate) fn check_quotas(
         &self,
         quota_owner: &str,
         new_images: &[ImageInfo],
     ) -> Result<(), CommandError> {
-        let known_images = self.all(IMAGES)?;
-        let exceeds = |quota: Quota, is_counted: &dyn Fn(&str) -> bool| {
-            let images = known_images.iter();
-            let counted_images =
-                images.filter(|it| is_counted(it.from.as_deref().unwrap_or_default()));
-            let mut sizes: Vec<u64> = counted_images.map(|image| image.bytes).collect();
-            sizes.extend(new_images.iter().map(|image| image.bytes));
-            let bytes = sizes.iter().copied().fold(0, u64::saturating_add);
-            sizes.len() > quota.images || bytes > quota.bytes
-        };
-        let is_mailed = |owner: &str| owner.starts_with(MAIL_PREFIX);
-        let why = if exceeds(SENDER_QUOTA, &|owner| owner == quota_owner) {
-            "headquarters cannot accept more photographs from this sender; ask to be called instead"
-        } else if is_mailed(quota_owner) && exceeds(MAIL_QUOTA, &is_mailed) {
-            "headquarters cannot accept more photographs by mail; ask to be called instead"
-        } else if exceeds(TOTAL_QUOTA, &|_| true) {
-            "headquarters cannot accept more photographs; ask to be called instead"
-        } else {
+        let check = |usage| check_usage(usage, quota_owner, new_images);
+        // The index may count too many, so only the rows can refuse.
+        let max_usage = self.read_index(|index| index.max_usage(quota_owner))?;
+        if max_usage.is_some_and(|usage| check(usage).is_ok()) {
             return Ok(());
-        };
-        Err(Refusal::malformed(why).into())
+        }
+        Ok(check(self.count_usage(quota_owner)?)?)
+    }
+
+    /// What this sender, all mail and all senders have used.
+    fn count_usage(&self, quota_owner: &str) -> Result<[Usage; 3], Fault> {
+        let [mut own, mut mail, mut total] = [Usage::default(); 3];
+        for image in self.all(IMAGES)? {
+            let owner = image.from.as_deref().unwrap_or_default();
+            if owner == quota_owner {
+                own.add_image(image.bytes);
+            }
+            if is_mailed(owner) {
+                mail.add_image(image.bytes);
+            }
+            total.add_image(image.bytes);
+        }
+        Ok([own, mail, total])
     }
 
     /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
@@ -71,6 +88,33 @@ impl<T: Tables> Rows<'_, T> {
         let address = sender_address(&mail.sender);
         Ok(self.get(KNOWN_SENDERS, &address)?.is_some())
     }
+}
+
+fn check_usage(
+    [own, mail, total]: [Usage; 3],
+    quota_owner: &str,
+    new_images: &[ImageInfo],
+) -> Result<(), Refusal> {
+    let exceeds = |quota: Quota, mut usage: Usage| {
+        for image in new_images {
+            usage.add_image(image.bytes);
+        }
+        usage.images > quota.images || usage.bytes > quota.bytes
+    };
+    let why = if exceeds(SENDER_QUOTA, own) {
+        "headquarters cannot accept more photographs from this sender; ask to be called instead"
+    } else if is_mailed(quota_owner) && exceeds(MAIL_QUOTA, mail) {
+        "headquarters cannot accept more photographs by mail; ask to be called instead"
+    } else if exceeds(TOTAL_QUOTA, total) {
+        "headquarters cannot accept more photographs; ask to be called instead"
+    } else {
+        return Ok(());
+    };
+    Err(Refusal::malformed(why))
+}
+
+pub(crate) fn is_mailed(quota_owner: &str) -> bool {
+    quota_owner.starts_with(MAIL_PREFIX)
 }
 
 /// The sender's address or the precinct, whose limit the photographs count towards.

@@ -28,6 +28,15 @@ impl<V> RowKind<V> {
     }
 }
 
+impl<V: DeserializeOwned> RowKind<V> {
+    /// The value that a change writes, if its row is of this kind.
+    pub(super) fn value_in(self, row: &Row) -> Result<Option<V>, Fault> {
+        let is_of_kind = row.key.starts_with(self.0.as_bytes());
+        let bytes = row.value.as_deref().filter(|_| is_of_kind);
+        bytes.map(decode).transpose()
+    }
+}
+
 impl<V> Clone for RowKind<V> {
     fn clone(&self) -> Self {
         *self
@@ -93,6 +102,8 @@ pub(crate) struct Rows<'a, T> {
     pub(crate) overlay: Overlay<'a, T>,
     /// The time of the command or, when only reading, the current time, in Unix milliseconds.
     pub(crate) now: u64,
+    /// The numbers of the items that the current command has written. The index does not have them yet.
+    written_items: BTreeSet<u64>,
 }
 
 impl<'a, T: Tables> Rows<'a, T> {
@@ -100,6 +111,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         Self {
             overlay: Overlay::new(tables),
             now,
+            written_items: BTreeSet::new(),
         }
     }
 
@@ -179,6 +191,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     pub(crate) fn put_item(&mut self, item: &Item) {
+        self.written_items.insert(item.id.0);
         self.put(OPEN_ITEMS, &item_key(item.id), item);
     }
 
@@ -221,6 +234,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     pub(crate) fn put_ended_item(&mut self, item: &Item) {
         let key = item_key(item.id);
         self.remove(OPEN_ITEMS, &key);
+        self.written_items.insert(item.id.0);
         self.put(ENDED_ITEMS, &key, item);
     }
 
@@ -279,13 +293,18 @@ impl<'a, T: Tables> Rows<'a, T> {
         })
     }
 
-    /// The items that have `text` anywhere in their JSON. The others are not decoded, and so not checked: that would be
-    /// most of the work of a search.
-    pub(crate) fn items_mentioning(
+    /// The items of a precinct or a photograph, or the messages with a note, in the order of their numbers. Other rows
+    /// may be among them. Without an index, only the rows that have `text` in their JSON are decoded.
+    pub(crate) fn rows_mentioning<V: DeserializeOwned>(
         &self,
-        kind: RowKind<Item>,
+        kind: RowKind<V>,
         text: &str,
-    ) -> Result<Vec<Item>, Fault> {
+    ) -> Result<Vec<V>, Fault> {
+        if let Some(numbers) = self.read_index(|index| index.numbers_with(text))? {
+            let keys = numbers.union(&self.written_items).copied().map(number_key);
+            let rows = keys.filter_map(|key| self.get(kind, &key).transpose());
+            return rows.collect();
+        }
         let quoted = serde_json::Value::from(text).to_string();
         let escaped = quoted.trim_matches('"');
         self.scan(kind.0, |_, value| match str::from_utf8(value) {
@@ -340,5 +359,10 @@ fn person_key(number: PersonNumber) -> String {
 }
 
 pub(crate) fn item_key(id: ItemId) -> String {
-    format!("{:020}", id.0)
+    number_key(id.0)
+}
+
+/// The key of an item or a message.
+pub(crate) fn number_key(number: u64) -> String {
+    format!("{number:020}")
 }

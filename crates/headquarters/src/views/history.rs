@@ -31,8 +31,8 @@ pub struct ItemOfUnit {
 impl<T: Tables> Headquarters<'_, T> {
     /// All items of this precinct, the oldest first. Items of people who only listen to a call are left out.
     pub fn items_of_unit(&self, unit: &str) -> Result<Vec<ItemOfUnit>, Fault> {
-        let open_items = self.rows.items_mentioning(OPEN_ITEMS, unit)?;
-        let ended_items = self.rows.items_mentioning(ENDED_ITEMS, unit)?;
+        let open_items = self.rows.rows_mentioning(OPEN_ITEMS, unit)?;
+        let ended_items = self.rows.rows_mentioning(ENDED_ITEMS, unit)?;
         let items = open_items.into_iter().chain(ended_items);
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit)

@@ -77,9 +77,19 @@ pub enum WaitReason {
 impl<T: Tables> Headquarters<'_, T> {
     /// All open items, the oldest first.
     pub fn open_items(&self) -> Result<Vec<OpenItem>, Fault> {
+        self.summarize_all(self.rows.open_items()?)
+    }
+
+    /// The open items of one precinct, the oldest first.
+    pub fn open_items_of(&self, unit: &str) -> Result<Vec<OpenItem>, Fault> {
+        let mut items = self.rows.open_items_mentioning(unit)?;
+        items.retain(|item| item.unit.as_deref() == Some(unit));
+        self.summarize_all(items)
+    }
+
+    fn summarize_all(&self, items: Vec<Item>) -> Result<Vec<OpenItem>, Fault> {
         let present = self.rows.present_people()?;
-        let items = self.rows.open_items()?.into_iter();
-        let items = items.map(|mut item| {
+        let items = items.into_iter().map(|mut item| {
             // The items of people who have left are waiting again.
             item.holder = item.holder.filter(|_| item.is_being_worked_on(&present));
             self.summarize(item)

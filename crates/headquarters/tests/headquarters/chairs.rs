@@ -108,7 +108,7 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
     key
 }
 
-fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskAction {
+pub(crate) fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskAction {
     let content = ChairMessage {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),

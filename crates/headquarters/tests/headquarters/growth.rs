@@ -1,16 +1,16 @@
 //! Work that comes once for each precinct or volunteer does not read the rows of all the others.
 
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
-
-use headquarters::{Command, DeskAction, DeskReply, Headquarters, Role};
-use ledger::{CachedValue, Fault, Memory, Table, Tables, Value, Visit};
+use headquarters::{
+    Addressees, ChairRequestKind, Command, DeskAction, DeskReply, Ending, Headquarters, ImageInfo,
+    Queue, Role,
+};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Scope, StatedReason};
-use tlog::Hash;
 
-use crate::chairs::{apply_list, listed_chair};
+use crate::chairs::{apply_list, enrol, listed_chair, message};
+use crate::photos::{image, send_photo, store_image};
 use crate::room::{Room, session};
+use crate::row_counter::{Cache, RowCounter};
 
 #[test]
 fn call_chairs_reads_open_items_once() {
@@ -27,11 +27,12 @@ fn call_chairs_reads_open_items_once() {
     };
     let [few, many] = [4, 10].map(call_chairs);
     let [few_rows, many_rows] = [&few, &many].map(|command| {
-        let tables = ScanCounter::new(&room.state, Cache::default());
+        let cache = Cache::default();
+        let tables = RowCounter::new(&room.state, &cache);
         let bytes = serde_json::to_vec(command).unwrap();
         let (answer, _) = headquarters::apply(&tables, &bytes).unwrap();
         assert!(matches!(answer, DeskReply::Done { item: Some(_) }));
-        tables.rows.get()
+        tables.scanned.get()
     });
     assert_eq!(few_rows, many_rows);
     room.apply(&many);
@@ -52,58 +53,110 @@ fn is_listed_person_in_reads_lists_again_only_after_a_change() {
             scope: Scope::All,
             reason: StatedReason::parse("Zoltan Quibble has asked").unwrap(),
         });
-        let is_listed = |tables: &ScanCounter<'_>| {
+        let is_listed = |tables: &RowCounter<'_>| {
             let answer = Headquarters::new(tables, 0).reason_names_person(&leaf);
-            (answer.unwrap(), tables.rows.take())
+            (answer.unwrap(), tables.scanned.take())
         };
-        let tables = ScanCounter::new(&room.state, Cache::default());
+        let cache = Cache::default();
+        let tables = RowCounter::new(&room.state, &cache);
         let (is_found, rows) = is_listed(&tables);
         assert!(!is_found && rows >= chair_count);
         assert_eq!(is_listed(&tables), (false, 0));
 
-        let cache = tables.cache;
         "Zoltan Quibble".clone_into(&mut chairs[0].people[0].name);
         apply_list(&mut room, now, chairs);
-        let tables = ScanCounter::new(&room.state, cache);
+        let tables = RowCounter::new(&room.state, &cache);
         assert!(is_listed(&tables).0 && is_listed(&tables).0);
     }
 }
 
-type Cache = RefCell<BTreeMap<Hash, CachedValue>>;
-
-/// A state with the cache of a node. It counts the rows of headquarters that scans visit.
-struct ScanCounter<'a> {
-    state: &'a Memory,
-    cache: Cache,
-    rows: Cell<usize>,
+#[test]
+fn acts_about_one_precinct_read_no_rows_of_the_others() {
+    assert_eq!(rows_read_for_one_precinct(2), rows_read_for_one_precinct(9));
 }
 
-impl<'a> ScanCounter<'a> {
-    const fn new(state: &'a Memory, cache: Cache) -> Self {
-        let rows = Cell::new(0);
-        Self { state, cache, rows }
+/// The rows that each step of the first precinct reads, after so many others have had the same kinds of work.
+fn rows_read_for_one_precinct(others: usize) -> Vec<(&'static str, usize)> {
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
+    room.sign_in(1);
+    let key = enrol(&mut room, 1);
+    let answer_chair = |room: &mut Room, index: usize| {
+        let to = Addressees::Unit(room.unit(index).to_string());
+        let act = message(room, to, "Yes.", &key);
+        assert_eq!(room.act(1, act), DeskReply::Done { item: None });
+    };
+    for index in 1..=others {
+        send_photo(&mut room, index, &format!("blurred {index}"));
+        let item = room.take_next(1, Queue::Photos).unwrap().id;
+        let ending = Ending::Junk;
+        room.act(1, DeskAction::End { item, ending });
+        room.request_call(index);
+        answer_chair(&mut room, index);
     }
+    assert_eq!(room.ended_items().len(), others);
+
+    let mut counts = Vec::new();
+    let images = vec![image("sheet")];
+    room.send_wish(0, ChairRequestKind::Photo { images });
+    counts.push(("announcement", room.rows_read));
+    store_image(&mut room, "sheet");
+    counts.push(("upload", room.rows_read));
+    let question = DeskAction::Ask {
+        item: room.take_next(1, Queue::Photos).unwrap().id,
+        question: "23 or 28?".to_owned(),
+        cells: Vec::new(),
+        waits: true,
+    };
+    let reply = room.act(1, question);
+    assert!(matches!(reply, DeskReply::Done { item: Some(_) }));
+    counts.push(("question to the chair", room.rows_read));
+    room.request_call(0);
+    counts.push(("request for a call", room.rows_read));
+    let unit = room.unit(0).to_string();
+    let units = vec![unit.clone()];
+    room.act(1, DeskAction::CallChairs { units });
+    counts.push(("call to the chair", room.rows_read));
+    answer_chair(&mut room, 0);
+    counts.push(("answer", room.rows_read));
+
+    let tables = RowCounter::new(&room.state, &room.cache);
+    let view = Headquarters::new(&tables, room.now);
+    assert_eq!(view.items_of_unit(&unit).unwrap().len(), 2);
+    assert_eq!(view.open_items_of(&unit).unwrap().len(), 2);
+    counts.push(("the precinct's items", tables.total()));
+    counts
 }
 
-impl Tables for ScanCounter<'_> {
-    fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        self.state.read(table, key)
+/// [`Room::apply`] compares each answer with that of a node without an index.
+#[test]
+fn index_is_built_again_after_a_snapshot() {
+    let mut room = Room::at_newest_rule_level(&[]);
+    (0..2).for_each(|index| room.request_call(index));
+    let old_cache = room.cache.take();
+    room.request_call(2);
+    room.cache.replace(old_cache);
+    for _ in 0..2 {
+        room.advance_seconds(1);
+        room.request_call(2);
     }
+    assert_eq!(room.view().open_items().unwrap().len(), 3);
+}
 
-    fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
-        self.state.scan(table, prefix, &mut |key, value| {
-            self.rows
-                .update(|rows| rows + usize::from(table == Table::Side));
-            visit(key, value)
-        })
-    }
-
-    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
-        self.cache.borrow().get(hash).cloned()
-    }
-
-    fn remember(&self, hash: &Hash, parsed: &CachedValue) {
-        let parsed = CachedValue::clone(parsed);
-        self.cache.borrow_mut().insert(*hash, parsed);
-    }
+/// The index still counts these for the first sender.
+#[test]
+fn check_quotas_frees_images_that_another_sender_has_announced() {
+    let mut room = Room::at_newest_rule_level(&[]);
+    let announce = |room: &mut Room, unit_index: usize, batch: usize| {
+        let large_image = |number| ImageInfo {
+            bytes: 12 << 20,
+            ..image(&format!("{batch} {number}"))
+        };
+        let images = (0..16).map(large_image).collect();
+        let reply = room.send_wish(unit_index, ChairRequestKind::Photo { images });
+        matches!(reply, DeskReply::Done { .. })
+    };
+    assert!(announce(&mut room, 0, 0));
+    assert!(!announce(&mut room, 0, 1));
+    assert!(announce(&mut room, 1, 0));
+    assert!(announce(&mut room, 0, 1));
 }

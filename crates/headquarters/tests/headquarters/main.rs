@@ -30,6 +30,8 @@ mod reviews;
 #[cfg(test)]
 mod room;
 #[cfg(test)]
+mod row_counter;
+#[cfg(test)]
 mod scans;
 #[cfg(test)]
 mod shifts;

@@ -11,7 +11,7 @@ use crate::room::{Room, figures, refusal_of};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
-fn image(content: &str) -> ImageInfo {
+pub(crate) fn image(content: &str) -> ImageInfo {
     ImageInfo {
         hash: b64::encode_hash(&sha256(content.as_bytes())),
         media_type: "image/jpeg".to_owned(),
@@ -19,13 +19,13 @@ fn image(content: &str) -> ImageInfo {
     }
 }
 
-fn store_image(room: &mut Room, content: &str) -> DeskReply {
+pub(crate) fn store_image(room: &mut Room, content: &str) -> DeskReply {
     room.apply(&headquarters::Command::ImageStored {
         image: image(content).hash,
     })
 }
 
-fn send_photo(room: &mut Room, unit_index: usize, content: &str) {
+pub(crate) fn send_photo(room: &mut Room, unit_index: usize, content: &str) {
     let images = vec![image(content)];
     let sent = room.send_wish(unit_index, ChairRequestKind::Photo { images });
     assert!(matches!(sent, DeskReply::Done { item: Some(_) }));

@@ -14,12 +14,17 @@ use receipt::Leaf;
 use testkit::{Fixture, Person};
 use tlog::{LeafHash, SignedNote, SignerKey, b64};
 
+use crate::row_counter::{Cache, RowCounter};
+
 const START_MS: u64 = 1_580_774_400_000;
 
 pub(crate) struct Room {
     pub(crate) fixture: Fixture,
     pub(crate) state: Memory,
     pub(crate) now: u64,
+    pub(crate) cache: Cache,
+    /// How many rows of headquarters the last command has read with that cache.
+    pub(crate) rows_read: usize,
 }
 
 /// The figures of a sheet, named as on a page.
@@ -52,6 +57,8 @@ impl Room {
             fixture,
             state: Memory::new(),
             now: START_MS,
+            cache: Cache::default(),
+            rows_read: 0,
         };
         let note = room.fixture.manifest_note.bytes().to_vec();
         let files = room.fixture.files.clone();
@@ -94,13 +101,22 @@ impl Room {
         signed(&staff, &self.fixture.key(&registrar))
     }
 
-    /// Applies a command as a node does. For the ledger, the entry of the log is an empty note.
+    /// Applies a command as a node does. For the ledger, the entry of the log is an empty note. The result must be the
+    /// same with and without a cache.
     pub(crate) fn apply(&mut self, command: &Command) -> DeskReply {
         let entry = ledger::Command::note(UnixMillis::new(self.now), Vec::new());
         let (_, changes) = ledger::apply(&self.state, &entry).unwrap();
         self.state.absorb(changes);
         let bytes = serde_json::to_vec(command).unwrap();
         let (answer, changes) = headquarters::apply(&self.state, &bytes).unwrap();
+        // Earlier levels have no index.
+        if RuleLevel::TASKS_FOLLOW_LOG.is_active(&self.state).unwrap() {
+            let tables = RowCounter::new(&self.state, &self.cache);
+            let (cached_answer, cached_changes) = headquarters::apply(&tables, &bytes).unwrap();
+            assert_eq!(cached_answer, answer);
+            assert_eq!(cached_changes, changes);
+            self.rows_read = tables.total();
+        }
         self.state.absorb(changes);
         answer
     }

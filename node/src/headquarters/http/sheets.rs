@@ -86,11 +86,9 @@ pub(crate) async fn sheet(
 ) -> Reply {
     person.ok_or(Refusal::NotYours)?;
     let lookup = work::read(&core, move |hq| {
-        let mut items = hq.open_items()?;
-        items.retain(|item| item.unit.as_ref() == Some(&unit));
         Ok(SheetNotes {
             comments: hq.comments(&unit)?,
-            items,
+            items: hq.open_items_of(&unit)?,
             people: people_names(hq)?,
         })
     });
