@@ -3,6 +3,7 @@
 
 pub mod answer;
 pub mod bundle;
+pub mod words;
 
 use prost::Message as _;
 use prost::bytes::Bytes;

@@ -225,9 +225,7 @@ async fn fetch_members(
 async fn admit_founders(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
     let view = View::fetch(connections).await;
     if view.statuses().any(|status| status.tree_size > 0)
-        && let Some(empty) = view
-            .responding()
-            .find(|it| it.status.role == "uninitialized")
+        && let Some(empty) = view.responding().find(|it| it.status.is_uninitialized())
     {
         return Err(Error::EmptyDataDirectory(empty.address.clone()));
     }

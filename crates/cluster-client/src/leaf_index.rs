@@ -47,11 +47,13 @@ impl Request for FindLeaf {
         };
         let index = match &answer.get_ref().result {
             Some(ReceiptResult::Receipt(bytes)) => {
-                let receipt = UnverifiedReceipt::parse(bytes).ok();
-                receipt.map(|it| it.index().get())
+                let invalid = |_| Status::data_loss("it has no valid receipt");
+                let receipt = UnverifiedReceipt::parse(bytes).map_err(invalid)?;
+                Some(receipt.index().get())
             }
             Some(ReceiptResult::Pending(pending)) => Some(pending.leaf_index),
-            Some(ReceiptResult::Unknown(_)) | None => None,
+            Some(ReceiptResult::Unknown(_)) => None,
+            None => return Err(Status::data_loss("it has no valid result")),
         };
         let headers = answer.metadata();
         if index.is_none() && !headers.contains_key(proto::ABSENCE_CONFIRMED_HEADER) {

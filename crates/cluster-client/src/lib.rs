@@ -4,6 +4,11 @@
 //!
 //! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
 //! besides the outbox's directory.
+//!
+//! A word, hash or optional field on which a caller decides is checked where the answer arrives. If it is missing or
+//! invalid, that node has failed, as if it had not answered; an unknown entry in a list that later releases may extend
+//! fails nothing. Messages that are printed, also as `--json`, keep their wire form, and callers decide by their
+//! methods in `proto`, never by comparing strings.
 
 pub mod agreement;
 pub mod bundle;
@@ -21,6 +26,7 @@ pub mod request;
 pub mod shell;
 pub mod submission;
 pub mod text_repair;
+pub mod unit_trace;
 
 pub use exit::Exit;
 pub use failure::{Advise, CliError, CliResult, OrFail, UPDATE_ADVICE, embargo_failure};

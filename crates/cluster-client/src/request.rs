@@ -1,10 +1,13 @@
 //! Everything that a node can be asked, each with the type of its answer. No other file makes a gRPC stub.
 
+use proto::convert::words::NodeRole;
 use proto::health::SELF_TEST_HEADER;
 use proto::v1;
+use receipt::leaf::Scope;
+use tlog::Hash;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
-use tonic::{Extensions, Streaming};
+use tonic::{Code, Extensions, Streaming};
 
 use crate::cause;
 
@@ -72,7 +75,6 @@ requests! {
     Public RetireRequest => election_client::ElectionClient.retire -> v1::RetireResponse;
     Public SubmitRequest => submissions_client::SubmissionsClient.submit -> v1::SubmitResponse;
     Public SucceedRequest => cluster_client::ClusterClient.succeed -> v1::SucceedResponse;
-    Preview GetEffectRequest => effects_client::EffectsClient.get_effect -> v1::ActEffect;
     Figures GetEntriesRequest => transparency_client::TransparencyClient.get_entries -> v1::GetEntriesResponse;
     Figures GetOutlookRequest => results_client::ResultsClient.get_outlook -> v1::Outlook;
     Figures GetReceiptRequest => receipts_client::ReceiptsClient.get_receipt -> v1::GetReceiptResponse;
@@ -85,6 +87,46 @@ requests! {
 
 fn with_headers<T>(message: T, headers: MetadataMap) -> tonic::Request<T> {
     tonic::Request::from_parts(headers, Extensions::default(), message)
+}
+
+/// The error of `parse` names the part of the answer that is missing or invalid. The call has then failed.
+pub(crate) fn parse_answer<W, T>(
+    response: tonic::Response<W>,
+    parse: impl FnOnce(W) -> Result<T, &'static str>,
+) -> CallResult<T> {
+    let (headers, message, extensions) = response.into_parts();
+    match parse(message) {
+        Ok(answer) => Ok(tonic::Response::from_parts(headers, answer, extensions)),
+        Err(part) => {
+            let why = format!("it has no valid {part}");
+            Err(tonic::Status::with_metadata(Code::DataLoss, why, headers))
+        }
+    }
+}
+
+impl Request for v1::GetEffectRequest {
+    type Answer = v1::ActEffect;
+    const SUBJECT: Subject = Subject::Preview;
+
+    async fn send(&self, channel: Channel, headers: MetadataMap) -> CallResult<Self::Answer> {
+        let mut client = stub!(effects_client::EffectsClient, channel);
+        let response = client.get_effect(with_headers(self.clone(), headers)).await;
+        parse_answer(response?, check_effect)
+    }
+}
+
+/// An empty effect would read as an act without warnings. An act that names no leaf could undo a later one.
+fn check_effect(effect: v1::ActEffect) -> Result<v1::ActEffect, &'static str> {
+    if effect.before.is_none() || effect.after.is_none() {
+        return Err("state of the night");
+    }
+    for act in &effect.acts {
+        Hash::from_hex(&act.leaf).ok_or("hash for the act to name")?;
+        if !act.scope.is_empty() {
+            Scope::parse(&act.scope).ok_or("scope")?;
+        }
+    }
+    Ok(effect)
 }
 
 /// Lets a node take part in the cluster that this request would start.
@@ -156,8 +198,17 @@ impl Request for GetStatus {
         }
         let request = with_headers(v1::GetStatusRequest {}, headers);
         let mut client = stub!(status_client::StatusClient, channel);
-        Ok(client.get_status(request).await?.map(sanitise_status))
+        parse_answer(client.get_status(request).await?, check_status)
     }
+}
+
+fn check_status(status: v1::NodeStatus) -> Result<v1::NodeStatus, &'static str> {
+    NodeRole::parse(&status.role).ok_or("role")?;
+    Hash::from_slice(&status.genesis).ok_or("hash of the election")?;
+    Hash::from_slice(&status.root).ok_or("hash of the log")?;
+    status.has_leader.ok_or("state of the leader")?;
+    status.time.ok_or("time")?;
+    Ok(sanitise_status(status))
 }
 
 fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
@@ -165,7 +216,6 @@ fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
         &mut status.election,
         &mut status.origin,
         &mut status.node,
-        &mut status.role,
         &mut status.cosigning_stopped,
         &mut status.version,
         &mut status.installed_build,
@@ -190,4 +240,29 @@ fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
         *text = cause::sanitise(text);
     }
     status
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn check_status_rejects_an_unknown_role_and_keeps_an_unknown_check() {
+        let status = |role: &str| v1::NodeStatus {
+            role: role.to_owned(),
+            genesis: vec![1; 32].into(),
+            root: vec![2; 32].into(),
+            has_leader: Some(true),
+            time: Some(1),
+            checks: vec![v1::node_status::Check::default()],
+            ..v1::NodeStatus::default()
+        };
+        assert_eq!(check_status(status("leader")), Ok(status("leader")));
+        assert_eq!(check_status(status("")), Err("role"));
+    }
+
+    #[test]
+    fn check_effect_rejects_an_empty_answer() {
+        assert!(check_effect(v1::ActEffect::default()).is_err());
+    }
 }

@@ -1,11 +1,11 @@
 //! Fetches a unit's current report from the nodes, unless `--of` names it.
 
-use caucus::{Cell, ElectionRules, Unit, UnitId, Worksheet};
+use caucus::{Cell, ElectionRules, Standing, Unit, UnitId, Worksheet};
 use clap::Args;
-use cluster_client::answer::NodeFailure;
 use cluster_client::connection::{Connections, Error};
+use ledger::UnitEvent;
 use proto::v1;
-use receipt::Leaf;
+use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, leaf_hash};
 
 use super::describe::{self, row};
@@ -21,8 +21,7 @@ pub(crate) struct CurrentReport {
     pub(crate) seq: u64,
     /// The leaf with its figures. It is another one if reviewers have taken that.
     pub(crate) figures_leaf: u64,
-    /// `received`, `verified` or `held`.
-    pub(crate) state: String,
+    pub(crate) standing: Standing,
     /// Whether the publishers have released its figures.
     pub(crate) is_published: bool,
     /// The open findings, which a review would settle.
@@ -50,15 +49,16 @@ impl CurrentReport {
     }
 
     /// Whether a leaf had one of these effects on the unit when it was recorded.
-    pub(crate) fn leaf_had_effect(&self, leaf: u64, effects: &[&str]) -> bool {
+    pub(crate) fn leaf_had_effect(&self, leaf: u64, effects: &[UnitEvent]) -> bool {
         let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);
         let mut events = entry.into_iter().flat_map(|entry| &entry.effects);
-        events.any(|event| effects.contains(&event.as_str()))
+        events.any(|event| effects.iter().any(|it| it.as_str() == event))
     }
 
     /// The names of the keys that have signed reports of the unit.
     pub(crate) fn report_signers(&self) -> impl Iterator<Item = &str> {
-        let reports = self.trail.iter().filter(|it| it.r#type == "submission");
+        let is_report = |entry: &&v1::TrailEntry| entry.r#type == LeafKind::Submission.as_str();
+        let reports = self.trail.iter().filter(is_report);
         reports.flat_map(|it| &it.signers).map(String::as_str)
     }
 
@@ -73,7 +73,7 @@ impl CurrentReport {
             "Current report: {}, report {} of the precinct, {}",
             describe::leaf_code(&self.hash),
             self.seq,
-            describe::state_text(&self.state)
+            self.standing.in_words()
         )];
         lines.extend(describe::column_lines(rules, &self.worksheet));
         for other in &self.other_records {
@@ -107,41 +107,42 @@ pub(crate) async fn fetch(
     unit: &UnitId,
     allow_stale: bool,
 ) -> CliResult<Option<CurrentReport>> {
-    let trace = fetch_trace(connections, unit, allow_stale).await;
+    let trace = connections.unit_trace(unit, allow_stale).await;
     let trace =
         trace.map_err(|it| trust::no_answer_failure("fetch the precinct's current report", &it))?;
     let trace = trace.ok_or_else(|| {
         CliError::usage(format!("there is no precinct `{unit}` in this election"))
     })?;
-    let (Some(result), Some(report)) = (&trace.result, &trace.head) else {
+    let Some(report) = trace.report else {
         return Ok(None);
     };
-    let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
+    let wire = trace.wire;
+    let leaf_index = report.head.index.get();
+    let entry_at = |index: u64| wire.trail.iter().find(|entry| entry.leaf_index == index);
     let mismatch = || inconsistent_node("the hash of the current report does not match its text");
     // The act signs this hash, so it is computed from the note that was shown.
-    let hash = entry_at(report.leaf_index)
+    let hash = entry_at(leaf_index)
         .map(|entry| leaf_hash(&entry.note))
-        .filter(|hash| hash.as_bytes().as_slice() == &*report.leaf_hash)
+        .filter(|hash| *hash == report.head.hash)
         .ok_or_else(mismatch)?;
-    let figures = match entry_at(trace.figures_leaf) {
+    let figures = match entry_at(wire.figures_leaf) {
         Some(entry) => entry.note.to_vec(),
-        None => fetch_entry(connections, trace.figures_leaf).await?,
+        None => fetch_entry(connections, wire.figures_leaf).await?,
     };
     let figures = Leaf::parse_entry(&figures).ok();
     let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
     let worksheet = worksheet
         .ok_or_else(|| inconsistent_node("the entry that should have the figures has none"))?;
-    let open = trace.findings.iter().filter(|it| it.state == "open");
     Ok(Some(CurrentReport {
-        leaf_index: report.leaf_index,
+        leaf_index,
         hash,
-        seq: report.seq,
-        figures_leaf: trace.figures_leaf,
-        state: result.standing.clone(),
-        is_published: result.released,
-        open_findings: open.cloned().collect(),
-        other_records: trace.beside,
-        trail: trace.trail,
+        seq: report.head.seq,
+        figures_leaf: wire.figures_leaf,
+        standing: report.standing,
+        is_published: report.is_published,
+        open_findings: trace.open_findings,
+        other_records: wire.beside,
+        trail: wire.trail,
         worksheet,
     }))
 }
@@ -151,52 +152,21 @@ pub(crate) async fn fetch_unit(
     connections: &Connections,
     id: &UnitId,
 ) -> Result<Option<Unit>, Error> {
-    let Some(trace) = fetch_trace(connections, id, true).await? else {
+    let Some(trace) = connections.unit_trace(id, true).await? else {
         return Ok(None);
     };
-    let unit = Unit::parse_line(&trace.roster_line).ok();
-    let unit = unit.filter(|unit| unit.id == *id);
-    if let Some(unit) = unit.as_ref().filter(|_| !trace.open) {
+    if let Some(unit) = trace.unit.as_ref().filter(|_| !trace.wire.open) {
         warn(&format!(
             "{} ({id}) was closed or meets with another precinct; its figures do not count",
             unit.name
         ));
     }
-    Ok(unit)
+    Ok(trace.unit)
 }
 
 /// What to say before a report is signed for a unit that [is settled](SigningSession::is_settled).
 pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
      changes no figure unless reviewers at headquarters decide so";
-
-/// `None` if the nodes say that the election has no such unit.
-pub(super) async fn fetch_trace(
-    connections: &Connections,
-    id: &UnitId,
-    allow_stale: bool,
-) -> Result<Option<v1::UnitTrace>, Error> {
-    let request = v1::GetUnitRequest {
-        unit: id.to_string(),
-        local: allow_stale,
-        ..v1::GetUnitRequest::default()
-    };
-    // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
-    let mut answers = Vec::new();
-    let nodes = connections.addresses().count();
-    let answer = connections.ask_until_accepted(&request, |trace| {
-        answers.push(trace);
-        let is_enough = allow_stale || answers.len() > nodes / 2;
-        let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
-        is_enough.then_some(()).ok_or_else(too_few)
-    });
-    match answer.await {
-        Err(error) if answers.is_empty() && error.unknown_name().is_none() => Err(error),
-        Ok(_) | Err(_) => Ok(answers.into_iter().max_by_key(|trace| {
-            let report_index = trace.head.as_ref().map(|report| report.leaf_index);
-            (trace.tree_size, report_index)
-        })),
-    }
-}
 
 fn inconsistent_node(why: &str) -> CliError {
     CliError::invalid("a node contradicts itself about the precinct")

@@ -5,6 +5,7 @@ use std::fmt::Display;
 
 use caucus::Standing;
 use cluster_client::connection::Connections;
+use proto::convert::words::Certification;
 use proto::v1::{self, ActEffect, NightState, UnitEffect};
 use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
@@ -204,15 +205,15 @@ const fn embargo_text(night: &NightState) -> &'static str {
 }
 
 fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
-    match (night.closed, night.certification.as_str()) {
+    match (night.closed, Certification::parse(&night.certification)) {
         // The night may not have opened yet.
         (false, _) => wording.screen_or_json("not closed", "open"),
         _ if OfficialStatus::parse(&night.official) == Some(OfficialStatus::Withheld) => {
             "closed, and unofficial while the totals are incomplete"
         }
-        (true, "certified") => "closed and certified",
-        (true, "corrected") => "closed, and corrected since certification",
-        (true, _) => "closed",
+        (true, Some(Certification::Certified)) => "closed and certified",
+        (true, Some(Certification::Corrected)) => "closed, and corrected since certification",
+        (true, Some(Certification::Uncertified) | None) => "closed",
     }
 }
 
@@ -220,7 +221,8 @@ fn unit_change(unit: &UnitEffect, wording: &Wording) -> String {
     let is_replacement =
         |report: u64| report > 0 && unit.report_before > 0 && report != unit.report_before;
     let state = |standing: &str, report: u64| match Standing::parse(standing) {
-        None => "not on the roster".to_owned(),
+        None if standing == "absent" => "not on the roster".to_owned(),
+        None => standing.to_owned(),
         Some(standing @ Standing::NotReported) => standing.in_words().to_owned(),
         Some(standing) if wording.is_json() => format!("leaf {report}, {}", standing.in_words()),
         Some(standing) if is_replacement(report) => {

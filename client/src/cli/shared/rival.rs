@@ -4,12 +4,22 @@
 //! is already recorded, and it cannot see reports in other outboxes. So the client fetches the current report each
 //! time, and the chair gets the same answer for the same figures, however often they are sent.
 
+use caucus::Standing;
 use cluster_client::Client;
 use cluster_client::answer::Effect;
 use cluster_client::retry::DeliveryReceipt;
+use ledger::UnitEvent;
 use receipt::{Leaf, Receipt};
 
-use super::{Exit, current_report, describe, warn};
+use super::{Exit, current_report, warn};
+
+/// A report that had one of these effects is no rival of the current one.
+const EFFECTS_WITHOUT_CONFLICT: [UnitEvent; 4] = [
+    UnitEvent::Reported,
+    UnitEvent::Corrected,
+    UnitEvent::Superseded,
+    UnitEvent::Repeated,
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
@@ -39,7 +49,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
             "\nThe precinct has no report yet. The nodes compare your numbers when it arrives.";
         return Some(text.to_owned());
     };
-    let state = describe::state_text(&current.state);
+    let state = current.standing.in_words();
     let Some(worksheet) = leaf.worksheet() else {
         return Some(format!(
             "\nThe nodes compare the cells that you could read. The precinct is {state}."
@@ -48,7 +58,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
     let rules = client.election().latest_version().rules();
     let changes = current_report::change_lines(rules, &current.worksheet, &worksheet).join("\n  ");
     let is_irreplaceable = rules.has_safeguards() && rules.has_embargo();
-    let caveat = if is_irreplaceable && current.state == "held" {
+    let caveat = if is_irreplaceable && current.standing == Standing::UnderReview {
         "\nA secretary's new entry does not replace one from the time of the embargo that differed: reviewers decide."
     } else {
         ""
@@ -97,11 +107,11 @@ pub(crate) async fn fetch_status(
     let index = delivery.receipt.index().get();
     Some(if current.hash == own_hash {
         RivalStatus::Current
-    } else if current.leaf_had_effect(index, &["stray"]) {
+    } else if current.leaf_had_effect(index, &[UnitEvent::Stray]) {
         RivalStatus::NotCounted
     } else if current.worksheet == report.figures.worksheet {
         RivalStatus::SameFigures
-    } else if current.leaf_had_effect(index, &["reported", "corrected", "superseded", "repeated"]) {
+    } else if current.leaf_had_effect(index, &EFFECTS_WITHOUT_CONFLICT) {
         RivalStatus::Replaced
     } else {
         RivalStatus::Rival

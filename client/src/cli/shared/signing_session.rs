@@ -255,10 +255,10 @@ impl SigningSession {
         let Some(connections) = self.reachable_connections() else {
             return false;
         };
-        let trace = current_report::fetch_trace(connections, id, true).await;
+        let trace = connections.unit_trace(id, true).await;
         let question = "whether this report will wait for reviewers";
         let trace = trace.inspect_err(|error| trust::warn_not_checked(question, error));
-        trace.is_ok_and(|it| it.is_some_and(|trace| trace.settled))
+        trace.is_ok_and(|it| it.is_some_and(|trace| trace.wire.settled))
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.

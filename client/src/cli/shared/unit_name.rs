@@ -3,7 +3,7 @@
 use caucus::{Roster, Unit, UnitId};
 use files::text::words;
 
-use super::{CliError, CliResult, Exit, SigningSession, current_report, warn};
+use super::{CliError, CliResult, Exit, SigningSession, warn};
 
 const MAX_LISTED: usize = 8;
 
@@ -69,7 +69,7 @@ impl SigningSession {
             return Ok(id);
         }
         if let Some(connections) = self.reachable_connections()
-            && let Ok(None) = current_report::fetch_trace(connections, &id, false).await
+            && let Ok(None) = connections.unit_trace(&id, false).await
         {
             return Err(unknown_unit(roster, input, Exit::Refused));
         }

@@ -74,7 +74,7 @@ impl History {
                 let last_flush = previous.and_then(|it| it.flush_microseconds);
                 let last_answer = LastAnswer {
                     unix_seconds: observation.now,
-                    was_leader: node.status.role == "leader",
+                    was_leader: node.status.is_leader(),
                     missed_polls: 0,
                     flush_microseconds: flush.filter(|it| *it > 0).or(last_flush),
                 };

@@ -138,8 +138,7 @@ impl Observation {
     /// The activity of the node with the newest state. The leader is preferred, because only it calls the witnesses.
     pub(crate) fn newest_activity(&self) -> Option<&NodeActivity> {
         let started = self.activities().filter(|(status, _)| status.tree_size > 0);
-        let newest =
-            started.max_by_key(|(it, _)| (it.ready, it.role == "leader", it.applied_index));
+        let newest = started.max_by_key(|(it, _)| (it.ready, it.is_leader(), it.applied_index));
         newest.map(|(_, activity)| activity)
     }
 

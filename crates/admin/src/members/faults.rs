@@ -28,10 +28,16 @@ impl<'a> Fault<'a> {
 
 /// The faults of a node. Failed checks come before warnings.
 pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
+    // A check with the severity of a later release may be the reason why the node is not ready.
+    let unknown_severity = if status.ready {
+        Severity::Warning
+    } else {
+        Severity::Failed
+    };
     let faults = status.checks.iter().map(|check| Fault {
         name: &check.name,
         cause: Cause::parse(&check.cause).unwrap_or(Cause::Unknown),
-        severity: Severity::parse(&check.severity).unwrap_or(Severity::Warning),
+        severity: Severity::parse(&check.severity).unwrap_or(unknown_severity),
         sentence: &check.sentence,
     });
     let mut faults: Vec<Fault<'_>> = faults.collect();

@@ -14,6 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use caucus::Refusal;
 use cluster_client::clock::Clock;
 use cluster_client::connection::Connections;
 use cluster_client::disk::files_with_extension;
@@ -186,7 +187,7 @@ impl AdminControls<'_> {
         })?;
         // A version that was activated earlier needs no second activation.
         match send_successor(self.connections, successor, &self.clock).await {
-            Err(Error::Refused(refusal)) if refusal.code == "not_activated" => {
+            Err(Error::Refused(refusal)) if refusal.code == Refusal::NotActivated.code() => {
                 self.activate(replacement, successor, signers).await?;
                 send_successor(self.connections, successor, &self.clock).await?;
             }

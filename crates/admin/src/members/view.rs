@@ -153,7 +153,7 @@ impl View {
     /// The node that claims to lead. If two do, it is the one that more nodes name as the leader, and
     /// then the one with the later term, because the other has not heard of it yet.
     pub fn leader(&self) -> Result<RespondingNode<'_>, Error> {
-        let leaders = self.responding().filter(|it| it.status.role == "leader");
+        let leaders = self.responding().filter(|it| it.status.is_leader());
         let follower_count = |leader: &RespondingNode<'_>| {
             let ordinals = self.statuses().map(|status| status.leader);
             ordinals.filter(|it| *it == leader.status.ordinal).count()

@@ -5,11 +5,11 @@ use std::fmt;
 use std::path::Path;
 
 use caucus::UnitId;
-use cluster_client::answer::{Effect, NodeFailure};
+use cluster_client::answer::Effect;
 use cluster_client::connection::{self, Connections};
 use cluster_client::retry::Delivery;
 use cluster_client::{CliError, CliResult, Client, Exit, Narrator, file_io};
-use proto::v1;
+use proto::convert::words::Certification;
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Bundle, Election, Leaf};
 use serde::Serialize;
@@ -64,7 +64,7 @@ impl Refill {
         let nodes = 0..connections.addresses().count();
         let logs = futures::future::join_all(nodes.map(|node| fetch_log(connections, node)));
         let longest_log = logs.await.into_iter().flatten().max_by_key(Vec::len);
-        let was_certified = fetch_certification(connections).await? == Certification::Certified;
+        let was_certified = connections.certification().await? == Certification::Certified;
         Ok(Self {
             client,
             longest_log,
@@ -131,7 +131,7 @@ impl Refill {
             }
         }
         if self.was_certified {
-            match fetch_certification(connections).await {
+            match connections.certification().await {
                 Ok(now) => summary.changes_certified = now != Certification::Certified,
                 Err(error) => {
                     let line = format!("whether the certified results have changed: {error}");
@@ -258,28 +258,6 @@ impl fmt::Display for RefillSummary {
     }
 }
 
-caucus::words! {
-    Certification {
-        Uncertified "none",
-        Certified "certified",
-        /// The results have changed since.
-        Corrected "corrected",
-    }
-}
-
-/// A word that this program does not know is no answer, and never means "not certified".
-async fn fetch_certification(
-    connections: &Connections,
-) -> Result<Certification, connection::Error> {
-    let read = |effect: v1::ActEffect| {
-        let certification = Certification::parse(&effect.before.unwrap_or_default().certification);
-        certification
-            .ok_or_else(|| NodeFailure::Misbehaved("an answer without the state".to_owned()))
-    };
-    let request = v1::GetEffectRequest::default();
-    Ok(connections.ask_until_accepted(&request, read).await?.1)
-}
-
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
 fn recovered_size(election: &Election) -> usize {
     let mut versions = election.versions().iter().rev();
@@ -330,7 +308,7 @@ impl Triage<'_> {
         {
             Decision::SignAgain
         } else if certifies(leaf) {
-            let certification = fetch_certification(self.connections).await?;
+            let certification = self.connections.certification().await?;
             if self.is_certified_again && certification == Certification::Certified {
                 return Ok(Decision::Done);
             }

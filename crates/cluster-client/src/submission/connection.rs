@@ -10,6 +10,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures::stream::{FuturesUnordered, StreamExt};
+use proto::convert::words::Certification;
 use proto::v1;
 use receipt::Fingerprint;
 use tlog::SignerKey;
@@ -353,8 +354,7 @@ impl Connections {
     }
 
     /// Asks for the receipt of a leaf. If the first node that answers has none, all nodes are asked,
-    /// because that node may be behind or have left the cluster. An empty answer means that the leaf is
-    /// unknown.
+    /// because that node may be behind or have left the cluster.
     pub async fn receipt(
         &self,
         leaf: v1::get_receipt_request::Leaf,
@@ -365,8 +365,7 @@ impl Connections {
             leaf: Some(leaf),
             level: level.into(),
         };
-        let unknown = ReceiptResult::Unknown(v1::Unknown {});
-        let first_result = self.ask_any(&request).await?.result.unwrap_or(unknown);
+        let first_result = self.ask_for(&request, "result", |it| it.result).await?;
         if matches!(first_result, ReceiptResult::Receipt(_)) {
             return Ok(first_result);
         }
@@ -378,11 +377,28 @@ impl Connections {
 
     /// The state of the night, as the first node that answers has it.
     pub async fn night_state(&self) -> Result<v1::NightState, Error> {
-        let missing = || NodeFailure::Misbehaved("an answer without the state".to_owned());
         let request = v1::GetEffectRequest::default();
-        let answer = self.ask_until_accepted(&request, |effect| effect.before.ok_or_else(missing));
-        let (_, night_state) = answer.await?;
-        Ok(night_state)
+        self.ask_for(&request, "state", |it| it.before).await
+    }
+
+    /// A word that this release does not know is no answer, and never means "not certified".
+    pub async fn certification(&self) -> Result<Certification, Error> {
+        let request = v1::GetEffectRequest::default();
+        let parse = |effect: v1::ActEffect| Certification::parse(&effect.before?.certification);
+        self.ask_for(&request, "certification", parse).await
+    }
+
+    /// One part of the first answer that has it.
+    async fn ask_for<R: Request, U>(
+        &self,
+        request: &R,
+        name: &str,
+        part_of: impl Fn(R::Answer) -> Option<U>,
+    ) -> Result<U, Error> {
+        let missing = || NodeFailure::Misbehaved(format!("it has no valid {name}"));
+        let accept = |answer| part_of(answer).ok_or_else(missing);
+        let (_, part) = self.ask_until_accepted(request, accept).await?;
+        Ok(part)
     }
 
     /// What the act with this text would change, or has changed.

@@ -111,7 +111,7 @@ impl MemberRow {
             },
         };
         let leader = view.leader().ok().map(|node| node.status);
-        if status.role == "uninitialized" {
+        if status.is_uninitialized() {
             "waiting".clone_into(&mut status.role);
         }
         let warnings = std::mem::take(&mut status.warnings);

@@ -97,7 +97,7 @@ impl Current {
             current_leaf_index: current_index,
             lost: is_lost,
             is_current,
-            unit_state: current.map(|current| current.state.clone()),
+            unit_state: current.map(|current| current.standing.to_string()),
             head_leaf_index: current.map(|current| current.leaf_index),
             head_seq: current.map(|current| current.seq),
             relation_to_current: own_record.map(|record| record.standing.clone()),

@@ -249,7 +249,7 @@ impl HostedRun<'_> {
         // A node that was just added gets its vote within seconds.
         let is_changing = |leader: RespondingNode<'_>| {
             let mut members = leader.status.members.iter();
-            leader.status.joint || members.any(|it| it.line == "node" && !it.voter)
+            leader.status.joint || members.any(|it| it.should_vote() && !it.voter)
         };
         let view = self
             .cluster

@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use proto::health::Cause;
 use proto::v1::NodeStatus;
-use proto::v1::node_status::Member;
 
 use super::{Diagnosis, machines, nodes};
 use crate::health::checks::{self, CheckName, Impact};
@@ -213,9 +212,8 @@ fn check_members(view: &View, diagnosis: &mut Diagnosis) {
     let Ok(leader) = view.leader().map(|it| it.status) else {
         return;
     };
-    let should_vote = |member: &Member| member.line == "node";
-    if leader.joint || leader.members.iter().any(|it| it.voter != should_vote(it)) {
-        let planned_voters = leader.members.iter().filter(|it| should_vote(it));
+    if leader.joint || leader.members.iter().any(|it| it.voter != it.should_vote()) {
+        let planned_voters = leader.members.iter().filter(|it| it.should_vote());
         let ids: Vec<&str> = planned_voters.map(|member| member.name.as_str()).collect();
         let message = format!(
             "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",

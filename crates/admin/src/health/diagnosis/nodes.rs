@@ -99,13 +99,13 @@ fn responding_panel(
     let is_leaderless = health::why_leaderless(&observation.view).is_some();
     let faults = health::primary_faults(status, is_leaderless);
     let has_fault = faults.iter().any(|it| it.cause != Cause::Drained);
-    let badge = match (status.ready, status.role.as_str()) {
+    let badge = match (status.ready, status.is_leader()) {
         _ if status.draining => State::Warning.badge("Drained"),
         (false, _) if is_leaderless && !has_fault => State::Failed.badge("Has no leader"),
         (false, _) => State::Failed.badge("Cannot record"),
         (true, _) if has_fault => State::Warning.badge("Has a fault"),
-        (true, "leader") => State::Good.badge("Leads"),
-        (true, _) => State::Good.badge("Follows"),
+        (true, true) => State::Good.badge("Leads"),
+        (true, false) => State::Good.badge("Follows"),
     };
     let last_answer = history.last_answers.get(&status.node);
     let microseconds = last_answer.and_then(|it| it.flush_microseconds);
@@ -141,7 +141,7 @@ fn works_for_peers(name: &str, observation: &Observation, history: &History) -> 
     let mut ready_nodes = observation.view.statuses().filter(|it| it.ready);
     ready_nodes.any(|status| {
         let member = view::member_named(status, name);
-        let answers_leader = |it| status.role == "leader" && view::is_responding(status, it);
+        let answers_leader = |it| status.is_leader() && view::is_responding(status, it);
         member
             .is_some_and(|it| !it.unreached && (it.ordinal == status.leader || answers_leader(it)))
     })
@@ -214,7 +214,7 @@ pub(super) fn check_faults(view: &View, diagnosis: &mut Diagnosis) {
     let mut listed_causes = BTreeSet::new();
     for status in view.statuses() {
         let node = &status.node;
-        if status.role == "uninitialized" && health::voters(view).contains(&status.ordinal) {
+        if status.is_uninitialized() && health::voters(view).contains(&status.ordinal) {
             let advice = EMPTY_MEMBER_ADVICE.replace("NODE", node);
             let message = format!("{node} is uninitialized, although it is a member: {advice}");
             diagnosis.add_for_node(Some(node), checks::EMPTY_MEMBER, message);

@@ -140,7 +140,7 @@ pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -
 
 pub(super) fn witness_rows(observation: &Observation, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let mut activities = observation.activities();
-    let leader = activities.find(|(it, _)| it.ready && it.role == "leader");
+    let leader = activities.find(|(it, _)| it.ready && it.is_leader());
     let witnesses = match leader.map(|(_, activity)| activity.witnesses.as_slice()) {
         None => return vec![Badge::NOT_CHECKED.row("Witness", "no leader answers")],
         Some([]) => return vec![Badge::NOT_CHECKED.row("Witness", "none is configured")],
