@@ -208,7 +208,7 @@ impl ActArgs for Void {
         let unit = session.unit_id(&self.unit).await?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
         let others = current.iter().flat_map(|report| &report.other_records);
-        for entry in others.filter(|record| record.standing == "attests") {
+        for entry in others.filter(|record| record.is_second_entry()) {
             warn(&format!(
                 "the second entry with the number {} stays; a new report that differs from it goes under review \
                  until its signer corrects it or reviewers decide",
