@@ -15,6 +15,7 @@ use serde::Serialize;
 use super::contest::{self, ContestFlag};
 use super::results::agreement_text;
 use crate::cli::shared::output::{FileList, print_bytes};
+use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Joined, NetworkFlags, Output, ReadKeyFlag, file_io, hex, print, warn,
 };
@@ -161,7 +162,12 @@ impl ExportResults {
             return Err(failure.why(provenance).advise(advice));
         }
         let is_confirmed = matches!(agreement, Some(Agreement::Majority { .. }));
-        if self.reader.is_under_embargo(&self.network).await {
+        let embargo = if self.local {
+            self.reader.embargo_or_not_checked(&self.network).await
+        } else {
+            self.reader.embargo(&self.network).await?
+        };
+        if embargo == Embargo::InForce {
             warn("exports have only published figures; `tally results --unreleased` shows all");
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {

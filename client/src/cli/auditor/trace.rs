@@ -16,6 +16,7 @@ use serde::Serialize;
 use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
+use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Output, ReadKeyFlag, Wording, file_io, trust, unit_name,
 };
@@ -94,7 +95,14 @@ impl Trace {
         };
         let receipt_state = check_receipt(&lookup, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
-            if self.reader.is_under_embargo(&self.remote.network).await {
+            let embargo = if self.local {
+                self.reader
+                    .embargo_or_not_checked(&self.remote.network)
+                    .await
+            } else {
+                self.reader.embargo(&self.remote.network).await?
+            };
+            if embargo != Embargo::Absent {
                 file_io::make_private_folder(folder)?;
             }
             save(folder, &wire, &lookup)?;

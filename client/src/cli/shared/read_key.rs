@@ -2,12 +2,26 @@
 
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use clap::Args;
 use cluster_client::connection::{Connections, LONG_PATIENCE};
 use tlog::SignerKey;
 
-use super::{CliResult, NetworkFlags, Output, Passphrases};
+use super::{CliResult, NetworkFlags, Output, Passphrases, trust, warn};
+
+/// How long a command that goes on without the answer waits for a new leader.
+const BRIEF_PATIENCE: Duration = Duration::from_secs(3);
+
+/// Whether the files that were fetched with a key must stay secret.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Embargo {
+    InForce,
+    /// The election has none, it has ended, or no key was given.
+    Absent,
+    /// The nodes gave no answer. Files stay private.
+    NotChecked,
+}
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, Args)]
@@ -57,12 +71,34 @@ impl ReadKeyFlag {
         Ok(connections.reading_with(key.as_ref().map_err(Clone::clone)?))
     }
 
-    /// Whether files that were fetched with this key must stay secret. If no node says otherwise, they must.
-    pub(crate) async fn is_under_embargo(&self, network: &NetworkFlags) -> bool {
-        let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
-            return false;
-        };
-        let night = connections.night_state().await;
-        !night.is_ok_and(|night| !night.embargoed)
+    /// Fails if the nodes give no answer, so ask before you write anything.
+    pub(crate) async fn embargo(&self, network: &NetworkFlags) -> CliResult<Embargo> {
+        self.ask_for_embargo(network, LONG_PATIENCE).await
+    }
+
+    /// For work that must go on without a majority of the nodes. Without an answer it warns.
+    pub(crate) async fn embargo_or_not_checked(&self, network: &NetworkFlags) -> Embargo {
+        let answer = self.ask_for_embargo(network, BRIEF_PATIENCE).await;
+        answer.unwrap_or_else(|_| {
+            warn("not checked whether the figures are under embargo, because too few nodes have answered; do not pass them on yet");
+            Embargo::NotChecked
+        })
+    }
+
+    async fn ask_for_embargo(
+        &self,
+        network: &NetworkFlags,
+        patience: Duration,
+    ) -> CliResult<Embargo> {
+        if self.read_key.is_none() || network.nodes.is_empty() {
+            return Ok(Embargo::Absent);
+        }
+        let connections = network.connect()?.with_patience(patience);
+        let action = "check whether the figures are under embargo";
+        match connections.night_state().await {
+            Ok(night) if night.embargoed => Ok(Embargo::InForce),
+            Ok(_) => Ok(Embargo::Absent),
+            Err(error) => Err(trust::no_answer_failure(action, &error)),
+        }
     }
 }

@@ -64,6 +64,7 @@ impl Wording {
         self
     }
 
+    /// Without an answer, times are in UTC. They stay true, because each names its zone.
     pub(crate) async fn with_zone_of(mut self, network: &NetworkFlags) -> Self {
         let request = async { network.desk_client().ok()?.time_zone().await.ok()? };
         let name = tokio::time::timeout(ZONE_TIMEOUT, Box::pin(request)).await;

@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::BackupSummary;
 use crate::cli::auditor::log::source;
+use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, file_io, warn};
 
 /// Save the log of a running cluster in one file.
@@ -54,7 +55,12 @@ impl SaveBackup {
         let progress = source::progress(output, "saving", &election);
         let (inventory, _) = backup::save(output, &sources, &election, &self.out).await?;
         drop(progress);
-        if self.reader.is_under_embargo(&self.remote.network).await {
+        // The rules alone have decided who may read the file.
+        let embargo = self
+            .reader
+            .embargo_or_not_checked(&self.remote.network)
+            .await;
+        if embargo == Embargo::InForce {
             warn(
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );

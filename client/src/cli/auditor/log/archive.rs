@@ -11,6 +11,7 @@ use serde::Serialize;
 use super::results_page::{self, PageError};
 use super::{source, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
+use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, warn};
 
 /// How many replaced files the warning names.
@@ -62,7 +63,7 @@ impl Archive {
             source::expected_fingerprint(&self.remote.bundle_flags, Some(&self.folder))?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        let is_embargoed = self.reader.is_under_embargo(&self.remote.network).await;
+        let is_embargoed = self.reader.embargo(&self.remote.network).await? == Embargo::InForce;
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
         if is_embargoed {

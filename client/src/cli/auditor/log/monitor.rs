@@ -15,6 +15,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use serde::Serialize;
 
 use super::source;
+use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, file_io};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
@@ -72,8 +73,13 @@ impl Monitor {
             fetch_bundle(&sources, fingerprint, ActivationProof::ByReceipt).await?;
         file_io::make_folder(&self.folder)?;
         let _lock = file_io::lock_folder(&self.folder)?;
-        if self.reader.is_under_embargo(&self.remote.network).await {
+        let embargo = self
+            .reader
+            .embargo_or_not_checked(&self.remote.network)
+            .await;
+        if embargo != Embargo::Absent {
             file_io::restrict_folder(&self.folder)?;
+            output.say("only you can open the folder; after the release, `tally log archive` opens it to others");
         }
         let archive = Archive::open(Folder::at(&self.folder))?;
         let target = MonitorTarget {
