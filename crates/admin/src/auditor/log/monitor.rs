@@ -213,27 +213,38 @@ impl Monitor {
         Ok(self.agreement_event(source, size.get(), now).await)
     }
 
-    /// The source agrees, or it agrees but its checkpoint is old.
+    /// The source agrees. While the caucuses are open, its checkpoint must also be fresh.
     async fn agreement_event(&self, source: &LogLocation, size: u64, now: UnixSeconds) -> Event {
         let name = source.name();
-        let bytes = source.checkpoint().await.ok().flatten();
+        let manifest = self.election.latest_version().manifest();
+        let is_open = (manifest.opens_at..manifest.closes_at).contains(&now) && !self.is_closed;
+        if !is_open {
+            return Event::Agrees { source: name, size };
+        }
+        match self.checkpoint_age(source, now).await {
+            Ok(age_seconds) if age_seconds > FRESH_SECONDS => Event::Stale {
+                source: name,
+                size,
+                age_seconds,
+            },
+            Ok(_) => Event::Agrees { source: name, size },
+            Err(why) => Event::Trouble {
+                source: name,
+                what: format!("not checked how old its checkpoint is: {why}"),
+            },
+        }
+    }
+
+    /// The seconds since the newest cosignature of the source's checkpoint, or why they are unknown.
+    async fn checkpoint_age(&self, source: &LogLocation, now: UnixSeconds) -> Result<u64, String> {
+        let bytes = source.checkpoint().await.map_err(|it| it.to_string())?;
         let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
         let cosignatures =
             signed.and_then(|signed| verify_checkpoint(&signed, &self.election).ok());
         let newest =
             cosignatures.and_then(|it| it.cosigners.into_iter().map(|(_, at)| at.get()).max());
-        let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
-        let manifest = self.election.latest_version().manifest();
-        let is_open = (manifest.opens_at..manifest.closes_at).contains(&now) && !self.is_closed;
-        if is_open && age_seconds > FRESH_SECONDS {
-            Event::Stale {
-                source: name,
-                size,
-                age_seconds,
-            }
-        } else {
-            Event::Agrees { source: name, size }
-        }
+        let newest = newest.ok_or("it sends no valid one")?;
+        Ok(now.get().saturating_sub(newest))
     }
 
     async fn poll_witness(&self, witness: &WebSource) -> CliResult<Option<Event>> {
