@@ -65,6 +65,10 @@ impl SaveBackup {
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
         }
+        let recorded = recorded.unwrap_or_else(|| {
+            warn("not checked whether the backup lacks recorded leaves, because no node has sent its status");
+            inventory.leaf_count.get()
+        });
         let missing = recorded.saturating_sub(inventory.leaf_count.get());
         if missing > 0 {
             warn(&format!(

@@ -26,20 +26,20 @@ use crate::members::{View, poll_until};
 /// A node completes a checkpoint that it has cosigned within a second.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
-pub async fn recorded_leaves(connections: &Connections) -> u64 {
+/// The most leaves that a node has recorded, or `None` if no node answers. Waits briefly until a checkpoint has them.
+pub async fn recorded_leaves(connections: &Connections) -> Option<u64> {
     let max_size = async |size: fn(&NodeStatus) -> u64| {
         let view = View::fetch(connections).await;
-        view.statuses().map(size).max().unwrap_or(0)
+        view.statuses().map(size).max()
     };
-    let tree_size = max_size(|node| node.tree_size).await;
+    let tree_size = max_size(|node| node.tree_size).await?;
     let is_covered = async || {
         let checkpoint_size = max_size(|node| node.checkpoint_size).await;
-        (checkpoint_size >= tree_size).then_some(()).ok_or(())
+        (checkpoint_size >= Some(tree_size)).then_some(()).ok_or(())
     };
     // If none comes, the backup is saved without these leaves.
     let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
-    tree_size
+    Some(tree_size)
 }
 
 /// Saves the longest log of these sources in a new file. Also returns that log.
