@@ -14,7 +14,7 @@ use proto::v1;
 use receipt::{Bundle, BundledManifest, Leaf, UnverifiedReceipt};
 use serde::Deserialize;
 use tlog::witness::AddCheckpoint;
-use tlog::{ConsistencyProof, EntryBundle, Hash, SignedNote, TreeSize, sha256};
+use tlog::{ConsistencyProof, EntryBundle, Hash, LeafIndex, SignedNote, TreeSize, sha256};
 
 use super::fetch::{self, PAGE_TIMEOUT};
 use super::folder::{BUNDLE_FOLDER, CHECKPOINT_FILE, FileError, decode, ends_within_line};
@@ -263,14 +263,12 @@ impl WebSource {
             }
             // A later version's place in the log comes from its receipt, which proves it.
             let leaf_hash = note.leaf_hash().as_hash().to_hex();
-            let mut proof = None;
-            if version > 1
-                && let Ok(Some(bytes)) = self.get(&format!("v1/receipts/{leaf_hash}")).await
-                && let Ok(receipt) = UnverifiedReceipt::parse(&bytes)
-            {
-                proof = Some((receipt.index(), bytes));
-            }
-            let (leaf, receipt) = proof.unzip();
+            let receipt = if version > 1 {
+                self.manifest_receipt(&leaf_hash).await?
+            } else {
+                None
+            };
+            let (leaf, receipt) = receipt.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
                 leaf_index: leaf,
@@ -278,6 +276,21 @@ impl WebSource {
             });
         }
         Ok(bundle)
+    }
+
+    /// The leaf and the receipt of a manifest version, if the node has them.
+    async fn manifest_receipt(
+        &self,
+        leaf_hash: &str,
+    ) -> Result<Option<(LeafIndex, Vec<u8>)>, NodeFailure> {
+        let bytes = match self.get(&format!("v1/receipts/{leaf_hash}")).await {
+            Ok(Some(bytes)) => bytes,
+            // Without the receipt, a valid checkpoint of that version would be refused.
+            Err(failure) if failure.is_silence() => return Err(failure),
+            Ok(None) | Err(_) => return Ok(None),
+        };
+        let index = UnverifiedReceipt::parse(&bytes).ok().map(|it| it.index());
+        Ok(index.map(|index| (index, bytes)))
     }
 
     /// The bundle as an archive has it: files by the names that [`bundle::write_folder`] gives.
