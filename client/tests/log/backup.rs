@@ -196,6 +196,39 @@ fn the_damage_is_said_as_what_it_is() {
 }
 
 #[test]
+fn backup_verify_ends_with_10_only_for_signed_content() {
+    let fixture = fixture(8);
+    let (folder, file, inventory) = log_with_backup(&fixture, 12);
+    let original_bytes = std::fs::read(&file).unwrap();
+    let flip = |byte: usize| {
+        let mut flipped = original_bytes.clone();
+        flipped[byte] ^= 1;
+        flipped
+    };
+    let header_of = |path: &str| {
+        let name = format!("{path}\0");
+        let mut blocks = original_bytes.chunks(512);
+        let block = blocks.position(|it| it.starts_with(name.as_bytes()));
+        block.unwrap() * 512
+    };
+    let last_tile = &inventory.files.last().unwrap().path;
+    for (bytes, code) in [
+        (flip(header_of("checkpoint") + 512), 10),
+        (flip(header_of(last_tile) + 512), 10),
+        (flip(header_of("checkpoint") + 300), 11),
+        (flip(header_of("README.txt") + 512), 11),
+        (flip(header_of("inventory") + 512), 11),
+        (original_bytes[..original_bytes.len() / 2].to_vec(), 11),
+        ([original_bytes.as_slice(), &[0]].concat(), 11),
+    ] {
+        std::fs::write(folder.path().join("bad.tar"), bytes).unwrap();
+        let tally = tally().without_variables().folder(folder.path());
+        let refused = tally.arg_line("backup verify bad.tar").run().exits(code);
+        assert!(refused.stderr.contains("is damaged"), "{refused:?}");
+    }
+}
+
+#[test]
 fn a_file_that_is_there_is_not_written_over() {
     let fixture = fixture(8);
     let (folder, file, _) = log_with_backup(&fixture, 9);
@@ -266,7 +299,7 @@ fn restore_takes_the_best_valid_backup_of_a_folder_without_a_temporary_copy() {
     for name in ["a.tar", "c.tar", "d.tar"] {
         std::fs::remove_file(folder.path().join("backups").join(name)).unwrap();
     }
-    let refused = restore("third").run().exits(10);
+    let refused = restore("third").run().exits(11);
     assert!(
         refused.stderr.contains("has no valid backup"),
         "{refused:?}"

@@ -46,7 +46,8 @@ pub(crate) struct InspectBackup {
 It needs no cluster, no network and no other bundle. Give the fingerprint as it was published
 before the night: without it the bundle in the backup is not checked.
 
-Exit codes: 0 if the backup is valid, 10 if it is not, 11 without a fingerprint.
+Exit codes: 0 if the backup is valid, 10 if signed content is wrong or the inventory describes
+another log, 11 if the file is cut short or damaged elsewhere, or without a fingerprint.
 
 Example:
   tally backup verify night.tar --fingerprint CODE")]

@@ -7,13 +7,14 @@ use std::io::ErrorKind::{InvalidData, InvalidInput, UnexpectedEof};
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::Path;
 
+use cluster_client::Exit;
 use cluster_client::bundle::LARGEST_FILE;
 use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 
 use super::inventory::{INVENTORY, Inventory, ListedFile};
 use super::tar::{self, BLOCK_BYTES};
-use crate::auditor::log::folder::Folder;
+use crate::auditor::log::folder::{BUNDLE_FOLDER, CHECKPOINT_FILE, Folder, TILE_PREFIX};
 
 /// The largest inventory: that of a hundred million leaves.
 const MAX_INVENTORY_BYTES: u64 = 128 << 20;
@@ -42,9 +43,12 @@ pub enum Damage {
     Truncated,
     #[error("the bytes before its contents are damaged")]
     Header,
-    /// Its contents do not have the hash that is in the inventory.
+    /// A part that nobody has signed is not as it was saved, or the backup cannot be decompressed.
     #[error("its contents differ from those that were saved")]
     Contents,
+    /// The checkpoint, a tile or a file of the bundle does not have the hash that is in the inventory.
+    #[error("its contents differ from those that were saved")]
+    SignedContents,
     /// The rest of its last block is not empty.
     #[error("the bytes after its contents are damaged")]
     Padding,
@@ -52,6 +56,30 @@ pub enum Damage {
     Inventory,
     #[error("there are more bytes after the end of the backup")]
     TrailingBytes,
+}
+
+impl Damage {
+    /// Only signed content that is wrong is invalid. After other damage the log may still be valid.
+    pub const fn exit(self) -> Exit {
+        match self {
+            Self::SignedContents => Exit::Invalid,
+            Self::Truncated
+            | Self::Header
+            | Self::Contents
+            | Self::Padding
+            | Self::Inventory
+            | Self::TrailingBytes => Exit::CannotVerify,
+        }
+    }
+
+    fn of_changed_file(path: &str) -> Self {
+        let signed_parts = [CHECKPOINT_FILE, TILE_PREFIX, BUNDLE_FOLDER];
+        if signed_parts.iter().any(|part| path.starts_with(part)) {
+            Self::SignedContents
+        } else {
+            Self::Contents
+        }
+    }
 }
 
 /// Reads all of a backup. If it fails, the files that were written must not be used.
@@ -115,7 +143,7 @@ impl Reader {
         self.header(&item.path, Some(item.byte_count))?;
         let bytes = self.contents(&item.path, item.byte_count)?;
         if sha256(&bytes) != item.hash {
-            return Err(damaged(&item.path, Damage::Contents));
+            return Err(damaged(&item.path, Damage::of_changed_file(&item.path)));
         }
         Ok(bytes)
     }

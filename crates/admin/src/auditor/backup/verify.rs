@@ -159,9 +159,11 @@ fn read_failure(file: &Path, error: &ReadError) -> CliError {
     let file = file.display();
     let failure = match error {
         ReadError::Disk(_) => CliError::usage(format!("cannot read `{file}`")),
-        ReadError::Damaged { .. } => CliError::invalid(format!("`{file}` is damaged")).advise(
-            "use another copy of the backup; you can still read the undamaged files with `tar`",
-        ),
+        ReadError::Damaged { damage, .. } => {
+            CliError::new(damage.exit(), format!("`{file}` is damaged")).advise(
+                "use another copy of the backup; you can still read the undamaged files with `tar`",
+            )
+        }
     };
     failure.caused_by(error)
 }

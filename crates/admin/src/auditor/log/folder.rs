@@ -24,7 +24,7 @@ pub const BUNDLE_FOLDER: &str = "bundle";
 /// The folder of the published results, which `tally log archive` computes from the leaves.
 pub const RESULTS_FOLDER: &str = "results";
 
-pub(super) const TILE_PREFIX: &str = "tile/";
+pub(crate) const TILE_PREFIX: &str = "tile/";
 
 type Files = BTreeMap<String, Vec<u8>>;
 
