@@ -1,7 +1,9 @@
 //! `tally export`, `tally check-export` and `tally feed`: results in formats for other programs.
 
+use std::convert::Infallible;
 use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use clap::{Args, ValueEnum};
 use cluster_client::agreement::Agreement;
@@ -17,7 +19,8 @@ use super::results::agreement_text;
 use crate::cli::shared::output::{FileList, print_bytes};
 use crate::cli::shared::read_key::Embargo;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Joined, NetworkFlags, Output, ReadKeyFlag, file_io, hex, print, warn,
+    CliError, CliResult, Exit, Joined, NetworkFlags, Output, Progress, ReadKeyFlag, file_io, hex,
+    print, warn,
 };
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
@@ -151,9 +154,12 @@ impl ExportResults {
             contest: self.contest.id(),
             all_contests: self.all_contests,
         };
-        let (downloads, agreement, provenance) = download(&connections, &request).await?;
+        let (downloads, agreement, provenance) = tokio::select! {
+            answer = Box::pin(download(&connections, &request)) => answer?,
+            never = Box::pin(show_progress(output, &connections)) => match never {},
+        };
         for file in &downloads {
-            self.check(file)?;
+            self.check(output, file)?;
         }
         if matches!(agreement, Some(Agreement::NodesDiffer(..))) {
             let what = "the nodes make different files, so none was written";
@@ -194,7 +200,7 @@ impl ExportResults {
         output.print_result("tally.exported/v1", &exported, text)
     }
 
-    fn check(&self, (head, bytes): &ExportFile) -> CliResult<()> {
+    fn check(&self, output: Output, (head, bytes): &ExportFile) -> CliResult<()> {
         let hash = tlog::sha256(bytes);
         if hash.as_bytes().as_slice() != head.sha256.as_ref() {
             let what = "the file does not have the hash that the node sent";
@@ -203,10 +209,10 @@ impl ExportResults {
                 .advise("try again, or ask another node with --nodes"));
         }
         if self.format == Format::Nist
-            && let Some(problem) = results::check_nist(bytes).first()
+            && let Some(problem) = nist_problems(output, bytes).first()
         {
             let what = "the file breaks a rule of its format";
-            return Err(CliError::invalid(what).why(problem.to_string()));
+            return Err(CliError::invalid(what).why(problem.clone()));
         }
         Ok(())
     }
@@ -284,14 +290,31 @@ async fn download(
     Ok((files, agreement, provenance))
 }
 
+/// An export that is ready by then needs no request for the number of precincts.
+const PROGRESS_DELAY: Duration = Duration::from_millis(250);
+
+/// Shows that the nodes are still writing, until it is dropped. If they do not answer, the export reports that.
+async fn show_progress(output: Output, connections: &Connections) -> Infallible {
+    tokio::time::sleep(PROGRESS_DELAY).await;
+    let night = connections.night_state().await.ok();
+    let precincts = night.and_then(|it| usize::try_from(it.units).ok());
+    let _progress = precincts.map(|count| Progress::start(output, "exporting", count, "precincts"));
+    std::future::pending().await
+}
+
+fn nist_problems(output: Output, bytes: &[u8]) -> Vec<String> {
+    let _progress = Progress::start(output, "checking", bytes.len().div_ceil(1_000), "kB");
+    let problems = results::check_nist(bytes);
+    problems.iter().map(ToString::to_string).collect()
+}
+
 /// Twenty contests in 1,765 precincts make a NIST file of 38 MB, and an election can have twenty times the precincts.
 const LARGEST_EXPORT: u64 = 2 << 30;
 
 impl CheckExport {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let bytes = file_io::read_up_to(&self.file, LARGEST_EXPORT)?;
-        let problems = results::check_nist(&bytes);
-        let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
+        let problems = nist_problems(output, &bytes);
         let file = self.file.display().to_string();
         let is_valid = problems.is_empty();
         let checked = CheckedExport {

@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::{BackupSummary, verify};
 use crate::cli::administrator::recover::{EvidenceFlags, open_copy};
-use crate::cli::shared::{BundleFlags, CliResult, Output, file_io, trust, warn};
+use crate::cli::shared::{BundleFlags, CliResult, Output, Progress, file_io, trust, warn};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
@@ -68,11 +68,14 @@ impl RestoreBackup {
         if self.out.exists() {
             file_io::make_private_folder(&self.out)?;
         }
+        let leaves = usize::try_from(backup.log.size.get()).unwrap_or(usize::MAX);
+        let progress = Progress::start(output, "unpacking", leaves, "leaves");
         let summary = file_io::write_folder(&self.out, Access::Owner, |staging_folder| {
             backup.unpack(staging_folder)?;
             let copy = open_copy(&self.trust, Some(staging_folder))?;
             self.evidence.summarize(&copy, output)
         })?;
+        drop(progress);
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
             backup: BackupSummary::new(&backup.file, &backup.inventory),
