@@ -28,17 +28,19 @@ use cluster_client::shell;
 use files::dates::timestamp;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
+use serde::Serialize;
 use setup::{KeyedElection, NodePlan, Plan, WitnessPlan, WrittenPaths, small_roster};
 use spreadsheet::past_results::RosterFiles;
 use tlog::{Origin, UnixSeconds, b64};
 
 use super::block_on;
 use super::shared::{amendments, args, container, file_io, input_files, names, trust};
+use crate::cli::shared::contests::ContestsJson;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    ActCommand, BundleFlags, CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, NetworkFlags,
-    OrFail, Output, Progress, contests, describe,
+    ActCommand, BundleFlags, CliError, CliResult, Exit, NetworkAndBundleFlags, NetworkFlags,
+    OrFail, Output, Progress, Rows, contests, describe,
 };
 
 #[derive(Debug, Subcommand)]
@@ -330,20 +332,33 @@ impl NewElection {
     }
 }
 
+#[derive(Serialize)]
+struct NewElectionJson<'a> {
+    election: &'a str,
+    kind: String,
+    fingerprint: String,
+    genesis: String,
+    units: usize,
+    folder: Option<&'a str>,
+    nodes: Vec<String>,
+    node_configs: Option<Vec<&'a str>>,
+}
+
 fn print_result(output: Output, keyed: &KeyedElection, written: &WrittenPaths) -> CliResult {
     let folder = written.folder.display();
     let plan = &keyed.plan;
     let nodes = plan.nodes.iter().map(|node| node.api_address.to_string());
-    let facts = Facts::default()
-        .with("election", plan.election.as_str())
-        .with("kind", plan.kind.to_string())
-        .with("fingerprint", keyed.fingerprint.to_string())
-        .with("genesis", b64::encode_hash(&keyed.genesis))
-        .with("units", keyed.units.len())
-        .with("folder", &written.folder)
-        .with("nodes", nodes.collect::<Vec<_>>())
-        .with("node_configs", &written.node_configs);
-    output.print_result("tally.election/v1", &facts, || {
+    let result = NewElectionJson {
+        election: plan.election.as_str(),
+        kind: plan.kind.to_string(),
+        fingerprint: keyed.fingerprint.to_string(),
+        genesis: b64::encode_hash(&keyed.genesis),
+        units: keyed.units.len(),
+        folder: written.folder.to_str(),
+        nodes: nodes.collect(),
+        node_configs: written.node_configs.iter().map(|it| it.to_str()).collect(),
+    };
+    output.print_result("tally.election/v1", &result, || {
         let Plan { election, kind, .. } = plan;
         let precincts = caucus::count_with_noun(plan.roster.real_units().count(), "precinct");
         let nodes = plan.nodes.len();
@@ -393,19 +408,60 @@ fn fetch_failure(error: &FetchError) -> CliError {
     }
 }
 
+#[derive(Serialize)]
+struct FingerprintJson {
+    fingerprint: String,
+    /// The older, shorter form of the fingerprint, which earlier elections published.
+    short_code: String,
+    genesis: String,
+}
+
 impl ShowFingerprint {
     fn run(self, output: Output) -> CliResult {
         let verified_election = trust::open_bundle(&self.trust)?;
         let genesis = verified_election.election.genesis();
         let fingerprint = Fingerprint::of(*genesis);
-        let facts = Facts::default()
-            .with("fingerprint", fingerprint.to_string())
-            // The older, shorter form of the fingerprint, which earlier elections published.
-            .with("short_code", fingerprint.short_code().to_string())
-            .with("genesis", b64::encode_hash(genesis));
-        let text = || format!("{fingerprint}\n{}", b64::encode_hash(genesis));
-        output.print_result("tally.fingerprint/v1", &facts, text)
+        let result = FingerprintJson {
+            fingerprint: fingerprint.to_string(),
+            short_code: fingerprint.short_code().to_string(),
+            genesis: b64::encode_hash(genesis),
+        };
+        let text = || format!("{fingerprint}\n{}", result.genesis);
+        output.print_result("tally.fingerprint/v1", &result, text)
     }
+}
+
+#[derive(Serialize)]
+struct ShownElectionJson<'a> {
+    election: &'a str,
+    kind: String,
+    fingerprint: String,
+    rules: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    telephone: Option<&'a str>,
+    groups: Vec<&'a str>,
+    candidates: Vec<String>,
+    #[serde(flatten)]
+    contests: Option<ContestsJson>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    how_won: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    embargo: Option<String>,
+    safeguards: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    amended: Vec<String>,
+    units: usize,
+    versions: Vec<VersionJson<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    unit_lines: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct VersionJson<'a> {
+    #[serde(flatten)]
+    manifest: ManifestJson<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    leaf: Option<u64>,
 }
 
 impl ShowElection {
@@ -413,42 +469,46 @@ impl ShowElection {
         let election = amendments::open_latest(&self.remote)?;
         let latest = election.latest_version();
         let rules = latest.rules();
-        let fingerprint = Fingerprint::of(*election.genesis());
+        let roster = latest.roster();
         let edits = election.edits().iter().map(|it| it.in_words(rules));
         let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
             let previous = |hash| election.version_of(&hash).map(Version::manifest);
-            manifest_facts(manifest, manifest.previous_hash.and_then(previous))
-                .with_nonempty("leaf", version.leaf_index().map(tlog::LeafIndex::get))
-                .only_in_json(&["leaf"])
+            VersionJson {
+                manifest: ManifestJson::new(manifest, manifest.previous_hash.and_then(previous)),
+                leaf: version.leaf_index().map(tlog::LeafIndex::get),
+            }
         });
-        let mut facts = Facts::default()
-            .with("election", election.id().as_str())
-            .with("kind", election.kind().to_string())
-            .with("fingerprint", fingerprint.to_string())
-            .with("rules", rules.title())
-            .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))
-            .with("groups", groups.collect::<Vec<_>>())
-            .with("candidates", contests::candidates(rules));
-        facts = contests::with_contests(facts, rules, latest.roster())
-            .with_nonempty("how_won", contests::how_won_lines(rules, latest.roster()))
-            .with_nonempty("embargo", embargo::in_words(rules))
-            .with("safeguards", rules.has_safeguards())
-            .with_nonempty("amended", edits.collect::<Vec<_>>())
-            .with("units", latest.roster().unit_count())
-            .with_screen_only("precincts", latest.roster().real_units().count())
-            .only_in_json(&["groups", "units", "unit_lines"])
-            .with_list("versions", versions.collect());
-        if self.units {
-            let lines = latest.roster().units().map(caucus::Unit::to_line);
-            let units = latest.roster().units();
-            let texts = units.map(|it| describe::roster_line(&election, it));
-            facts = facts
-                .with_nonempty("unit_lines", lines.collect::<Vec<_>>())
-                .with_screen_only("roster", texts.collect::<Vec<_>>());
-        }
-        output.print_facts("tally.election-shown/v1", "", &facts)
+        let listed_units = || roster.units().filter(|_| self.units);
+        let result = ShownElectionJson {
+            election: election.id().as_str(),
+            kind: election.kind().to_string(),
+            fingerprint: Fingerprint::of(*election.genesis()).to_string(),
+            rules: rules.title(),
+            telephone: rules.telephone().map(Telephone::as_str),
+            groups: groups.collect(),
+            candidates: contests::candidates(rules),
+            contests: ContestsJson::of(rules, roster),
+            how_won: contests::how_won_lines(rules, roster),
+            embargo: embargo::in_words(rules),
+            safeguards: rules.has_safeguards(),
+            amended: edits.collect(),
+            units: roster.unit_count(),
+            versions: versions.collect(),
+            unit_lines: listed_units().map(caucus::Unit::to_line).collect(),
+        };
+        output.print_result("tally.election-shown/v1", &result, || {
+            let versions = result.versions.iter();
+            let versions = versions.map(|it| Rows::of(&it.manifest).text());
+            let units = listed_units().map(|it| describe::roster_line(&election, it));
+            Rows::of(&result)
+                .without(&["groups"])
+                .replace("units", "precincts", roster.real_units().count())
+                .replace("versions", "versions", versions.collect::<Vec<_>>())
+                .replace("unit_lines", "roster", units.collect::<Vec<_>>())
+                .text()
+        })
     }
 }
 
@@ -458,29 +518,43 @@ fn listed_roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
     roles.filter(|role| **role != Role::Reader || manifest.keys_of(Role::Reader).next().is_some())
 }
 
-/// The facts of a manifest version, and what it changes from the previous one.
-fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
-    let changes = previous.map(|previous| setup::differences(previous, manifest));
-    let ids = |lines: &[NodeLine]| -> Vec<String> {
+/// A version of the manifest, and what it changes from the previous one.
+#[derive(Serialize)]
+struct ManifestJson<'a> {
+    version: u64,
+    origin: String,
+    authority: String,
+    nodes: Vec<String>,
+    spares: Vec<String>,
+    witnesses: Vec<&'a str>,
+    people: Vec<String>,
+    receipt_quorum: usize,
+    final_quorum: usize,
+    opens: String,
+    closes: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    changes: Vec<String>,
+}
+
+impl<'a> ManifestJson<'a> {
+    fn new(manifest: &'a Manifest, previous: Option<&Manifest>) -> Self {
         let label = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
-        lines.iter().map(label).collect()
-    };
-    let witnesses = manifest.witnesses.iter().map(|witness| witness.id.as_str());
-    let key_count = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
-    let people: Vec<String> = listed_roles(manifest).map(key_count).collect();
-    Facts::default()
-        .with("version", manifest.version)
-        .with("origin", manifest.origin.to_string())
-        .with("authority", setup::authority_threshold_text(manifest))
-        .with("nodes", ids(&manifest.nodes))
-        .with("spares", ids(&manifest.spares))
-        .with("witnesses", witnesses.collect::<Vec<_>>())
-        .with("people", people)
-        .with("receipt_quorum", manifest.receipt_quorum())
-        .with("final_quorum", manifest.final_quorum())
-        .with("opens", timestamp(manifest.opens_at).to_string())
-        .with("closes", timestamp(manifest.closes_at).to_string())
-        .with_nonempty("changes", changes)
+        let key_count = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
+        Self {
+            version: manifest.version,
+            origin: manifest.origin.to_string(),
+            authority: setup::authority_threshold_text(manifest),
+            nodes: manifest.nodes.iter().map(label).collect(),
+            spares: manifest.spares.iter().map(label).collect(),
+            witnesses: manifest.witnesses.iter().map(|it| it.id.as_str()).collect(),
+            people: listed_roles(manifest).map(key_count).collect(),
+            receipt_quorum: manifest.receipt_quorum(),
+            final_quorum: manifest.final_quorum(),
+            opens: timestamp(manifest.opens_at).to_string(),
+            closes: timestamp(manifest.closes_at).to_string(),
+            changes: previous.map_or_default(|it| setup::differences(it, manifest)),
+        }
+    }
 }
 
 pub(crate) fn parse_origin(text: &str) -> Result<Origin, String> {

@@ -10,6 +10,7 @@ use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use files::whole::{self, Access, Unfinished};
 use receipt::Fingerprint;
+use serde::Serialize;
 use setup::Draft;
 use tlog::b64;
 
@@ -17,7 +18,7 @@ use super::manifest::read_version;
 use super::safeguards::ProtectionOptions;
 use super::{embargo, immutable_files, plan};
 use crate::cli::shared::{
-    Advise, BundleFlags, CliError, CliResult, Exit, Facts, Output, Progress, container, file_io,
+    Advise, BundleFlags, CliError, CliResult, Exit, Output, Progress, Rows, container, file_io,
     input_files, names, trust,
 };
 
@@ -120,6 +121,14 @@ impl NextVersion {
     }
 }
 
+#[derive(Serialize)]
+struct ChairKeysJson<'a> {
+    election: &'a str,
+    units: usize,
+    folder: Option<&'a str>,
+    roll: Option<&'a str>,
+}
+
 impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> CliResult {
         container::expect_persistent(&self.out)?;
@@ -144,15 +153,21 @@ impl MakeChairKeys {
         };
         write().map_err(file_io::write_error_for(&self.out))?;
         drop(progress);
-        let facts = Facts::default()
-            .with("election", self.election.as_str())
-            .with("units", unit_keys.len())
-            .with_screen_only("precincts", roster.real_units().count())
-            .only_in_json(&["units"])
-            .with("folder", chairs)
-            .with("roll", roll_file);
-        output.print_facts("tally.chairs/v1", "", &facts)
+        let result = ChairKeysJson {
+            election: self.election.as_str(),
+            units: unit_keys.len(),
+            folder: chairs.to_str(),
+            roll: roll_file.to_str(),
+        };
+        let rows = Rows::of(&result).replace("units", "precincts", roster.real_units().count());
+        output.print_result("tally.chairs/v1", &result, || rows.text())
     }
+}
+
+#[derive(Serialize)]
+struct SuccessorsJson<'a> {
+    folder: Option<&'a str>,
+    versions: &'a [String],
 }
 
 impl WriteSuccessors {
@@ -176,10 +191,11 @@ impl WriteSuccessors {
             versions.push(successor.name());
         }
         added.finish().map_err(file_io::write_error_for(&folder))?;
-        let facts = Facts::default()
-            .with("folder", &folder)
-            .with("versions", &versions);
-        output.print_result("tally.successors/v1", &facts, || versions.join("\n"))?;
+        let result = SuccessorsJson {
+            folder: folder.to_str(),
+            versions: &versions,
+        };
+        output.print_result("tally.successors/v1", &result, || versions.join("\n"))?;
         output.say(&format!(
             "{} versions written to {}; sign each with `tally election sign`",
             versions.len(),
@@ -187,6 +203,20 @@ impl WriteSuccessors {
         ));
         Ok(Exit::Done)
     }
+}
+
+#[derive(Serialize)]
+struct DraftJson<'a> {
+    election: &'a str,
+    kind: String,
+    version: u64,
+    text_hash: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fingerprint: Option<String>,
+    authority: String,
+    folder: Option<&'a str>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    differences: Vec<String>,
 }
 
 fn save_and_print(
@@ -198,17 +228,17 @@ fn save_and_print(
     setup::write_draft(draft, folder).map_err(file_io::write_error_for(folder))?;
     let content = &draft.manifest;
     let hash = tlog::sha256(content.text().as_bytes());
-    let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
-    let facts = Facts::default()
-        .with("election", content.header.election.as_str())
-        .with("kind", content.kind.to_string())
-        .with("version", content.version)
-        .with("text_hash", b64::encode_hash(&hash))
-        .with_nonempty("fingerprint", fingerprint)
-        .with("authority", setup::authority_threshold_text(content))
-        .with("folder", folder)
-        .with_nonempty("differences", differences);
-    output.print_facts("tally.drafted/v1", "", &facts)?;
+    let result = DraftJson {
+        election: content.header.election.as_str(),
+        kind: content.kind.to_string(),
+        version: content.version,
+        text_hash: b64::encode_hash(&hash),
+        fingerprint: (content.version == 1).then(|| Fingerprint::of(hash).to_string()),
+        authority: setup::authority_threshold_text(content),
+        folder: folder.to_str(),
+        differences,
+    };
+    output.print_result("tally.drafted/v1", &result, || Rows::of(&result).text())?;
     output.say(&format!(
         "not signed yet\nnext, on the machine of each person who signs for the authority:\n  \
          tally election sign {} --key A1.key",

@@ -11,13 +11,14 @@ use clap::{Args, ValueEnum};
 use cluster_client::chair;
 use jiff::ZonedDateTime;
 use print::pdf::{self, Guide as GuidePage, GuideSection, banner};
+use serde::Serialize;
 
 use crate::cli::shared::card_addresses::{
     ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    BundleFlags, CliResult, Exit, Facts, OrFail, Output, file_io, time, trust,
+    BundleFlags, CliResult, Exit, OrFail, Output, Rows, file_io, time, trust,
 };
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
@@ -74,6 +75,15 @@ struct GuideInputs {
     has_contests: bool,
 }
 
+#[derive(Serialize)]
+struct GuideJson<'a> {
+    election: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    telephone: Option<&'a str>,
+    sheets: usize,
+    file: Option<&'a str>,
+}
+
 const SECOND_URL_NAMES: [&str; 2] = [
     "If it has not opened after 10 seconds",
     "Si no se abre en 10 segundos",
@@ -122,12 +132,13 @@ impl PrintGuide {
         let pdf = pdf::guides(self.paper.into(), &pages)
             .or_fail(Exit::Failed, "the guide was not drawn")?;
         file_io::write_new(&self.out, &pdf)?;
-        let facts = Facts::default()
-            .with("election", election.id().as_str())
-            .with_nonempty("telephone", rules.telephone().map(Telephone::as_str))
-            .with("sheets", pages.len())
-            .with("file", &self.out);
-        output.print_facts("tally.guide/v1", "", &facts)
+        let result = GuideJson {
+            election: election.id().as_str(),
+            telephone: rules.telephone().map(Telephone::as_str),
+            sheets: pages.len(),
+            file: self.out.to_str(),
+        };
+        output.print_result("tally.guide/v1", &result, || Rows::of(&result).text())
     }
 }
 

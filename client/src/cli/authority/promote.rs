@@ -9,7 +9,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Version};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use setup::NodePlan;
 use tlog::Origin;
 
@@ -18,7 +18,7 @@ use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Joined, OrFail, Output, Progress, container, file_io, trust,
+    CliError, CliResult, Exit, Joined, OrFail, Output, Progress, Rows, container, file_io, trust,
     warn,
 };
 
@@ -78,6 +78,16 @@ struct Listener {
     listen: SocketAddr,
 }
 
+#[derive(Serialize)]
+struct PromotedJson<'a> {
+    election: &'a str,
+    kind: String,
+    fingerprint: String,
+    rehearsal: &'a str,
+    folder: Option<&'a str>,
+    hand_out: Vec<String>,
+}
+
 impl PromoteRehearsal {
     pub(crate) fn run(self, output: Output) -> CliResult {
         container::expect_persistent(&self.out)?;
@@ -108,15 +118,17 @@ impl PromoteRehearsal {
              chair, publisher or node. For a night that counts, run `tally election setup` instead",
             self.out.display()
         ));
-        let facts = Facts::default()
-            .with("election", live_election.plan.election.as_str())
-            .with("kind", live_election.plan.kind.to_string())
-            .with("fingerprint", live_election.fingerprint.to_string())
-            .with("rehearsal", rehearsal.id().as_str())
-            .with("folder", &self.out)
-            .with("hand_out", handout_list(&live_election));
+        let result = PromotedJson {
+            election: live_election.plan.election.as_str(),
+            kind: live_election.plan.kind.to_string(),
+            fingerprint: live_election.fingerprint.to_string(),
+            rehearsal: rehearsal.id().as_str(),
+            folder: self.out.to_str(),
+            hand_out: handout_list(&live_election),
+        };
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
-        output.print_facts("tally.promoted/v1", headline, &facts)
+        let text = || Rows::of(&result).text_under(headline);
+        output.print_result("tally.promoted/v1", &result, text)
     }
 
     fn live_plan(&self, output: Output, latest: &Version) -> CliResult<setup::Plan> {

@@ -7,13 +7,14 @@ use caucus::{CountyId, ElectionRules, Roster, SheetRules, Unit, UnitId};
 use clap::Args;
 use print::pdf::{self, ReportingSheet};
 use receipt::{Election, Leaf};
+use serde::Serialize;
 
 use crate::cli::block_on;
 use crate::cli::headquarters::publish;
 use crate::cli::shared::card_addresses::{ReadersFlag, parse_web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, Output, Progress, ReadKeyFlag,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Progress, ReadKeyFlag, Rows,
     amendments, file_io, roster_changes, unit_name, warn,
 };
 
@@ -63,6 +64,16 @@ pub(crate) struct PrintSheets {
     reader: ReadKeyFlag,
 }
 
+#[derive(Serialize)]
+struct SheetsJson<'a> {
+    election: &'a str,
+    kind: String,
+    units: usize,
+    blank: usize,
+    pages: usize,
+    file: Option<&'a str>,
+}
+
 impl PrintSheets {
     pub(super) fn run(self, output: Output) -> CliResult {
         file_io::expect_absent(&self.out, "delete it, or choose another file")?;
@@ -83,16 +94,16 @@ impl PrintSheets {
         file_io::write_new(&self.out, &document.pdf)?;
         drop(progress);
         let spare_count = self.blank.map_or(0, usize::from);
-        let facts = Facts::default()
-            .with("election", election.id().as_str())
-            .with("kind", election.kind().to_string())
-            .with("units", sheets.len() - spare_count)
-            .with_screen_only("precincts", sheets.len() - spare_count)
-            .only_in_json(&["units"])
-            .with("blank", spare_count * kinds.len().max(1))
-            .with("pages", document.page_count)
-            .with("file", &self.out);
-        output.print_facts("tally.printed-sheets/v1", "", &facts)
+        let result = SheetsJson {
+            election: election.id().as_str(),
+            kind: election.kind().to_string(),
+            units: sheets.len() - spare_count,
+            blank: spare_count * kinds.len().max(1),
+            pages: document.page_count,
+            file: self.out.to_str(),
+        };
+        let rows = Rows::of(&result).replace("units", "precincts", result.units);
+        output.print_result("tally.printed-sheets/v1", &result, || rows.text())
     }
 
     /// The election's log, if nodes were given. The shell may still name those of a rehearsal.

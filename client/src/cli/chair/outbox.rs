@@ -15,8 +15,8 @@ use tlog::SignedNote;
 use crate::cli::block_on;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
-    ReadKeyFlag, RetryFlag, Wording, describe, effect, file_io, trust, warn, warnings,
+    CliError, CliResult, Exit, Joined, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
+    ReadKeyFlag, RetryFlag, Wording, describe, effect, file_io, sorted_keys, trust, warn, warnings,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -88,6 +88,18 @@ pub(crate) struct ExportOutbox {
 }
 
 #[derive(Serialize)]
+struct ListJson<'a> {
+    #[serde(serialize_with = "sorted_keys")]
+    entries: &'a [EntryRow],
+}
+
+#[derive(Serialize)]
+struct SentJson<'a> {
+    #[serde(serialize_with = "sorted_keys")]
+    sent: &'a [SendResult],
+}
+
+#[derive(Serialize)]
 struct EntryRow {
     entry: String,
     act: String,
@@ -122,8 +134,7 @@ impl ListOutbox {
             let folder = outbox.disk().path().display();
             output.say(&format!("the outbox {folder} is empty"));
         }
-        let facts = Facts::default().with("entries", &entries);
-        output.print_result("tally.outbox/v1", &facts, || {
+        output.print_result("tally.outbox/v1", &ListJson { entries: &entries }, || {
             entries.iter().map(EntryRow::to_text).joined("\n")
         })
     }
@@ -277,16 +288,14 @@ fn unsent_result(
     } else {
         ""
     };
-    SendResult {
-        message: format!("Not sent. Delete {file} if it is outdated{hint}."),
-        exit,
-        ..SendResult::unsent(outbox, name, note)
-    }
+    let mut result = SendResult::unsent(outbox, name, note);
+    result.message = format!("Not sent. Delete {file} if it is outdated{hint}.");
+    result.exit = exit;
+    result
 }
 
 fn print_results(output: Output, results: &[SendResult]) -> CliResult {
-    let facts = Facts::default().with("sent", results);
-    output.print_result("tally.outbox-sent/v1", &facts, || {
+    output.print_result("tally.outbox-sent/v1", &SentJson { sent: results }, || {
         let line = |result: &SendResult| format!("{}  {}", result.state, result.outbox_name);
         results.iter().map(line).joined("\n")
     })

@@ -9,14 +9,13 @@ use cluster_client::outbox::State;
 use cluster_client::shell;
 use receipt::leaf::{Channel, Evidence, Figures, Submission};
 use receipt::{Election, Leaf, Manifest, VoucherCode};
-use serde::Serialize;
 use tlog::{LeafHash, SignedNote, SignerKey, VerifierKey};
 
 use super::draft::Draft;
 use super::voucher::Voucher;
 use super::{early_report, sheet_file};
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::send::SendResult;
+use crate::cli::shared::send::{FindingJson, SendResult};
 use crate::cli::shared::{
     CliError, CliResult, Exit, OrFail, Output, SignerFlags, SigningSession, current_report,
     describe, findings, signers, unit_name, warn,
@@ -50,12 +49,6 @@ pub(crate) struct ReportSession {
     evidence: Vec<Evidence>,
     raw_sheet: Option<RawWorksheet>,
     draft: Option<Draft>,
-}
-
-#[derive(Serialize)]
-struct FindingJson {
-    code: &'static str,
-    sentence: String,
 }
 
 impl ReportSession {
@@ -254,8 +247,7 @@ impl ReportSession {
             code: finding.code.as_str(),
             sentence: finding.for_chair(),
         });
-        let findings: Vec<FindingJson> = findings.collect();
-        result.facts = result.facts.with_nonempty("findings", findings);
+        result.findings = findings.collect();
         Ok(Some(result))
     }
 

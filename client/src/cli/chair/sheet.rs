@@ -2,11 +2,12 @@
 
 use caucus::{Unit, UnitId};
 use clap::Args;
+use serde::Serialize;
 
 use crate::cli::block_on;
 use crate::cli::shared::{
-    CliError, CliResult, Facts, NetworkAndBundleFlags, Output, ReadKeyFlag, amendments,
-    current_report, trust, unit_name,
+    CliError, CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag, amendments, current_report,
+    trust, unit_name,
 };
 
 /// Print an empty sheet for a precinct, to fill in.
@@ -29,6 +30,13 @@ pub(crate) struct BlankSheet {
     reader: ReadKeyFlag,
 }
 
+#[derive(Serialize)]
+struct BlankSheetJson<'a> {
+    unit: &'a str,
+    name: &'a str,
+    toml: &'a str,
+}
+
 impl BlankSheet {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let election = amendments::open_latest(&self.remote)?;
@@ -39,12 +47,13 @@ impl BlankSheet {
             None => block_on(self.fetch_added_unit(output, &id))?,
         };
         let text = cluster_client::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
-        let facts = Facts::default()
-            .with("unit", unit.id.as_str())
-            .with("name", &unit.name)
-            .with("toml", &text);
+        let result = BlankSheetJson {
+            unit: unit.id.as_str(),
+            name: &unit.name,
+            toml: &text,
+        };
         let with_name = || format!("# {}\n{text}", unit.name);
-        output.print_result("tally.sheet/v1", &facts, with_name)
+        output.print_result("tally.sheet/v1", &result, with_name)
     }
 
     async fn fetch_added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {

@@ -4,10 +4,11 @@ use std::path::PathBuf;
 
 use caucus::Slot;
 use clap::Args;
+use serde::Serialize;
 
 use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::current_report::{self, CurrentReport};
-use crate::cli::shared::{CliResult, Exit, Facts, Output, SigningSession, signers, warn};
+use crate::cli::shared::{CliResult, Exit, Output, SigningSession, signers, warn};
 
 /// Report a precinct's figures and get a receipt.
 #[derive(Debug, Args)]
@@ -95,6 +96,13 @@ pub(crate) struct Correct {
     signing: SigningFlags,
 }
 
+#[derive(Serialize)]
+struct UnchangedJson<'a> {
+    unit: &'a str,
+    leaf_index: u64,
+    effect: &'static str,
+}
+
 impl Correct {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let mut reporter =
@@ -106,13 +114,13 @@ impl Correct {
         let changes =
             current_report::change_lines(reporter.session.rules(), &current.worksheet, &worksheet);
         if changes.is_empty() {
-            let facts = Facts::default()
-                .with("unit", reporter.unit.id.as_str())
-                .with("leaf_index", current.leaf_index)
-                .with("effect", "unchanged")
-                .only_in_json(&["unit", "leaf_index", "effect"]);
-            let headline = "The current report has the same figures; nothing was sent.";
-            return output.print_facts("tally.unchanged/v1", headline, &facts);
+            let result = UnchangedJson {
+                unit: reporter.unit.id.as_str(),
+                leaf_index: current.leaf_index,
+                effect: "unchanged",
+            };
+            let text = || "The current report has the same figures; nothing was sent.".to_owned();
+            return output.print_result("tally.unchanged/v1", &result, text);
         }
         let changes = changes.join("\n  ");
         output.say(&format!("changes to the current report:\n  {changes}"));

@@ -2,14 +2,15 @@
 
 use admin::desks::{DeskClient, DeskError, enrolment_leaf, lists_with_codes, offers};
 use clap::Args;
-use headquarters::{DeskKey, Offer, PersonNumber};
+use headquarters::{DeskKey, Offer, PersonNumber, Role};
 use receipt::{Election, Leaf};
+use serde::Serialize;
 use tlog::{KeyName, VerifierKey, b64};
 
 use super::desk_failure;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, OrFail, Output, SignerFlags, SigningSession, warn,
+    CliError, CliResult, Exit, OrFail, Output, Rows, SignerFlags, SigningSession, warn,
 };
 
 /// Admit the signing keys of everybody who has signed in; two registrars sign once for all keys.
@@ -36,8 +37,26 @@ pub(crate) struct Admit {
 pub(super) struct Enrolment {
     /// The number on the card, and the person's name.
     pub(super) label: String,
-    pub(super) facts: Facts,
+    /// Only `admit` lists the people.
+    pub(super) person: Option<PersonJson>,
     pub(super) leaf: Leaf,
+}
+
+#[derive(Serialize)]
+struct AdmittedJson {
+    people: Vec<PersonJson>,
+}
+
+#[derive(Serialize)]
+pub(super) struct PersonJson {
+    number: u32,
+    name: String,
+    role: Role,
+    key_id: String,
+    /// The supervisor who admitted the person. `None` for people on a registrar's list.
+    admitted_by: Option<String>,
+    /// Whether the person's card has signed the key.
+    vouched: bool,
 }
 
 impl Admit {
@@ -55,7 +74,7 @@ impl Admit {
                 warn(&format!("skipped: {label} needs a new card: {refusal}"));
                 continue;
             }
-            session.explain(&enrolment.facts.lines().join("\n"));
+            session.explain(&Rows::of(&enrolment.person).text());
             session.print_leaf(&enrolment.leaf);
             enrolments.push(enrolment);
         }
@@ -71,15 +90,15 @@ impl Admit {
             1 => "1 key can sign from now on".to_owned(),
             keys => format!("{keys} keys can sign from now on"),
         };
-        let facts = Facts::default().with_list("people", people);
-        output.print_result("tally.headquarters-admitted/v1", &facts, || headline)?;
+        let result = AdmittedJson { people };
+        output.print_result("tally.headquarters-admitted/v1", &result, || headline)?;
         Ok(exit)
     }
 }
 
 pub(super) enum SendOutcome {
     /// All were sent. `people` are those whose keys can sign now; `exit` tells whether the nodes refused any.
-    Finished { people: Vec<Facts>, exit: Exit },
+    Finished { people: Vec<PersonJson>, exit: Exit },
     /// The cluster stopped responding.
     Stopped(Box<SendResult>),
 }
@@ -100,7 +119,7 @@ pub(super) async fn send(
             Some(result) if result.exit != Exit::Done => {
                 return Ok(SendOutcome::Stopped(Box::new(result)));
             }
-            Some(_) | None => people.push(enrolment.facts),
+            Some(_) | None => people.extend(enrolment.person),
         }
     }
     Ok(SendOutcome::Finished { people, exit })
@@ -123,18 +142,20 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> CliResult<Option<Enr
             "{label}: no card has signed this key, so compare its id at the desk"
         ));
     }
-    // The supervisor who admitted the person; `None` for people on a registrar's list.
-    let supervisor = offer.admission.map(|supervisor| supervisor.name);
-    let facts = Facts::default()
-        .with("number", offer.number.0)
-        .with("name", offer.name)
-        .with("role", offer.role)
-        .with("key_id", key.id().to_string())
-        .with("admitted_by", supervisor)
-        // Whether the person's card has signed the key.
-        .with("vouched", has_card_signature);
+    let person = Some(PersonJson {
+        number: offer.number.0,
+        name: offer.name,
+        role: offer.role,
+        key_id: key.id().to_string(),
+        admitted_by: offer.admission.map(|supervisor| supervisor.name),
+        vouched: has_card_signature,
+    });
     let leaf = enrolment_leaf(session.new_header(), offer.role, key);
-    Ok(Some(Enrolment { label, facts, leaf }))
+    Ok(Some(Enrolment {
+        label,
+        person,
+        leaf,
+    }))
 }
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.

@@ -13,6 +13,7 @@ use import::people::{read_people, role_name};
 use print::pdf;
 use receipt::Election;
 use receipt::leaf::Role;
+use serde::Serialize;
 use tlog::SignerKey;
 
 use super::admit::{self, Enrolment, SendOutcome};
@@ -20,8 +21,8 @@ use super::{desk_failure, restore};
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
-    Passphrases, RetryFlag, SendOptions, file_io, table, trust, warn,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, Passphrases,
+    RetryFlag, Rows, SendOptions, file_io, table, trust, warn,
 };
 
 /// Print the cards with which people sign in at headquarters without a phone.
@@ -87,6 +88,18 @@ pub(crate) struct StaffCards {
     outbox: OutboxFolder,
 }
 
+#[derive(Serialize)]
+struct StaffCardsJson<'a> {
+    people: usize,
+    numbers: Vec<u32>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ended: Vec<String>,
+    file: Option<&'a str>,
+    lists: Option<&'a str>,
+    proven: bool,
+    signing: bool,
+}
+
 impl StaffCards {
     pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let people = read_people(&self.list, warn)?;
@@ -133,17 +146,17 @@ impl StaffCards {
         assignees: &[NumberedPerson],
         signing_start: SigningStart,
     ) -> CliResult {
-        let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
         let describe = NumberedPerson::describe_replaced;
-        let ended_cards: Vec<String> = assignees.iter().filter_map(describe).collect();
-        let facts = Facts::default()
-            .with("people", assignees.len())
-            .with("numbers", numbers)
-            .with_nonempty("ended", ended_cards)
-            .with("file", &self.out)
-            .with("lists", self.lists_file())
-            .with("proven", true)
-            .with("signing", signing_start == SigningStart::Now);
+        let lists_file = self.lists_file();
+        let result = StaffCardsJson {
+            people: assignees.len(),
+            numbers: assignees.iter().map(|card| card.number).collect(),
+            ended: assignees.iter().filter_map(describe).collect(),
+            file: self.out.to_str(),
+            lists: lists_file.to_str(),
+            proven: true,
+            signing: signing_start == SigningStart::Now,
+        };
         let suffix = match signing_start {
             SigningStart::Now => ", and their holders' signatures count",
             SigningStart::Later => "",
@@ -152,7 +165,8 @@ impl StaffCards {
             "The cards work now{suffix}. Print them, do not trim the pages, and delete the file.\n\
              Keep the lists: they make the cards work again if the log must be recovered."
         );
-        output.print_facts("tally.headquarters-cards/v1", &headline, &facts)?;
+        let text = || Rows::of(&result).text_under(&headline);
+        output.print_result("tally.headquarters-cards/v1", &result, text)?;
         if signing_start == SigningStart::Later {
             output.say(ADMIT_ADVICE);
         }
@@ -245,7 +259,7 @@ impl StaffCards {
             };
             enrolments.push(Enrolment {
                 label: format!("{} {}", card.number.0, card.name),
-                facts: Facts::default(),
+                person: None,
                 leaf: enrolment_leaf(session.new_header(), card.role, key.verifier().clone()),
             });
         }

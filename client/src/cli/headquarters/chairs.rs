@@ -11,11 +11,12 @@ use import::chair_file::{ChairFile, describe_end_times};
 use import::election::{ColumnChoice, ColumnKind, EndTimeReader};
 use jiff::tz::TimeZone;
 use receipt::{Election, ElectionKind};
+use serde::Serialize;
 
 use super::desk_failure;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
-    CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, Output, Passphrases, Progress,
+    CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Passphrases, Progress, Rows,
     guessed_columns, trust, warn,
 };
 
@@ -76,6 +77,16 @@ pub(crate) struct SendChairList {
     passphrases: Passphrases,
 }
 
+#[derive(Serialize)]
+struct ChairListJson {
+    people: usize,
+    precincts_with_a_chair: usize,
+    precincts_with_an_end: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    caucuses_end: Option<String>,
+    precincts: usize,
+}
+
 impl SendChairList {
     pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.remote.bundle_flags)?.election;
@@ -99,19 +110,19 @@ impl SendChairList {
             })?;
         }
         drop(progress);
-        let precincts = election.latest_version().roster().real_units().count();
-        let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
         let with_end = chairs.iter().filter(|chair| chair.ends.is_some());
-        let facts = Facts::default()
-            .with("people", people)
-            .with("precincts_with_a_chair", with_chair.count())
-            .with("precincts_with_an_end", with_end.count())
-            .with_nonempty("caucuses_end", describe_end_times(&chairs, &time_context))
-            .with("precincts", precincts);
+        let result = ChairListJson {
+            people: chairs.iter().map(|chair| chair.people.len()).sum(),
+            precincts_with_a_chair: with_chair.count(),
+            precincts_with_an_end: with_end.count(),
+            caucuses_end: describe_end_times(&chairs, &time_context),
+            precincts: election.latest_version().roster().real_units().count(),
+        };
         let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
                         Delete the file when you no longer need it. It has:";
-        output.print_facts("tally.headquarters-chairs/v1", headline, &facts)
+        let text = || Rows::of(&result).text_under(headline);
+        output.print_result("tally.headquarters-chairs/v1", &result, text)
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.

@@ -9,12 +9,13 @@ use clap::Args;
 use dialoguer::Input;
 use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
 use receipt::Election;
+use serde::Serialize;
 use tlog::b64;
 
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::count_with_noun;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, unanswered_failure, warn,
+    CliError, CliResult, Exit, Output, Rows, SignerFlags, SigningSession, unanswered_failure, warn,
 };
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -183,6 +184,13 @@ fn copy_locations(election: &Election) -> Vec<String> {
     locations.chain(disks).collect()
 }
 
+#[derive(Serialize)]
+struct ForgottenJson {
+    deleted: BTreeSet<String>,
+    missing: BTreeSet<String>,
+    copies: Vec<String>,
+}
+
 /// Waits until every node of the manifest has carried out the deletion with this number, or until `--wait` has passed.
 /// Prints which nodes have.
 async fn print_status(
@@ -213,12 +221,14 @@ async fn print_status(
         "The missing nodes delete the data when they run and have caught up; see that with \
              `tally headquarters forget --check`. Delete the copies yourself; files of `tally backup` do not contain it."
     };
-    let facts = Facts::default()
-        .with("deleted", deleted)
-        .with("missing", missing)
-        .with("copies", copy_locations(&session.election));
+    let result = ForgottenJson {
+        deleted,
+        missing,
+        copies: copy_locations(&session.election),
+    };
+    let text = || Rows::of(&result).text_under(headline);
     let output = session.output;
-    output.print_facts("tally.headquarters-forgotten/v1", headline, &facts)
+    output.print_result("tally.headquarters-forgotten/v1", &result, text)
 }
 
 async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {

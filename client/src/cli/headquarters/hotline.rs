@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use headquarters::hotline::Plan;
+use serde::Serialize;
 
-use crate::cli::shared::{CliResult, Facts, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// Plan the telephones: waiting times, and the number of stations that are needed.
 #[derive(Debug, Subcommand)]
@@ -40,6 +41,18 @@ pub(crate) struct PlanHotline {
     patience: Duration,
 }
 
+#[derive(Serialize)]
+struct ForecastJson {
+    calls: u32,
+    stations: NonZeroU32,
+    cleared_after_seconds: u64,
+    median_wait_seconds: u64,
+    longest_wait_seconds: u64,
+    patience_seconds: u64,
+    /// `None` if no possible number of stations is enough.
+    stations_for_patience: Option<u32>,
+}
+
 impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let HotlineCommand::Plan(flags) = self;
@@ -51,16 +64,16 @@ impl HotlineCommand {
         };
         let forecast = plan.forecast();
         let stations_needed = plan.stations_for(flags.patience).map(NonZeroU32::get);
-        let facts = Facts::default()
-            .with("calls", flags.calls)
-            .with("stations", flags.stations)
-            .with("cleared_after_seconds", forecast.last_call_end.as_secs())
-            .with("median_wait_seconds", forecast.median_wait.as_secs())
-            .with("longest_wait_seconds", forecast.longest_wait.as_secs())
-            .with("patience_seconds", flags.patience.as_secs())
-            // `None` if no possible number of stations is enough.
-            .with("stations_for_patience", stations_needed);
-        output.print_result("tally.hotline-plan/v1", &facts, || {
+        let result = ForecastJson {
+            calls: flags.calls,
+            stations: flags.stations,
+            cleared_after_seconds: forecast.last_call_end.as_secs(),
+            median_wait_seconds: forecast.median_wait.as_secs(),
+            longest_wait_seconds: forecast.longest_wait.as_secs(),
+            patience_seconds: flags.patience.as_secs(),
+            stations_for_patience: stations_needed,
+        };
+        output.print_result("tally.hotline-plan/v1", &result, || {
             let stations_needed = stations_needed.map_or_else(
                 || "no number of stations is enough".to_owned(),
                 |stations_needed| format!("you need {stations_needed} stations"),

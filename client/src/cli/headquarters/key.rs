@@ -14,9 +14,10 @@ use cluster_client::random::{Random as _, SystemRandom};
 use files::keyfile::SecretKey;
 use files::whole::{self, Access};
 use receipt::leaf::{KeyPurpose, Role};
+use serde::Serialize;
 use tlog::{KeyName, SignerKey, VerifierKey};
 
-use crate::cli::shared::{CliError, CliResult, Facts, Output, Passphrases, file_io, secrets};
+use crate::cli::shared::{CliError, CliResult, Output, Passphrases, Rows, file_io, secrets};
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
 #[derive(Debug, Subcommand)]
@@ -80,17 +81,31 @@ pub(crate) struct ShowKey {
     file: PathBuf,
 }
 
-/// The facts of a public key, the same for every command here.
-fn key_facts(key: &VerifierKey) -> Facts {
-    Facts::default()
-        .with("name", key.name().as_str())
-        .with("id", key.id().to_string())
-        .with("verifier", key.to_string())
+/// A public key, the same for every command here.
+#[derive(Serialize)]
+struct KeyJson {
+    name: String,
+    id: String,
+    verifier: String,
+}
+
+impl KeyJson {
+    fn new(key: &VerifierKey) -> Self {
+        Self {
+            name: key.name().as_str().to_owned(),
+            id: key.id().to_string(),
+            verifier: key.to_string(),
+        }
+    }
+
+    fn print(&self, output: Output) -> CliResult {
+        output.print_result("tally.key/v1", self, || Rows::of(self).text())
+    }
 }
 
 /// Prints only the public key, which people give to the registrars.
 fn print_public_key(output: Output, key: &VerifierKey) -> CliResult {
-    output.print_result("tally.key/v1", &key_facts(key), || key.to_string())
+    output.print_result("tally.key/v1", &KeyJson::new(key), || key.to_string())
 }
 
 fn key_name(name: &str) -> CliResult<KeyName> {
@@ -134,7 +149,7 @@ impl NewKey {
 impl ShowKey {
     fn run(self, output: Output) -> CliResult {
         let file = secrets::read(&self.file)?;
-        output.print_facts("tally.key/v1", "", &key_facts(file.verifier()))
+        KeyJson::new(file.verifier()).print(output)
     }
 }
 

@@ -7,11 +7,12 @@ use caucus::UnitId;
 use clap::{ArgGroup, Args};
 use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
 use mailbox::photo;
+use serde::Serialize;
 use tlog::{Hash, SignedNote, b64, sha256};
 
 use super::{desk_failure, read_half_signed, sign_or_save};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, OrFail, Output, SignerFlags, SigningSession, file_io,
+    CliError, CliResult, Exit, OrFail, Output, Rows, SignerFlags, SigningSession, file_io,
 };
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
@@ -137,6 +138,12 @@ fn save_preview(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
     Ok(())
 }
 
+#[derive(Serialize)]
+struct ScanJson {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    copy: Option<String>,
+}
+
 async fn send(
     output: Output,
     desks: &DeskClient,
@@ -154,11 +161,11 @@ async fn send(
         }
         desk_failure("nothing was changed", &error)
     })?;
-    let mut facts = Facts::default();
+    let mut result = ScanJson { copy: None };
     if let Some(picture) = picture {
         let upload = desks.send_image(picture).await;
         let hash = upload.map_err(|error| desk_failure("the copy was not sent", &error))?;
-        facts = facts.with("copy", hash.to_hex());
+        result.copy = Some(hash.to_hex());
     }
     let headline = match (picture, signature_count) {
         (None, _) => "The copy is taken back. Caches may show it for another hour.",
@@ -169,7 +176,8 @@ async fn send(
             "The copy is released. Everybody sees it while the precinct's results are published."
         }
     };
-    output.print_facts("tally.scan/v1", headline, &facts)
+    let text = || Rows::of(&result).text_under(headline);
+    output.print_result("tally.scan/v1", &result, text)
 }
 
 fn new_release(

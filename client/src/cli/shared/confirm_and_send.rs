@@ -10,7 +10,7 @@ use receipt::leaf::Scope;
 use tlog::{SignatureLine, SignedNote, UnixSeconds};
 
 use super::describe::{self, row};
-use super::send::{self, SendResult};
+use super::send::{self, SendResult, StateAfterAct};
 use super::signers::{NoteSigners, TWO_SIGNERS_ADVICE};
 use super::{
     CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, Wording, amendments, effect,
@@ -256,11 +256,13 @@ impl SigningSession {
         if let Some(advice) = amendments::reprint_advice(leaf) {
             result.add_line(&advice);
         }
-        if let Some(answer) = &self.effect_of(leaf).await {
-            result.add_line(&effect::state_lines(answer).join("\n"));
+        if let Some(answer) = self.effect_of(leaf).await {
+            result.add_line(&effect::state_lines(&answer).join("\n"));
             // The act is recorded by now, so `before` is the state with it.
-            result.facts = result.facts.with("night", &answer.before);
-            result.facts = result.facts.with("exceptions", &answer.exceptions);
+            result.state_after = Some(StateAfterAct {
+                night: answer.before,
+                exceptions: answer.exceptions,
+            });
         }
         result
     }
@@ -298,7 +300,7 @@ impl SigningSession {
             }
         }
         result.add_line(&format!("  by name  {recorded} of {count} recorded"));
-        result.facts = result.facts.with("by_name", recorded);
+        result.by_name = Some(recorded);
         Ok(result)
     }
 

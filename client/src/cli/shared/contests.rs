@@ -6,8 +6,9 @@ use caucus::{
     ContestHeading, ContestRules, DelegateRule, Delegates, DistrictId, ElectionRules, GroupId,
     LineKind, Method, Roster, SheetId, SheetRules, count_with_noun,
 };
+use serde::Serialize;
 
-use super::{Facts, Joined, describe, table};
+use super::{Joined, describe, table};
 
 /// The candidates of all contests, in the order of the paper.
 pub(super) fn qualified_ids(rules: &ElectionRules) -> impl Iterator<Item = GroupId> {
@@ -84,14 +85,21 @@ pub(crate) fn line_kind_text(kind: LineKind) -> &'static str {
     }
 }
 
-pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
-    if !rules.has_contests() {
-        return facts;
+#[derive(Default, Serialize)]
+pub(crate) struct ContestsJson {
+    pub(crate) contests: Vec<String>,
+    pub(crate) sheets: Vec<String>,
+}
+
+impl ContestsJson {
+    /// `None` for an election with one list of candidates.
+    pub(crate) fn of(rules: &ElectionRules, roster: &Roster) -> Option<Self> {
+        let contests = headings(rules).map(|contest| format!("{} ({})", contest.name, contest.id));
+        rules.has_contests().then(|| Self {
+            contests: contests.collect(),
+            sheets: describe_sheets(rules, roster),
+        })
     }
-    let contests = headings(rules).map(|contest| format!("{} ({})", contest.name, contest.id));
-    facts
-        .with("contests", contests.collect::<Vec<_>>())
-        .with("sheets", describe_sheets(rules, roster))
 }
 
 /// Each sheet with its number of precincts and its contests. The canary is not counted.

@@ -9,9 +9,10 @@ use std::io::{self, IsTerminal, Write};
 pub(crate) use caucus::count_with_noun;
 use files::printable;
 use files::printable::journal::{self, Priority};
-use serde::Serialize;
+use serde::ser::Error as _;
+use serde::{Serialize, Serializer};
 
-use super::{CliError, CliResult, Exit, Facts, OrFail};
+use super::{CliError, CliResult, Exit, OrFail};
 
 /// Prints a command's results and messages.
 #[derive(Debug, Clone, Copy)]
@@ -41,6 +42,8 @@ pub(crate) struct FileList<'a, T> {
 
 impl Output {
     /// Prints a command's result, as JSON under `schema` or as text. Returns [`Exit::Done`].
+    ///
+    /// A path that is not UTF-8 cannot be serialized. [`std::path::Path::to_str`] makes it `null` instead.
     pub(crate) fn print_result<T: Serialize>(
         self,
         schema: &str,
@@ -60,13 +63,6 @@ impl Output {
 
     pub(crate) fn print_files(self, files: &[String]) -> CliResult {
         self.print_result("tally.files/v1", &FileList { files }, || files.join("\n"))
-    }
-
-    /// Prints facts as a result; people also see the headline.
-    pub(crate) fn print_facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
-        let headline = Some(headline.to_owned()).filter(|line| !line.is_empty());
-        let lines = || headline.into_iter().chain(facts.lines()).joined("\n");
-        self.print_result(schema, facts, lines)
     }
 
     pub(crate) const fn with_quiet(self, quiet: bool) -> Output {
@@ -132,6 +128,15 @@ impl cluster_client::Narrator for Output {
     fn warn(self, text: &str) {
         warn(text);
     }
+}
+
+/// For `serialize_with`: writes the keys of all objects in a field in alphabetical order, as earlier releases did.
+pub(crate) fn sorted_keys<S: Serializer>(
+    value: &impl Serialize,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let value = serde_json::to_value(value).map_err(S::Error::custom)?;
+    value.serialize(serializer)
 }
 
 /// `join` for iterators.

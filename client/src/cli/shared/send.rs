@@ -9,21 +9,36 @@ use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, UnprovenRecord};
 use cluster_client::retry::{Delivery, DeliveryReceipt, NoReceiptYet};
+use proto::v1::{Exception, NightState};
 use receipt::Leaf;
 use serde::Serialize;
 use tlog::SignedNote;
 
 use super::rival::{self, RivalStatus};
-use super::{CliError, CliResult, Exit, Facts, OrFail, Output, RetryFlag};
+use super::{CliError, CliResult, Exit, OrFail, Output, RetryFlag, sorted_keys};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
 #[derive(Debug, Serialize)]
-#[serde(transparent)]
 pub(crate) struct SendResult {
-    pub(crate) facts: Facts,
-    #[serde(skip)]
+    #[serde(rename = "entry")]
     pub(crate) outbox_name: String,
+    act: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<String>,
+    note: Option<String>,
+    #[serde(flatten)]
+    claimed_record: Option<ClaimedRecord>,
+    /// `None` if the note was held back.
+    #[serde(flatten)]
+    outcome: Option<Outcome>,
+    /// How many of the acts for narrower scopes were recorded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) by_name: Option<usize>,
+    #[serde(flatten)]
+    pub(super) state_after: Option<StateAfterAct>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(crate) findings: Vec<FindingJson>,
     /// `receipted`, `recorded`, `refused` or `waiting`.
     #[serde(skip)]
     pub(crate) state: &'static str,
@@ -38,6 +53,57 @@ pub(crate) struct SendResult {
     pub(crate) contradicted_report: Option<Head>,
 }
 
+/// What a node says about a note that has no receipt yet.
+#[derive(Debug, Serialize)]
+struct ClaimedRecord {
+    effect: Effect,
+    leaf_index: u64,
+    leaf_hash: String,
+}
+
+#[derive(Debug, Serialize)]
+#[serde(tag = "state", rename_all = "lowercase")]
+enum Outcome {
+    Receipted {
+        effect: Effect,
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        same_figures: bool,
+        leaf_index: u64,
+        leaf_hash: String,
+        code: String,
+        receipt: Option<String>,
+        attempts: u32,
+        cosigned_by: Vec<String>,
+    },
+    Refused {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        leaf_index: Option<u64>,
+        #[serde(serialize_with = "sorted_keys")]
+        refusal: NodeRefusal,
+        attempts: u32,
+    },
+    Recorded {
+        attempts: u32,
+    },
+    Waiting {
+        attempts: u32,
+    },
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct StateAfterAct {
+    #[serde(serialize_with = "sorted_keys")]
+    pub(super) night: Option<NightState>,
+    #[serde(serialize_with = "sorted_keys")]
+    pub(super) exceptions: Vec<Exception>,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct FindingJson {
+    pub(crate) code: &'static str,
+    pub(crate) sentence: String,
+}
+
 impl SendResult {
     /// A note that is saved in the outbox but not sent yet.
     pub(crate) fn unsent(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> Self {
@@ -45,12 +111,15 @@ impl SendResult {
         let leaf = leaf.as_ref();
         let file = outbox.disk().path().join(format!("{name}.note"));
         SendResult {
-            facts: Facts::default()
-                .with("entry", name.as_str())
-                .with("act", leaf.map(|leaf| leaf.kind().to_string()))
-                .with_nonempty("unit", leaf.and_then(Leaf::unit).map(UnitId::as_str))
-                .with("note", &file),
             outbox_name: name.to_string(),
+            act: leaf.map(|leaf| leaf.kind().to_string()),
+            unit: leaf.and_then(Leaf::unit).map(UnitId::to_string),
+            note: file.to_str().map(str::to_owned),
+            claimed_record: None,
+            outcome: None,
+            by_name: None,
+            state_after: None,
+            findings: Vec::new(),
             state: "waiting",
             message: format!("Not sent yet. It is safe here: {}", file.display()),
             exit: Exit::NoAnswer,
@@ -59,10 +128,12 @@ impl SendResult {
         }
     }
 
-    /// Ends the facts of a note that has neither a receipt nor a refusal.
+    /// Marks a note that has neither a receipt nor a refusal.
     pub(super) fn with_attempts(mut self, attempts: u32) -> SendResult {
-        self.facts = self.facts.with("state", self.state);
-        self.facts = self.facts.with("attempts", attempts);
+        self.outcome = Some(match self.claimed_record {
+            Some(_) => Outcome::Recorded { attempts },
+            None => Outcome::Waiting { attempts },
+        });
         self
     }
 
@@ -180,7 +251,6 @@ fn receipted_result(
         Some(RivalStatus::Rival) => Effect::Rival,
         Some(_) | None => delivery.effect,
     };
-    let is_same = rival_status == Some(RivalStatus::SameFigures);
     let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) && effect != Effect::Trial {
         "   write it on the paper sheet"
     } else {
@@ -188,21 +258,20 @@ fn receipted_result(
     };
     let code = proof.code();
     let file = path.display();
-    let nodes: Vec<&str> = proof.cosigners().iter().map(|it| it.id.as_str()).collect();
+    let nodes = proof.cosigners().iter().map(|it| it.id.as_str().to_owned());
     let is_contradiction = effect == Effect::Rival && exit == Exit::Conflict;
     SendResult {
         message: format!("{verdict}\n  code     {code}{paper_hint}\n  receipt  {file}"),
-        facts: result
-            .facts
-            .with("state", "receipted")
-            .with("effect", effect)
-            .with_nonempty("same_figures", is_same.then_some(true))
-            .with("leaf_index", proof.index().get())
-            .with("leaf_hash", proof.leaf_hash().to_hex())
-            .with("code", code.to_string())
-            .with("receipt", path)
-            .with("attempts", delivery.attempts)
-            .with("cosigned_by", nodes),
+        outcome: Some(Outcome::Receipted {
+            effect,
+            same_figures: rival_status == Some(RivalStatus::SameFigures),
+            leaf_index: proof.index().get(),
+            leaf_hash: proof.leaf_hash().to_hex(),
+            code: code.to_string(),
+            receipt: path.to_str().map(str::to_owned),
+            attempts: delivery.attempts,
+            cosigned_by: nodes.collect(),
+        }),
         state: "receipted",
         exit,
         contradicted_report: delivery.head.filter(|_| is_contradiction),
@@ -252,12 +321,11 @@ fn refused_result(
             "Refused ({}): {}\n  now: {}\n  answered by {node}{suffix}; it stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
         ),
-        facts: result
-            .facts
-            .with("state", "refused")
-            .with_nonempty("leaf_index", refusal.leaf_index)
-            .with("refusal", &refusal)
-            .with("attempts", 0),
+        outcome: Some(Outcome::Refused {
+            leaf_index: refusal.leaf_index,
+            refusal: refusal.clone(),
+            attempts: 0,
+        }),
         state: "refused",
         exit: Exit::Refused,
         refusal: Some(refusal),
@@ -272,11 +340,11 @@ fn pending_result(
 ) -> SendResult {
     if let Some((effect, leaf)) = &not_yet.claimed_record {
         result.state = "recorded";
-        result.facts = result
-            .facts
-            .with("effect", effect)
-            .with("leaf_index", leaf.index.get())
-            .with("leaf_hash", leaf.hash.to_hex());
+        result.claimed_record = Some(ClaimedRecord {
+            effect: *effect,
+            leaf_index: leaf.index.get(),
+            leaf_hash: leaf.hash.to_hex(),
+        });
         let news = "Recorded, but too few nodes have confirmed it for a receipt.";
         result.message = format!("{news}\n{}", result.message);
     }

@@ -14,16 +14,17 @@ use cluster_client::disk::Directory;
 use cluster_client::outbox::Outbox;
 use cluster_client::random::SystemRandom;
 use cluster_client::{Client, chair, shell};
-use proto::v1::ActEffect;
+use proto::v1::{ActEffect, ActToSign, Warning};
 use receipt::leaf::{KeyReference, StatedReason};
 use receipt::{Election, Header, Leaf};
+use serde::Serialize;
 use tlog::{SignatureLine, SignedNote, SignerKey};
 
 use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
-    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
-    Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, file_io, key_card,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, Passphrases,
+    RetryFlag, SessionKey, Wording, current_report, describe, file_io, key_card, sorted_keys,
     trust,
 };
 
@@ -376,14 +377,16 @@ impl SigningSession {
         signers: &NoteSigners,
         answer: Option<&ActEffect>,
     ) -> CliResult {
-        let facts = leaf_facts(leaf)
-            .with("says", description)
-            .with_nonempty("warnings", answer.map(|it| &it.warnings))
-            .with_nonempty("acts", answer.map(|it| &it.acts))
-            .with("signers", &signers.names)
-            .with("signers_needed", signers.needed)
-            .with("text", leaf.text());
-        self.output.print_result("tally.planned/v1", &facts, || {
+        let result = PlannedJson {
+            subject: SubjectJson::new(leaf),
+            says: description,
+            warnings: answer.map_or_default(|it| it.warnings.as_slice()),
+            acts: answer.map_or_default(|it| it.acts.as_slice()),
+            signers: &signers.names,
+            signers_needed: signers.needed,
+            text: leaf.text(),
+        };
+        self.output.print_result("tally.planned/v1", &result, || {
             let description = description.join("\n");
             let signers = signers.describe();
             format!("{description}\nwould be signed by {signers}; nothing was signed and nothing was sent")
@@ -403,11 +406,13 @@ impl SigningSession {
         if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
             self.output.say("both publishers need key files for this act; a signature at /desk does not count for it");
         }
-        let facts = leaf_facts(leaf)
-            .with("note", file)
-            .with("signers", &signers.names)
-            .with("signers_needed", signers.needed);
-        self.output.print_result("tally.signed/v1", &facts, || {
+        let result = SignedJson {
+            subject: SubjectJson::new(leaf),
+            note: file.to_str(),
+            signers: &signers.names,
+            signers_needed: signers.needed,
+        };
+        self.output.print_result("tally.signed/v1", &result, || {
             let file = shell::quote_path(file);
             let next_step = if signers.names.len() < signers.needed {
                 format!("`tally sign {file} --key FILE` on the next signer's machine")
@@ -420,10 +425,49 @@ impl SigningSession {
     }
 }
 
-fn leaf_facts(leaf: &Leaf) -> Facts {
-    Facts::default()
-        .with("act", leaf.kind().to_string())
-        .with_nonempty("unit", leaf.unit().map(ToString::to_string))
+#[derive(Serialize)]
+struct PlannedJson<'a> {
+    #[serde(flatten)]
+    subject: SubjectJson,
+    says: &'a [String],
+    #[serde(
+        skip_serializing_if = "<[_]>::is_empty",
+        serialize_with = "sorted_keys"
+    )]
+    warnings: &'a [Warning],
+    #[serde(
+        skip_serializing_if = "<[_]>::is_empty",
+        serialize_with = "sorted_keys"
+    )]
+    acts: &'a [ActToSign],
+    signers: &'a [String],
+    signers_needed: usize,
+    text: String,
+}
+
+#[derive(Serialize)]
+struct SignedJson<'a> {
+    #[serde(flatten)]
+    subject: SubjectJson,
+    note: Option<&'a str>,
+    signers: &'a [String],
+    signers_needed: usize,
+}
+
+#[derive(Serialize)]
+struct SubjectJson {
+    act: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<String>,
+}
+
+impl SubjectJson {
+    fn new(leaf: &Leaf) -> Self {
+        Self {
+            act: leaf.kind().to_string(),
+            unit: leaf.unit().map(ToString::to_string),
+        }
+    }
 }
 
 pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, &'static str> {

@@ -8,16 +8,32 @@ use cluster_client::shell;
 use files::whole::Access;
 use import::election::{NightTemplate, ParsedPrecincts, staff_template};
 use results::page::{CountyMap, NoMap};
+use serde::Serialize;
 
 use crate::cli::authority::safeguards::Protections;
-use crate::cli::shared::contests::{describe_sheets, with_contests};
-use crate::cli::shared::{CliResult, Exit, Facts, Output, file_io, warn};
+use crate::cli::shared::contests::{ContestsJson, describe_sheets};
+use crate::cli::shared::{CliResult, Exit, Output, Rows, file_io, warn};
 
 pub(crate) struct ImportResult {
     pub(crate) template: NightTemplate,
     pub(crate) parsed_list: ParsedPrecincts,
     pub(crate) roster: Roster,
     pub(crate) rules: ElectionRules,
+}
+
+#[derive(Serialize)]
+struct ImportJson<'a> {
+    night: &'a str,
+    precincts: usize,
+    counties: usize,
+    groups: Vec<&'a str>,
+    #[serde(flatten)]
+    contests: Option<ContestsJson>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    lines_left_out: Vec<u64>,
+    roster: Option<&'a str>,
+    rules: Option<&'a str>,
+    staff: Option<&'a str>,
 }
 
 pub(super) const ROSTER_FILE: &str = "roster.txt";
@@ -73,18 +89,21 @@ impl ImportResult {
         left_out.sort_unstable();
         let precincts = self.roster.real_units();
         let counties: BTreeSet<&str> = precincts.map(|unit| self.roster.area_of(unit)).collect();
-        let facts = Facts::default()
-            .with("night", self.template.as_str())
-            .with("precincts", self.parsed_list.precincts.len())
-            .with("counties", counties.len())
-            .with("groups", groups.collect::<Vec<_>>())
-            .only_in_json(&["groups"]);
-        let facts = with_contests(facts, &self.rules, &self.roster)
-            .with_nonempty("lines_left_out", left_out)
-            .with("roster", folder.join(ROSTER_FILE))
-            .with("rules", folder.join(RULES_FILE))
-            .with("staff", folder.join(STAFF_FILE));
-        output.print_facts("tally.election-import/v1", "", &facts)?;
+        let [roster, rules, staff] =
+            [ROSTER_FILE, RULES_FILE, STAFF_FILE].map(|it| folder.join(it));
+        let result = ImportJson {
+            night: self.template.as_str(),
+            precincts: self.parsed_list.precincts.len(),
+            counties: counties.len(),
+            groups: groups.collect(),
+            contests: ContestsJson::of(&self.rules, &self.roster),
+            lines_left_out: left_out,
+            roster: roster.to_str(),
+            rules: rules.to_str(),
+            staff: staff.to_str(),
+        };
+        let text = || Rows::of(&result).without(&["groups"]).text();
+        output.print_result("tally.election-import/v1", &result, text)?;
         let contests =
             contests.map_or_default(|it| format!(" --contests {}", shell::quote_path(it)));
         let list = format!("{}{contests}", shell::quote_path(list));

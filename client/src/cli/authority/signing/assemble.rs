@@ -6,12 +6,13 @@ use clap::Args;
 use cluster_client::bundle;
 use files::whole::{folder_of, has_bytes};
 use receipt::{Fingerprint, Manifest};
+use serde::Serialize;
 use tlog::{SignatureLine, b64};
 
 use super::version_files::VersionFiles;
 use super::{check_signatures, signed_note, signer_names};
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
-use crate::cli::shared::{CliError, CliResult, Exit, Facts, OrFail, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, Rows, file_io};
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
 #[derive(Debug, Args)]
@@ -44,6 +45,17 @@ struct SignedText {
     folder: PathBuf,
     manifest: Manifest,
     input: ManifestFile,
+}
+
+#[derive(Serialize)]
+struct AssembledJson<'a> {
+    version: u64,
+    text_hash: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fingerprint: Option<String>,
+    note: Option<&'a str>,
+    signers: Vec<String>,
+    missing: u64,
 }
 
 impl Assemble {
@@ -121,19 +133,20 @@ impl Assemble {
             file_io::write_new(&out, note.bytes())?;
         }
         let hash = note.text_hash();
-        let fingerprint = (manifest.version == 1).then(|| Fingerprint::of(hash).to_string());
-        let facts = Facts::default()
-            .with("version", manifest.version)
-            .with("text_hash", b64::encode_hash(&hash))
-            .with_nonempty("fingerprint", fingerprint)
-            .with("note", out)
-            .with("signers", signer_names(&note))
-            .with("missing", missing);
+        let result = AssembledJson {
+            version: manifest.version,
+            text_hash: b64::encode_hash(&hash),
+            fingerprint: (manifest.version == 1).then(|| Fingerprint::of(hash).to_string()),
+            note: out.to_str(),
+            signers: signer_names(&note),
+            missing,
+        };
         let headline = match missing {
             0 => "complete".to_owned(),
             missing => format!("{missing} more keys of the authority must sign"),
         };
-        output.print_facts("tally.manifest-assembled/v1", &headline, &facts)?;
+        let text = || Rows::of(&result).text_under(&headline);
+        output.print_result("tally.manifest-assembled/v1", &result, text)?;
         Ok(missing == 0)
     }
 }

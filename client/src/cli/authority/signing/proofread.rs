@@ -9,9 +9,9 @@ use receipt::{ElectionKind, Leaf, Manifest, RecoveredPrefix};
 
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::{embargo, safeguards};
-use crate::cli::shared::contests::{candidates, delegate_plans, how_won_lines, with_contests};
+use crate::cli::shared::contests::{ContestsJson, candidates, delegate_plans, how_won_lines};
 use crate::cli::shared::time::in_words;
-use crate::cli::shared::{CliError, CliResult, Facts};
+use crate::cli::shared::{CliError, CliResult, Rows};
 
 const HEADING: &str = "Proofread what chairs and the public will read:";
 
@@ -52,19 +52,22 @@ pub(super) fn screen_lines(
     let other_lines = form.room_columns().iter().chain(form.per_contest_columns());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
     let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule_of_count().is_some();
-    let delegates =
-        (!rules.contests_in_order().any(awards)).then_some("NONE, and they cannot be added later");
-    let facts = Facts::default()
-        .with("title", rules.title())
-        .with("this_is", kind)
-        .with("precincts", format!("{precincts}{test_line}"))
-        .with("opens", in_words(manifest.opens_at, zone))
-        .with("closes", in_words(manifest.closes_at, zone))
-        .with("telephone", telephone(rules))
-        .with("candidates", names.collect::<Vec<_>>().join("\n"))
-        .with_nonempty("other_lines", other_lines)
-        .with_nonempty("delegates", delegates);
-    let mut lines = with_rule_facts(facts, rules, roster).lines();
+    let mut rows = Rows::default()
+        .row("title", rules.title())
+        .row("this is", kind)
+        .row("precincts", format!("{precincts}{test_line}"))
+        .row("opens", in_words(manifest.opens_at, zone))
+        .row("closes", in_words(manifest.closes_at, zone))
+        .row("telephone", telephone(rules))
+        .row("candidates", names.collect::<Vec<_>>().join("\n"));
+    // An empty row would still widen the column of names.
+    if !other_lines.is_empty() {
+        rows = rows.row("other lines", other_lines);
+    }
+    if !rules.contests_in_order().any(awards) {
+        rows = rows.row("delegates", "NONE, and they cannot be added later");
+    }
+    let mut lines = with_rule_rows(rows, rules, roster).lines();
     for plan in delegate_plans(rules, roster) {
         lines.extend(plan.lines().map(str::to_owned));
     }
@@ -73,26 +76,27 @@ pub(super) fn screen_lines(
 
 /// The first version, for the field `says` of the JSON output.
 pub(super) fn json_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
-    let facts = Facts::default()
-        .with("title", rules.title())
-        .with("telephone", telephone(rules))
-        .with("candidates", candidates(rules));
-    let facts = with_contests(facts, rules, roster);
-    section(HEADING, &with_rule_facts(facts, rules, roster).lines())
+    let description = ContestsJson::of(rules, roster).unwrap_or_default();
+    let rows = Rows::default()
+        .row("title", rules.title())
+        .row("telephone", telephone(rules))
+        .row("candidates", candidates(rules))
+        .row("contests", description.contests)
+        .row("sheets", description.sheets);
+    section(HEADING, &with_rule_rows(rows, rules, roster).lines())
 }
 
 fn telephone(rules: &ElectionRules) -> &str {
     rules.telephone().map_or("none", Telephone::as_str)
 }
 
-fn with_rule_facts(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
+fn with_rule_rows(rows: Rows, rules: &ElectionRules, roster: &Roster) -> Rows {
     const NO_EMBARGO: &str =
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);
-    facts
-        .with_nonempty("how_won", how_won_lines(rules, roster))
-        .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
-        .with("safeguards", safeguards::in_words(rules))
+    rows.row("how won", how_won_lines(rules, roster))
+        .row("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
+        .row("safeguards", safeguards::in_words(rules))
 }
 
 pub(super) fn section(heading: &str, lines: &[String]) -> Vec<String> {

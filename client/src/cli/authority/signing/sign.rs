@@ -7,15 +7,16 @@ use files::whole::folder_of;
 use jiff::tz::TimeZone;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
+use serde::Serialize;
 use tlog::{VerifierKey, b64};
 
 use super::version_files::VersionFiles;
 use super::{check_signatures, proofread, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
-use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
+use crate::cli::authority::{ManifestJson, immutable_files, listed_roles};
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Joined, Output, Passphrases, SessionKey, file_io,
+    CliError, CliResult, Exit, Joined, Output, Passphrases, Rows, SessionKey, file_io,
 };
 
 /// Show a manifest and add one signature of the authority.
@@ -51,6 +52,16 @@ pub(crate) struct SignManifest {
     yes: bool,
     #[command(flatten)]
     passphrases: Passphrases,
+}
+
+#[derive(Serialize)]
+struct SignedManifestJson<'a> {
+    version: u64,
+    says: Vec<String>,
+    text_hash: String,
+    note: Option<&'a str>,
+    signers: Vec<String>,
+    needed: u64,
 }
 
 impl SignManifest {
@@ -116,18 +127,19 @@ impl SignManifest {
             folder_of(file).join(format!("manifest.{}.note", short_name.unwrap_or("signed")))
         });
         file_io::write_new(&out, note.bytes())?;
-        let facts = Facts::default()
-            .with("version", manifest.version)
-            .with("says", details)
-            .with("text_hash", b64::encode_hash(&note.text_hash()))
-            .with("note", &out)
-            .with("signers", signer_names(&note))
-            .with("needed", governing_version.authority.threshold);
-        let signers = signer_names(&note).join(" and ");
-        let threshold = governing_version.authority.threshold;
+        let result = SignedManifestJson {
+            version: manifest.version,
+            says: details,
+            text_hash: b64::encode_hash(&note.text_hash()),
+            note: out.to_str(),
+            signers: signer_names(&note),
+            needed: governing_version.authority.threshold,
+        };
+        let signers = result.signers.join(" and ");
         let file = out.display();
-        let text = || format!("signed by {signers}; {threshold} must sign\n  note  {file}");
-        output.print_result("tally.manifest-signed/v1", &facts, text)?;
+        let needed = result.needed;
+        let text = || format!("signed by {signers}; {needed} must sign\n  note  {file}");
+        output.print_result("tally.manifest-signed/v1", &result, text)?;
         Ok(())
     }
 }
@@ -152,19 +164,19 @@ fn check_may_sign(
 
 fn manifest_lines(manifest: &Manifest, previous: Option<&Manifest>, text: &str) -> Vec<String> {
     let hash = tlog::sha256(text.as_bytes());
-    let mut facts = manifest_facts(manifest, previous)
-        .with("election", manifest.header.election.as_str())
-        .with("kind", manifest.kind.to_string());
+    let mut rows = Rows::of(&ManifestJson::new(manifest, previous))
+        .row("election", manifest.header.election.as_str())
+        .row("kind", manifest.kind.to_string());
     for role in listed_roles(manifest) {
         let keys = manifest.keys_of(*role).map(|key| key.name().as_str());
-        facts = facts.with(role.as_str(), keys.collect::<Vec<_>>());
+        rows = rows.row(role.as_str(), keys.collect::<Vec<_>>());
     }
     let fingerprint = (manifest.version == 1).then(|| Fingerprint::of(hash).to_string());
-    facts = facts
-        .with("units", manifest.roster.count)
-        .with("roll_lines", manifest.roll.count)
-        .with("text", b64::encode_hash(&hash))
-        .with("fingerprint", fingerprint);
+    rows = rows
+        .row("units", manifest.roster.count)
+        .row("roll lines", manifest.roll.count)
+        .row("text", b64::encode_hash(&hash))
+        .row("fingerprint", fingerprint);
     let rehearsal = (manifest.kind == ElectionKind::Rehearsal).then(|| "REHEARSAL".to_owned());
-    rehearsal.into_iter().chain(facts.lines()).collect()
+    rehearsal.into_iter().chain(rows.lines()).collect()
 }

@@ -105,8 +105,7 @@ impl SetupRun<'_> {
             }
             let purpose = "to proofread and sign";
             if let Some(key) = self.find_local_key(holder, Role::Authority, purpose)? {
-                self.output
-                    .say(&questions::summary(&self.answers).lines().join("\n"));
+                self.output.say(&questions::summary(&self.answers));
                 if self.answers.spare.is_some() {
                     self.output.say(SPARE_NOTICE);
                 }

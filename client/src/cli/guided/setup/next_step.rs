@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::cli::shared::{CliResult, Exit, Facts, Output};
+use crate::cli::shared::{CliResult, Exit, Output, Rows};
 
 /// The steps, in their order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, derive_more::Display)]
@@ -60,11 +60,11 @@ impl NextStep {
 
     pub(super) fn show(&self, output: Output) -> CliResult<Exit> {
         output.print_result(SCHEMA, self, || {
-            let facts = Facts::default()
-                .with("Next", self.stage.to_string())
-                .with("Who", &self.who)
-                .with("Where", &self.location);
-            let parts = [&self.state, &facts.lines(), &self.instructions];
+            let rows = Rows::default()
+                .row("Next", self.stage.to_string())
+                .row("Who", self.who.as_str())
+                .row("Where", self.location.as_str());
+            let parts = [&self.state, &rows.lines(), &self.instructions];
             parts
                 .map(|lines| format!("\n{}\n", lines.join("\n")))
                 .concat()

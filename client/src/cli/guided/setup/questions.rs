@@ -19,7 +19,7 @@ use crate::cli::shared::dialogue::{Dialogue, bad_answer};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::zone_flag::parse_zone;
-use crate::cli::shared::{CliError, CliResult, Facts, Output, args};
+use crate::cli::shared::{CliError, CliResult, Output, Rows, args};
 
 const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
@@ -262,23 +262,24 @@ pub(super) fn opening_time(answers: &Answers) -> CliResult<(UnixSeconds, TimeZon
 }
 
 /// The answers as they were understood.
-pub(super) fn summary(answers: &Answers) -> Facts {
+pub(super) fn summary(answers: &Answers) -> String {
     let hours = parse_zone(&answers.time_zone).and_then(|zone| {
         let opens = parse_time(&answers.opens, &zone)?;
         let closes = parse_time(&answers.closes, &zone)?;
         Ok(hours_in_words(opens, closes, &zone))
     });
     let holders: Vec<&str> = answers.holders.iter().map(|it| it.name.as_str()).collect();
-    Facts::default()
-        .with("election", &answers.election)
-        .with("hours", hours.ok())
-        .with("pages", &answers.pages)
-        .with("second_pages", &answers.second_pages)
-        .with("readers", answers.card_addresses().readers_address)
-        .with("report_telephone", &answers.report_telephone)
-        .with("machines", &answers.machines)
-        .with("spare", &answers.spare)
-        .with("key_holders", holders.join(", "))
+    Rows::default()
+        .row("election", answers.election.as_str())
+        .row("hours", hours.ok())
+        .row("pages", answers.pages.as_str())
+        .row("second pages", answers.second_pages.as_deref())
+        .row("readers", answers.card_addresses().readers_address)
+        .row("report telephone", answers.report_telephone.as_deref())
+        .row("machines", answers.machines.as_slice())
+        .row("spare", answers.spare.as_deref())
+        .row("key holders", holders.join(", "))
+        .text()
 }
 
 fn parse_time(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {

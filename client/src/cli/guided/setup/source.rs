@@ -73,7 +73,7 @@ impl Setup {
             }
             if previous.as_ref() != Some(&answers) {
                 folder.write_toml(ANSWERS_FILE, &answers)?;
-                output.say(&summary(&answers).lines().join("\n"));
+                output.say(&summary(&answers));
             }
             Ok(())
         };

@@ -13,15 +13,16 @@ use files::whole::Access;
 use print::pdf::Card;
 use receipt::leaf::{Enrol, KeyPurpose, RosterChange, RosterEdit, StatedReason, Vouchers};
 use receipt::{Leaf, VoucherCode};
+use serde::Serialize;
 use tlog::{SignedNote, SignerKey};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
+use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Joined, SigningSession, amendments, describe, file_io,
+    CliError, CliResult, Exit, Joined, Rows, SigningSession, amendments, describe, file_io,
+    sorted_keys,
 };
-
-const SCHEMA: &str = "tally.unit-added/v1";
 
 /// The flags for the cards of an added precinct.
 #[derive(Debug, Args)]
@@ -40,6 +41,20 @@ pub(crate) struct AddedUnitCards {
     vouchers: u8,
     #[command(flatten)]
     layout: CardLayout,
+}
+
+#[derive(Serialize)]
+struct AddedUnitJson<'a> {
+    unit: &'a str,
+    cards: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pages: Option<&'a str>,
+    file: Option<&'a str>,
+    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "sorted_keys")]
+    sent: Vec<SendResult>,
+    /// The files of the acts, until all are recorded.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    notes: Vec<Option<&'a str>>,
 }
 
 impl AddedUnitCards {
@@ -79,22 +94,30 @@ impl AddedUnitCards {
             files.push(file_io::begin_file(file, note.bytes(), Access::Everyone)?);
         }
         file_io::finish_files(&files)?;
-        let facts = Facts::default()
-            .with("unit", unit.id.as_str())
-            .with_screen_only("precinct", format!("{} ({})", unit.name, unit.id))
-            .only_in_json(&["unit", "notes"])
-            .with("cards", cards.len())
-            .with_nonempty("pages", &self.layout.pages)
-            .with("file", pdf);
-        if session.options.sign_only.is_some() {
+        let mut result = AddedUnitJson {
+            unit: unit.id.as_str(),
+            cards: cards.len(),
+            pages: self.layout.pages.as_deref(),
+            file: pdf.to_str(),
+            sent: Vec::new(),
+            notes: note_files.iter().map(|it| it.to_str()).collect(),
+        };
+        let (headline, exit) = if session.options.sign_only.is_some() {
             let headline = format!(
                 "The cards do not work yet. Take the signed acts to the second registrar, who runs\n  `{} --key FILE`",
                 sign_command(&note_files)
             );
-            let facts = facts.with("notes", note_files);
-            return session.output.print_facts(SCHEMA, &headline, &facts);
-        }
-        send(session, unit, &notes, &note_files, facts).await
+            (headline, Exit::Done)
+        } else {
+            send(session, unit, &notes, &note_files, &mut result).await?
+        };
+        let text = Rows::of(&result)
+            .without(&["sent", "notes"])
+            .replace("unit", "precinct", format!("{} ({})", unit.name, unit.id))
+            .text_under(&headline);
+        let output = session.output;
+        output.print_result("tally.unit-added/v1", &result, || text)?;
+        Ok(exit)
     }
 
     /// Makes the unit's secrets: for each sheet, the act that makes it valid.
@@ -191,24 +214,24 @@ async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> CliResult<()> {
     Ok(())
 }
 
+/// Sends the acts until one fails, and adds their outcomes to `result`. Returns the headline and the exit.
 async fn send(
     session: &SigningSession,
     unit: &Unit,
     notes: &[SignedNote],
     note_files: &[PathBuf],
-    facts: Facts,
-) -> CliResult {
-    let mut results = Vec::new();
+    result: &mut AddedUnitJson<'_>,
+) -> CliResult<(String, Exit)> {
     let mut exit = Exit::Done;
     for note in notes {
         let outcome = session.send(note).await?;
         exit = outcome.exit;
-        results.push(outcome);
+        result.sent.push(outcome);
         if exit != Exit::Done {
             break;
         }
     }
-    let headline = if let Some(failed) = results.last().filter(|_| exit != Exit::Done) {
+    let headline = if let Some(failed) = result.sent.last().filter(|_| exit != Exit::Done) {
         format!(
             "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
             failed.message,
@@ -219,17 +242,13 @@ async fn send(
         for file in note_files {
             let _ = std::fs::remove_file(file);
         }
+        result.notes.clear();
         format!(
             "The precinct is on the roster, and its cards work. Print them, then delete the file.\n{}",
             amendments::unit_sheet_advice(&unit.id)
         )
     };
-    let text = format!("{headline}\n{}", facts.lines().join("\n"));
-    let facts = facts
-        .with("sent", results)
-        .with_nonempty("notes", (exit != Exit::Done).then_some(note_files));
-    session.output.print_result(SCHEMA, &facts, || text)?;
-    Ok(exit)
+    Ok((headline, exit))
 }
 
 fn sign_command(note_files: &[PathBuf]) -> String {

@@ -8,15 +8,16 @@ use clap::Args;
 use files::keyfile::SecretKey;
 use print::pdf::{self, Card};
 use receipt::Election;
+use serde::Serialize;
 use tlog::{KeyId, KeyName, SignerKey, VerifierKey};
 
-use super::card_text;
+use super::{KeyJson, card_text};
 use crate::cli::shared::card_addresses::{
     CardAddresses, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    BundleFlags, CliError, CliResult, Exit, Facts, OrFail, Output, Passphrases, Progress, file_io,
+    BundleFlags, CliError, CliResult, Exit, OrFail, Output, Passphrases, Progress, Rows, file_io,
     key_card, secrets, trust, unit_name, warn,
 };
 
@@ -108,6 +109,16 @@ pub(crate) struct FromCard {
     passphrases: Passphrases,
 }
 
+#[derive(Serialize)]
+struct CardsJson<'a> {
+    election: &'a str,
+    kind: String,
+    cards: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pages: Option<&'a str>,
+    file: Option<&'a str>,
+}
+
 impl KeyCards {
     pub(super) fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.trust)?.election;
@@ -120,13 +131,14 @@ impl KeyCards {
         }
         file_io::write_private(&self.out, &self.layout.draw(&cards)?)?;
         drop(progress);
-        let facts = Facts::default()
-            .with("election", election.id().as_str())
-            .with("kind", election.kind().to_string())
-            .with("cards", cards.len())
-            .with_nonempty("pages", &self.layout.pages)
-            .with("file", &self.out);
-        output.print_facts("tally.cards/v1", "", &facts)
+        let result = CardsJson {
+            election: election.id().as_str(),
+            kind: election.kind().to_string(),
+            cards: cards.len(),
+            pages: self.layout.pages.as_deref(),
+            file: self.out.to_str(),
+        };
+        output.print_result("tally.cards/v1", &result, || Rows::of(&result).text())
     }
 
     /// The units to print, in the order of the roster.
@@ -202,7 +214,7 @@ impl FromCard {
         let key = SecretKey::Signer(key);
         self.encryption
             .write_key(output, &self.passphrases, &self.out, &key)?;
-        output.print_facts("tally.key/v1", "", &super::key_facts(key.verifier()))
+        KeyJson::new(key.verifier()).print(output)
     }
 
     fn read_card_key(&self, output: Output) -> CliResult<SignerKey> {

@@ -14,15 +14,16 @@ use files::keyfile::SecretKey;
 use files::whole::{Access, Unfinished};
 use receipt::Leaf;
 use receipt::leaf::{Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role, StatedReason};
+use serde::Serialize;
 use tlog::{KeyName, SignedNote, SignerKey, VerifierKey};
 
 use super::cards::CardLayout;
-use super::{card_text, lookup};
+use super::{KeyJson, card_text, lookup};
 use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
-    CliError, CliResult, Exit, Facts, Joined, Output, Passphrases, ReasonFlag, SignerFlags,
-    SigningSession, container, file_io, secrets, send, warn,
+    CliError, CliResult, Exit, Joined, Output, Passphrases, ReasonFlag, Rows, SignerFlags,
+    SigningSession, container, file_io, secrets, send, sorted_keys, warn,
 };
 
 const SCHEMA: &str = "tally.key-replaced/v1";
@@ -96,6 +97,36 @@ struct NewKeyFiles {
     new_passphrase_file: Option<PathBuf>,
 }
 
+#[derive(Serialize)]
+struct ReplacementJson<'a> {
+    place: String,
+    #[serde(flatten)]
+    key: KeyJson,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaces: Option<String>,
+    stolen: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key_file: Option<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    card: Option<&'a str>,
+}
+
+#[derive(Serialize)]
+struct SentJson<'a> {
+    #[serde(flatten)]
+    replacement: ReplacementJson<'a>,
+    #[serde(serialize_with = "sorted_keys")]
+    sent: Vec<send::SendResult>,
+}
+
+#[derive(Serialize)]
+struct HalfSignedJson<'a> {
+    #[serde(flatten)]
+    replacement: ReplacementJson<'a>,
+    notes: Option<Vec<&'a str>>,
+    signers: Vec<&'a str>,
+}
+
 impl ReplaceKey {
     pub(crate) fn run(mut self: Box<Self>, output: Output) -> CliResult {
         // If a second signature is missing, the notes are written beside the new key.
@@ -153,24 +184,21 @@ impl ReplaceKey {
         }
 
         let notes = sign(&mut session, &leaves, new_key.as_ref(), old_key.as_ref())?;
-        let mut facts = Facts::default()
-            .with("place", owner_text(&owner))
-            .with("name", verifier.name().as_str())
-            .with("id", verifier.id().to_string())
-            .with("verifier", verifier.to_string())
-            .with_nonempty("replaces", old_key.map(|old_key| old_key.id.to_string()))
-            .with("stolen", self.stolen)
-            .only_in_json(&["notes"]);
-        let mut files = Vec::new();
-        if let Some(key) = new_key {
-            files = new_files.begin(output, key, card)?;
-            facts = facts
-                .with_nonempty("key_file", new_files.out)
-                .with_nonempty("card", new_files.print_card);
-        }
+        let replacement = ReplacementJson {
+            place: owner_text(&owner),
+            key: KeyJson::new(&verifier),
+            replaces: old_key.map(|old_key| old_key.id.to_string()),
+            stolen: self.stolen,
+            key_file: new_files.out.as_deref().and_then(Path::to_str),
+            card: new_files.print_card.as_deref().and_then(Path::to_str),
+        };
+        let files = match new_key {
+            Some(key) => new_files.begin(output, key, card)?,
+            None => Vec::new(),
+        };
         match &session.options.sign_only {
-            Some(file) => save_half_signed(&session, file, &notes, files, facts),
-            None => send(&session, &notes, &files, facts).await,
+            Some(file) => save_half_signed(&session, file, &notes, files, replacement),
+            None => send(&session, &notes, &files, replacement).await,
         }
     }
 }
@@ -264,7 +292,7 @@ async fn send(
     session: &SigningSession,
     notes: &[SignedNote],
     files: &[Unfinished],
-    facts: Facts,
+    replacement: ReplacementJson<'_>,
 ) -> CliResult {
     file_io::finish_files(files)?;
     for (index, note) in notes.iter().enumerate() {
@@ -287,15 +315,17 @@ async fn send(
     } else {
         "The key is not replaced yet."
     };
-    let mut lines = vec![headline.to_owned()];
-    lines.extend(facts.lines());
+    let mut lines = vec![Rows::of(&replacement).text_under(headline)];
     for (act, result) in ["the new key", "the revocation"].iter().zip(&results) {
         lines.push(format!("{act}: {}", result.message));
     }
     let exit = Exit::first_failure(results.iter().map(|result| result.exit));
-    let facts = facts.with("sent", results);
+    let result = SentJson {
+        replacement,
+        sent: results,
+    };
     let text = || lines.join("\n");
-    session.output.print_result(SCHEMA, &facts, text)?;
+    session.output.print_result(SCHEMA, &result, text)?;
     Ok(exit)
 }
 
@@ -305,7 +335,7 @@ fn save_half_signed(
     file: &Path,
     notes: &[SignedNote],
     mut files: Vec<Unfinished>,
-    facts: Facts,
+    replacement: ReplacementJson<'_>,
 ) -> CliResult {
     let note_files = [file.to_owned(), file.with_extension("revoke.note")];
     let mut paths = Vec::new();
@@ -315,16 +345,19 @@ fn save_half_signed(
     }
     file_io::finish_files(&files)?;
     let keys = session.keys.iter();
-    let signers: Vec<&str> = keys.map(|key| key.verifier().name().as_str()).collect();
-    let facts = facts
-        .with("notes", note_files.get(..notes.len()))
-        .with("signers", signers);
+    let written_files = note_files.iter().take(notes.len());
+    let result = HalfSignedJson {
+        replacement,
+        notes: written_files.map(|it| it.to_str()).collect(),
+        signers: keys.map(|key| key.verifier().name().as_str()).collect(),
+    };
     let headline = format!(
         "Signed once. Until a second registrar signs, the old key stays valid. On that registrar's machine, run\n  \
          `tally sign {} --key FILE`",
         paths.join(" ")
     );
-    session.output.print_facts(SCHEMA, &headline, &facts)
+    let text = || Rows::of(&result).without(&["notes"]).text_under(&headline);
+    session.output.print_result(SCHEMA, &result, text)
 }
 
 fn owner_text(owner: &KeyPurpose) -> String {
